@@ -303,7 +303,8 @@ function isUsual({ method, headers }: Pick<IncomingMessage, 'method' | 'headers'
  */
 function scopeIn(search: string | undefined): Query | undefined {
   const query: Record<string, string> = {}
-  for (const pair of search?.split('&') ?? []) {
+  // Our clients send an empty query.
+  for (const pair of search ? search.split('&') : []) {
     const [, name = '', value = ''] = /^(namespace|environment)=([\w.-]+)$/.exec(pair) ?? []
     if (name === '' || query[name] !== undefined) return undefined
     query[name] = value

@@ -88,6 +88,7 @@ const usual: readonly Asked[] = [
   { url: `${one}/text?namespace=b` },
   { url: `${one}/text`, headers: { 'flags-namespace': 'b' } },
   { url: one },
+  { url: `${one}?` },
   { url: `${one}?environment=qa`, headers: { origin: 'https://shop.example' } },
   { url: one, headers: { 'if-none-match': '*' } },
   { url: `${one}?namespace=rolled`, body: { context: {} } },
