@@ -24,6 +24,7 @@ import { logRequests } from './server/request-log.ts'
 import { zodValidator } from './server/zod-validator.ts'
 import type { RouteServices } from './services.ts'
 import { type AppParts, createSharedParts } from './shared-parts.ts'
+import { confirmationIn } from './stream/confirmation-in.ts'
 import { noteClients } from './stream/note-clients.ts'
 import { answerNodes } from './stream/reach.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
@@ -73,7 +74,7 @@ export async function createApp(parts: AppParts): Promise<App> {
     return complete
   })
   const app = createFastify(parts, logError, (handler) =>
-    createListener(parts, cuts, lateRoutes.before(handler), shortcuts),
+    createListener(parts, cuts, lateRoutes.before(handler), { shortcuts, clients: shared.clients }),
   )
   lateRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
@@ -122,12 +123,17 @@ function createListener(
   { logger, settings, events }: AppParts,
   cuts: ConnectionCuts,
   handler: RequestListener,
-  shortcuts: Shortcuts,
+  { shortcuts, clients }: { readonly shortcuts: Shortcuts } & Pick<RouteServices, 'clients'>,
 ): Server {
   const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
+  // Thousands of clients confirm a change at once. Checking and answering their requests would take most of the time.
+  function notice(request: Buffer): boolean {
+    const confirmed = confirmationIn(request)
+    return confirmed !== undefined && clients.answer(confirmed)
+  }
   return events
     ? createHttpServer(withEvents(shortcuts.before(handler), events), identity, cuts)
-    : createHttpServer(shortcuts.before(handler), identity, cuts, shortcuts.answerWhole)
+    : createHttpServer(shortcuts.before(handler), identity, cuts, { answer: shortcuts.answerWhole, notice })
 }
 
 function isBehindWorkers({ workers = 1 }: HttpSettings): boolean {

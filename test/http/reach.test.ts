@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Answer } from '../../src/answers/answers.ts'
 import type { MeshMember } from '../../src/http/ports.ts'
 import type { AppParts } from '../../src/http/shared-parts.ts'
+import { confirmationIn } from '../../src/http/stream/confirmation-in.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { connect, type ListeningTestbed, startTestbed } from '../sdk/testbed.ts'
 import { livePeer } from '../support/in-memory/node-view.ts'
@@ -38,6 +39,38 @@ test('clients confirm a change after they have applied it', async () => {
   const reach = await reachOf(bed)
   expect(reach).toMatchObject({ version, nodes: { total: 1, reached: 1 }, waitingFor: { nodes: [], clients: [] } })
   expect([flags.isEnabled('checkout', context), remote.isEnabled('checkout')]).toEqual([false, false])
+})
+
+test.each([{}, { namespace: 'default', environment: 'qa' }])(
+  'the confirmation of a client with %o counts before the node checks its request',
+  async (scope) => {
+    const bed = await startTestbed({}, {})
+    const confirmed: (string | undefined)[] = []
+    bed.app.server.on('connection', (socket) =>
+      socket.on('data', (bytes: Buffer) => bytes.includes('POST /stream') && confirmed.push(confirmationIn(bytes))),
+    )
+    await bed.send('POST', '/flags', { key: 'checkout' })
+    await connect({ urls: [bed.url], ...scope })
+    await expect
+      .poll(async () => ({ clients: await clientsOf(bed), confirmed }))
+      .toMatchObject({ clients: { confirmed: 1 }, confirmed: [expect.stringMatching(/^\d+:[\d.]+$/)] })
+  },
+)
+
+test('a text that no question had confirms nothing', async () => {
+  const bed = await startWithFlag()
+  const stream = await fetch(`${bed.url}/stream`, { headers: { accept: 'text/event-stream' } })
+  onTestFinished(() => stream.body?.cancel())
+  expect(await clientsOf(bed)).toMatchObject({ total: 1 })
+  for (const confirm of ['', ':', '0:1e9', '1:99999999', 'NaN:Infinity']) {
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ confirm }),
+    }
+    expect((await fetch(`${bed.url}/stream`, request)).status).toBe(200)
+  }
+  expect(await clientsOf(bed)).toMatchObject({ total: 1, confirmed: 0, unknown: 1 })
 })
 
 test('a version counts as reached with a later one, and an unknown version is reached nowhere', async () => {

@@ -49,6 +49,6 @@ export function createEvaluationServer(parts: EvaluationServerParts): {
     if (secret !== undefined) keys?.learn(secret)
   })
   const identity = tls && createTlsIdentity(tls, logger)
-  const server = createHttpServer(shortcuts.before(onward.listener), identity, cuts, shortcuts.answerWhole)
+  const server = createHttpServer(shortcuts.before(onward.listener), identity, cuts, { answer: shortcuts.answerWhole })
   return { server: server.on('clientError', answerBrokenRequest), endStreams: onward.endStreams }
 }

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -6,9 +5,17 @@ import type { FastifyRequest } from 'fastify'
 import type { NodeReach } from '../../answers/reach.ts'
 import { murmur32 } from '../../base/hash.ts'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
-import type { Caller } from '../access/callers.ts'
-import { scopeOfRequest } from '../access/scope.ts'
-import type { Scope } from '../schemas.ts'
+import {
+  type Client,
+  type ClientDescription,
+  type ClientKind,
+  type Contact,
+  contactOf,
+  describe,
+  idIn,
+  programOf,
+} from './client.ts'
+import { readQuestion, StreamClient } from './stream-client.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -22,14 +29,6 @@ declare module 'fastify' {
   }
 }
 
-export type ClientKind =
-  | 'FlagsClient'
-  | 'OpenFeature'
-  | 'Unleash SDK'
-  | 'LaunchDarkly SDK'
-  | 'GO Feature Flag'
-  | 'flagd provider'
-
 /** The assumed interval of a client that has polled once. */
 const firstIntervalMs = 30_000
 const intervalMsMax = 3_600_000
@@ -37,47 +36,11 @@ const intervalMsMax = 3_600_000
 const askAgainMs = 5_000
 /** Milliseconds to wait for answers of streams. Callers that need all answers ask repeatedly. */
 const answerMs = 100
-const nameCharactersMax = 64
 /** Milliseconds after which a live client has certainly applied what its stream has sent. */
 const appliedMs = 1_000
 
-interface Client {
-  readonly kind: ClientKind
-  readonly name: string | undefined
-  readonly address: string
-  readonly namespace: string
-  readonly environment: string
-  /** Monotonic time of the last contact. */
-  seenMs: number
-  /** The client has the flags of this monotonic time, or later ones. */
-  currentMs: number
-}
-
 interface Polling extends Client {
   everyMs: number
-}
-
-interface Following extends Client {
-  readonly id: string
-  /** False if the protocol of the client has no confirmations. */
-  readonly canAnswer: boolean
-  /** True until the stream has sent the question. */
-  isDue: boolean
-  /** True until the client has answered. */
-  isAsked: boolean
-  /** When the client was last asked. */
-  askedMs: number
-  /** When the stream last sent all changes. */
-  sentMs: number
-}
-
-/** A request of a client. */
-interface Contact extends Scope {
-  readonly headers: IncomingHttpHeaders
-  readonly ip: string
-  readonly caller: Pick<Caller, 'id' | 'name'> | null
-  /** Distinguishes browsers with the same address by their users. */
-  readonly asked: unknown
 }
 
 interface Poll {
@@ -89,15 +52,8 @@ interface Poll {
   readonly startedMs: number
 }
 
-/** The client of a stream, for the code that sends its events. */
-export interface StreamClient {
-  /** Returns the text of a question for the client, to send after all changes. undefined if there is none. */
-  takeQuestion(): string | undefined
-  /** Must be called when the stream has sent all changes until this monotonic time. */
-  onSent(sentMs: number): void
-}
-
 type ClientCounts = Omit<NodeReach, 'hasVersion' | 'servedForMs'>
+type MissingClient = ClientCounts['missing'][number]
 
 /** Selects clients. Without an environment, those of all environments. */
 export interface ClientScope {
@@ -114,9 +70,9 @@ export interface ClientScope {
  * - Polling clients confirm with each complete response.
  */
 export class ConnectedClients {
-  readonly #streams = new Map<string, Following>()
+  readonly #streams = new Map<number, StreamClient>()
   /** The streams of one program. */
-  readonly #streamsOf = new Map<string, Set<Following>>()
+  readonly #streamsOf = new Map<string, Set<StreamClient>>()
   /** In the order of their last polls. */
   readonly #polling = new Map<string, Polling>()
   /** Until then, clients poll that are not in the list. */
@@ -137,8 +93,8 @@ export class ConnectedClients {
     sink: Writable,
     { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
   ): StreamClient {
-    const nowMs = performance.now()
-    const stream = this.#add({ ...describe(contactOf(request), kind, nowMs), canAnswer, sentMs: nowMs })
+    const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
+    this.#streams.set(stream.id, stream)
     const program = programOf(request)
     const others = this.#streamsOf.get(program) ?? new Set()
     this.#streamsOf.set(program, others.add(stream))
@@ -149,34 +105,27 @@ export class ConnectedClients {
       others.delete(stream)
       if (others.size === 0) this.#streamsOf.delete(program)
     })
-    return {
-      takeQuestion() {
-        if (!stream.isDue) return undefined
-        stream.isDue = false
-        stream.askedMs = performance.now()
-        return `${stream.id}:${stream.askedMs}`
-      },
-      onSent(sentMs) {
-        stream.sentMs = sentMs
-      },
-    }
+    return stream
   }
 
   /** Adds a provider of flagd, whose protocol has no confirmations. Returns a function that removes it. */
-  addProvider(provider: Pick<Client, 'address' | 'namespace' | 'environment'>): () => void {
-    const times = { seenMs: performance.now(), currentMs: Number.NEGATIVE_INFINITY, sentMs: 0 }
-    const stream = this.#add({ ...provider, ...times, kind: 'flagd provider', name: undefined, canAnswer: false })
+  addProvider(provider: Pick<ClientDescription, 'address' | 'namespace' | 'environment'>): () => void {
+    const stream = new StreamClient({ ...provider, kind: 'flagd provider', name: undefined }, false)
+    this.#streams.set(stream.id, stream)
     return () => this.#remove(stream)
   }
 
-  /** Receives the text of a question from the client. */
-  answer(question: string): void {
-    const [id = '', askedMs] = question.split(':')
+  /** Receives the text of a question from the client. Returns false if it confirms nothing new. */
+  answer(question: string): boolean {
+    const [id, askedMs] = readQuestion(question)
     const stream = this.#streams.get(id)
-    if (!stream) return
+    if (!stream) return false
+    const confirmedMs = Math.min(askedMs, stream.askedMs)
+    if (confirmedMs <= stream.currentMs) return false
     stream.seenMs = performance.now()
-    stream.currentMs = Math.max(stream.currentMs, Math.min(Number(askedMs) || 0, stream.askedMs))
+    stream.currentMs = confirmedMs
     this.#settle(stream)
+    return true
   }
 
   /**
@@ -192,7 +141,7 @@ export class ConnectedClients {
     const nowMs = performance.now()
     const everyMs = intervalOf(this.#polling.get(name), contact.headers, nowMs)
     this.#polling.delete(name)
-    this.#polling.set(name, { ...describe(contact, kind, nowMs), currentMs: startedMs, everyMs })
+    this.#polling.set(name, { description: describe(contact, kind), seenMs: nowMs, currentMs: startedMs, everyMs })
     if (this.#polling.size > pollingClientsMax) this.#unlistOldest()
   }
 
@@ -238,31 +187,29 @@ export class ConnectedClients {
   /** Counts the clients by whether they have the flags of `sinceMs`. */
   count({ namespace, environment }: ClientScope, sinceMs: number): ClientCounts {
     const nowMs = performance.now()
-    const isMeant = (one: Client) =>
-      one.namespace === namespace && (environment === undefined || one.environment === environment)
-    const streams = [...this.#streams.values()].filter(isMeant)
-    const polling = [...this.#polling.values()].filter((one) => isMeant(one) && nowMs < one.seenMs + 2 * one.everyMs)
-    const late = [...streams, ...polling].filter(({ currentMs }) => currentMs < sinceMs)
-    const waits = polling.flatMap(({ currentMs, seenMs, everyMs }) =>
-      currentMs < sinceMs && nowMs <= seenMs + everyMs ? [seenMs + everyMs - nowMs] : [],
-    )
-    return {
-      confirmed: streams.length + polling.length - late.length,
-      expected: waits.length,
-      expectedInMs: Math.ceil(Math.max(0, ...waits)),
-      unknown: late.length - waits.length + (nowMs < this.#unlistedUntilMs ? 1 : 0),
-      missing: late.slice(0, clientsNamedMax).map((one) => missingOf(one, nowMs)),
+    const counts = { confirmed: 0, expected: 0, expectedInMs: 0, unknown: nowMs < this.#unlistedUntilMs ? 1 : 0 }
+    const missing: MissingClient[] = []
+    /** `pollInMs` is the time until the next poll, and negative if none is expected. */
+    function add(client: Client, pollInMs: number): void {
+      const own = client.description
+      if (own.namespace !== namespace || (environment !== undefined && own.environment !== environment)) return
+      if (client.currentMs >= sinceMs) {
+        counts.confirmed++
+        return
+      }
+      counts[pollInMs < 0 ? 'unknown' : 'expected']++
+      counts.expectedInMs = Math.max(counts.expectedInMs, Math.ceil(pollInMs))
+      if (missing.length < clientsNamedMax) missing.push(missingOf(client, nowMs))
     }
+    for (const stream of this.#streams.values()) add(stream, -1)
+    for (const client of this.#polling.values()) {
+      const pollInMs = client.seenMs + client.everyMs - nowMs
+      if (pollInMs > -client.everyMs) add(client, pollInMs)
+    }
+    return { ...counts, missing }
   }
 
-  #add(stream: Omit<Following, 'id' | 'isDue' | 'isAsked' | 'askedMs'>): Following {
-    const id = randomBytes(9).toString('base64url')
-    const added = { ...stream, id, isDue: false, isAsked: false, askedMs: 0 }
-    this.#streams.set(id, added)
-    return added
-  }
-
-  #remove(stream: Following): void {
+  #remove(stream: StreamClient): void {
     this.#streams.delete(stream.id)
     this.#settle(stream)
   }
@@ -273,7 +220,7 @@ export class ConnectedClients {
     this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, seenMs + 2 * everyMs)
   }
 
-  #settle(stream: Following): void {
+  #settle(stream: StreamClient): void {
     if (!stream.isAsked) return
     stream.isAsked = false
     this.#asked--
@@ -283,17 +230,6 @@ export class ConnectedClients {
   }
 }
 
-/** Identifies a program by the id that its SDK sends, or by address, SDK and key, which several can share. */
-function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'caller'>): string {
-  return idIn(headers) ?? `${ip} ${short(headers['user-agent'])} ${caller?.id}`
-}
-
-function idIn(headers: IncomingHttpHeaders): string | undefined {
-  return short(
-    headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'] ?? headers['unleash-instanceid'],
-  )
-}
-
 /** Returns the interval that the SDK states, or one above the observed intervals. */
 function intervalOf(client: Polling | undefined, headers: IncomingHttpHeaders, nowMs: number): number {
   const stated = Number(headers['unleash-interval'])
@@ -301,32 +237,9 @@ function intervalOf(client: Polling | undefined, headers: IncomingHttpHeaders, n
   return client ? Math.max(nowMs - client.seenMs, client.everyMs * 0.8) : firstIntervalMs
 }
 
-/** Describes a request that Fastify has parsed. */
-export function contactOf(request: FastifyRequest): Contact {
-  const { headers, ip, caller, params, body } = request
-  return { ...scopeOfRequest(request), headers, ip, caller, asked: [params, body] }
-}
-
-function describe({ namespace, environment, headers, ip, caller }: Contact, kind: ClientKind, nowMs: number): Client {
-  const [, application] = /application-id\/(\S+)/.exec(String(headers['x-launchdarkly-tags'])) ?? []
-  return {
-    namespace,
-    environment,
-    kind,
-    name: short(headers['unleash-appname'] ?? application) ?? caller?.name,
-    address: ip,
-    seenMs: nowMs,
-    currentMs: Number.NEGATIVE_INFINITY,
-  }
-}
-
-/** Returns undefined for an empty text. */
-function short(text: string | readonly string[] | undefined): string | undefined {
-  return text ? String(text).slice(0, nameCharactersMax) : undefined
-}
-
-function missingOf(client: Client & Partial<Polling>, nowMs: number): ClientCounts['missing'][number] {
-  const { name, address, kind, seenMs, everyMs } = client
+function missingOf(client: Client & Partial<Polling>, nowMs: number): MissingClient {
+  const { description, seenMs, everyMs } = client
+  const { name, address, kind } = description
   const polls = everyMs === undefined ? {} : { pollsEveryMs: Math.round(everyMs) }
   return { name, address, kind, lastSeenMs: Math.round(nowMs - seenMs), ...polls }
 }

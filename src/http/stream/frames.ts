@@ -25,7 +25,7 @@ interface Dialect {
   /** Sent if the changes do not fit a frame, or this node no longer remembers all of them. */
   resync(root: string): Buffer
   /** Asks a client to confirm that it has applied everything before. */
-  question(text: string, root: string): Buffer
+  question(text: string, root: string): string
 }
 
 const native: Dialect = {
@@ -39,7 +39,7 @@ const native: Dialect = {
     }),
   resync: (root) => eventFrame('resync', root, { root }),
   // Without an id, because clients resume after the last change.
-  question: (text) => Buffer.from(`event: confirm\ndata: {"confirm":"${text}"}\n\n`),
+  question: (text) => `event: confirm\ndata: {"confirm":"${text}"}\n\n`,
 }
 
 // OpenFeature clients evaluate first and then open the stream. The greeting makes them evaluate again, which returns
@@ -50,7 +50,7 @@ const ofrep: Dialect = {
   changed: refetch,
   resync: refetch,
   // The client returns the entity tag with its next evaluation. See `questionIn`.
-  question: (text, root) => refetch(`${root}${questionMark}${text}`),
+  question: (text, root) => refetch(`${root}${questionMark}${text}`).toString(),
 }
 const questionMark = '~'
 
@@ -73,6 +73,8 @@ export type DialectName = keyof typeof dialects
 const changedMax = streamFrameBytesMax / 32
 /** Maximum definitions in a frame. With more, the node does not check whether they fit. */
 const definitionsMax = 16
+/** Maximum remembered kinds of readers. Clients can invent environments and selections. */
+const readersMax = 100
 
 /**
  * Creates the frames for event streams. Thousands of streams receive the same change, so each frame is created once and
@@ -82,7 +84,9 @@ export interface Frames {
   greeting(dialect: DialectName): Buffer | undefined
   /** Returns the root to pass to `missed` later, for a client that has received everything. */
   newest(): string
-  question(dialect: DialectName, text: string): Buffer
+  question(dialect: DialectName, text: string): string
+  /** Returns an equal reader that other streams already use, if there is one. `missed` is faster with it. */
+  shared(reader: Reader): Reader
   /** Returns the frame for a client that has last seen the root `lastSeen`, or undefined if it has missed nothing. */
   missed(reader: Reader, lastSeen: string): Buffer | undefined
 }
@@ -90,6 +94,7 @@ export interface Frames {
 export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent: RecentChanges): Frames {
   /** Keyed by reader and last seen root, which are equal for most clients. */
   const missedFrames = new Map<string, Buffer | undefined>()
+  const readers = new Map<string, Reader>()
   let missedRoot = ''
   /** The last result, which most clients share. */
   let latest: { readonly reader: Reader; readonly lastSeen: string; readonly frame: Buffer | undefined } | undefined
@@ -130,9 +135,18 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
     question: (dialect, text) => dialects[dialect].question(text, recent.current()),
     greeting: (dialect) => dialects[dialect].greeting(recent.current()),
 
+    shared(reader) {
+      const name = JSON.stringify(reader)
+      const known = readers.get(name)
+      if (known) return known
+      if (readers.size >= readersMax) readers.clear()
+      readers.set(name, reader)
+      return reader
+    },
+
     missed(reader, lastSeen) {
       const root = recent.current()
-      if (root === missedRoot && latest?.lastSeen === lastSeen && isAlike(latest.reader, reader)) return latest.frame
+      if (root === missedRoot && latest?.reader === reader && latest.lastSeen === lastSeen) return latest.frame
       if (root !== missedRoot || missedFrames.size > missedFramesMax) missedFrames.clear()
       missedRoot = root
       const name = `${nameOf(reader)} ${lastSeen}`
@@ -144,12 +158,4 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
       return latest.frame
     },
   }
-}
-
-/** True if both readers certainly receive the same frames. Takes less time than `nameOf`. */
-function isAlike(one: Reader, other: Reader): boolean {
-  const [view, otherView] = [one.definitionsOf, other.definitionsOf]
-  if (one.dialect !== other.dialect || one.namespace !== other.namespace || one.forPage !== other.forPage) return false
-  if (!view || !otherView) return view === otherView
-  return (Object.keys(view) as (keyof typeof view)[]).every((name) => view[name] === otherView[name])
 }

@@ -1,5 +1,6 @@
 import type { App } from '../types.ts'
-import { type ConnectedClients, contactOf } from './clients.ts'
+import { contactOf } from './client.ts'
+import type { ConnectedClients } from './clients.ts'
 
 /** Notes polls and reports of clients at the routes that state a `client`. See `ConnectedClients`. */
 export function noteClients(app: App, clients: ConnectedClients): void {

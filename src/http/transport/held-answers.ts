@@ -13,9 +13,6 @@ export interface WholeAnswer {
   readonly onRead?: (() => void) | undefined
 }
 
-/** Milliseconds until patient clients receive their answers, which take more time than reading all their requests. */
-const patientMs = 500
-
 /** A connection with its answer until this is sent. */
 interface Answered extends Socket {
   flagsAnswer?: WholeAnswer | undefined
@@ -26,27 +23,22 @@ interface Answered extends Socket {
  * answers, and not for each, which takes longer than an evaluation. Connections have at most one answer here.
  */
 export class HeldAnswers {
-  readonly #soon = new Queue<Answered>()
-  readonly #late = new Queue<Answered>()
+  readonly #sockets = new Queue<Answered>()
   readonly #server: Pick<Server, 'keepAliveTimeout'>
 
   constructor(server: Pick<Server, 'keepAliveTimeout'>) {
     this.#server = server
   }
 
-  add(socket: Answered, answer: WholeAnswer, isPatient: boolean): void {
+  add(socket: Answered, answer: WholeAnswer): void {
     // Large answers would only fill the memory.
     if (answer.onRead) {
       write(socket, answer, this.#server.keepAliveTimeout)
       return
     }
-    const queue = isPatient ? this.#late : this.#soon
-    if (queue.length === 0) {
-      if (isPatient) setTimeout(() => this.#sendInTurns(queue), patientMs).unref()
-      else setImmediate(() => this.#sendInTurns(queue))
-    }
+    if (this.#sockets.length === 0) setImmediate(() => this.#sendInTurns())
     socket.flagsAnswer = answer
-    queue.push(socket)
+    this.#sockets.push(socket)
   }
 
   /** Sends the answer of a connection, if there is one. Must precede its next answer and its end. */
@@ -58,11 +50,11 @@ export class HeldAnswers {
   }
 
   sendAll(): void {
-    for (const queue of [this.#soon, this.#late]) for (const socket of queue.drain()) this.send(socket)
+    for (const socket of this.#sockets.drain()) this.send(socket)
   }
 
-  #sendInTurns(queue: Queue<Answered>): void {
-    void forEachInTurns(queue.drain(), (socket) => this.send(socket))
+  #sendInTurns(): void {
+    void forEachInTurns(this.#sockets.drain(), (socket) => this.send(socket))
   }
 }
 

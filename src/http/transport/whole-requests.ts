@@ -4,6 +4,7 @@ import { connectionEvent } from './connection-event.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
 import { HeldAnswers, type WholeAnswer } from './held-answers.ts'
 import { connectionsCheckedMs } from './limits.ts'
+import { PatientRequests } from './patient-requests.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
 import { whileListening } from './while-listening.ts'
 
@@ -12,12 +13,23 @@ import { whileListening } from './while-listening.ts'
  */
 export type AnswerWhole = (request: ReadRequest, address: string | undefined) => WholeAnswer | undefined
 
-/**
- * Clients that confirm a change do not wait for the answer. Thousands confirm at the same time. Each confirmation is
- * processed immediately, which takes less time than a place in the queue.
- */
-const patientUrl = '/stream'
-const patientStart = Buffer.from(`POST ${patientUrl} `)
+export interface WholeRequests {
+  readonly answer: AnswerWhole
+  /**
+   * Receives the bytes of each request before any check. Returns true if it has done what is urgent, and the client
+   * does not wait for the answer. The server then processes the request later.
+   */
+  readonly notice?: (request: Buffer) => boolean
+}
+
+/** What the connections of a server share. */
+interface Reading extends WholeRequests, Pick<EventLoopBudget, 'take'> {
+  readonly server: Server
+  /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
+  readonly holding: Set<() => void>
+  readonly answers: HeldAnswers
+  readonly patient: PatientRequests
+}
 
 /**
  * A connection with its current response, in the property that Node.js uses, and with the state of its stream. Both are
@@ -35,85 +47,100 @@ type Connection = Socket & {
  * request of each connection, requests that `answer` leaves or that do not wait for the previous response, and all
  * requests while the server has another listener for them.
  */
-export function answerWholeRequests(server: Server, answer: AnswerWhole, take: EventLoopBudget['take']): void {
-  /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
-  const holding = new Set<() => void>()
-  const answers = new HeldAnswers(server)
-
-  function onConnection(socket: Connection): void {
-    const toHttp = takeInput(socket)
-    if (!toHttp) return
-    /** Received bytes that are not processed yet. */
-    let pending: Buffer | null = null
-    /** True while a request waits for its turn. */
-    let isWaiting = false
-    /** Bytes until `node:http` expects a new request. Infinity if only `node:http` can tell. */
-    let missingBytes = 0
-
-    function release(): void {
-      pending = null
-      holding.delete(pass)
-    }
-
-    function pass(request = pending && readRequest(pending)): void {
-      answers.send(socket)
-      if (pending === null) return
-      const bytes = pending
-      release()
-      missingBytes = request?.missingBytes ?? Number.POSITIVE_INFINITY
-      toHttp?.(bytes)
-    }
-
-    function run(): void {
-      isWaiting = false
-      const request = pending && readRequest(pending)
-      // Some clients send the body separately, and networks split long headers.
-      if (request?.body.length === 0 && request.missingBytes > 0) return
-      const answered =
-        request?.missingBytes === 0 && socket.writable ? answer(request, socket.remoteAddress) : undefined
-      if (answered) {
-        release()
-        answers.add(socket, answered, request?.url === patientUrl)
-      } else pass(request)
-    }
-
-    socket.on('data', (bytes: Buffer) => {
-      answers.send(socket)
-      if (missingBytes > 0) {
-        missingBytes -= bytes.length
-        if (missingBytes < 0) missingBytes = Number.POSITIVE_INFINITY
-        toHttp(bytes)
-        return
-      }
-      pending = pending ? Buffer.concat([pending, bytes]) : bytes
-      const isEarly = isWaiting || socket.writableLength > 0
-      isWaiting = false
-      // `_httpMessage` is null after the first response, while no other is in progress.
-      if (isEarly || socket._httpMessage !== null || server.listenerCount('request') > 1) pass()
-      else {
-        holding.add(pass)
-        isWaiting = !isPatient(pending)
-        if (isWaiting) take(socket, run)
-        else run()
-      }
-    })
-    // `node:http` answers a request that the client leaves incomplete.
-    socket.prependListener('end', pass)
-    socket.once('close', release)
-  }
+export function answerWholeRequests(server: Server, requests: WholeRequests, take: EventLoopBudget['take']): void {
+  const [holding, answers, patient] = [new Set<() => void>(), new HeldAnswers(server), new PatientRequests()]
+  const reading: Reading = { ...requests, server, take, holding, answers, patient }
 
   function passAll(): void {
     for (const pass of holding) pass()
   }
 
-  server.on(connectionEvent(server), onConnection)
+  server.on(connectionEvent(server), (socket: Connection) => readRequests(socket, reading))
   // `node:http` limits the time until a body arrives.
   whileListening(server, connectionsCheckedMs, passAll)
   // `node:http` would close connections whose request or answer it does not know.
   beforeClosingIdle(server, () => {
+    patient.processAll()
     passAll()
     answers.sendAll()
   })
+}
+
+function readRequests(socket: Connection, reading: Reading): void {
+  const toHttp = takeInput(socket)
+  if (!toHttp) return
+  const { server, holding, answers } = reading
+  /** Received bytes that are not processed yet. */
+  let pending: Buffer | null = null
+  /** True while a request waits for its turn, and while it waits among the patient ones. */
+  let [isWaiting, isPostponed] = [false, false]
+  /** Bytes until `node:http` expects a new request. Infinity if only `node:http` can tell. */
+  let missingBytes = 0
+
+  function release(): void {
+    pending = null
+    isPostponed = false
+    holding.delete(pass)
+  }
+
+  function pass(request = pending && readRequest(pending)): void {
+    answers.send(socket)
+    if (pending === null) return
+    const bytes = pending
+    release()
+    missingBytes = request?.missingBytes ?? Number.POSITIVE_INFINITY
+    toHttp?.(bytes)
+  }
+
+  function run(): void {
+    isWaiting = false
+    const request = pending && readRequest(pending)
+    // Some clients send the body separately, and networks split long headers.
+    if (request?.body.length === 0 && request.missingBytes > 0) return
+    const isWhole = request?.missingBytes === 0 && socket.writable
+    const answered = isWhole ? reading.answer(request, socket.remoteAddress) : undefined
+    if (answered) {
+      release()
+      answers.add(socket, answered)
+    } else pass(request)
+  }
+
+  function resume(): void {
+    if (!isPostponed) return
+    if (isIdle(socket, server)) run()
+    else pass()
+  }
+
+  socket.on('data', (bytes: Buffer) => {
+    resume()
+    answers.send(socket)
+    if (missingBytes > 0) {
+      missingBytes -= bytes.length
+      if (missingBytes < 0) missingBytes = Number.POSITIVE_INFINITY
+      toHttp(bytes)
+      return
+    }
+    pending = pending ? Buffer.concat([pending, bytes]) : bytes
+    const isEarly = isWaiting
+    isWaiting = false
+    isPostponed = reading.notice?.(pending) === true && !isEarly
+    if (isPostponed) reading.patient.add(resume)
+    else if (isEarly || !isIdle(socket, server)) pass()
+    else {
+      holding.add(pass)
+      isWaiting = true
+      reading.take(socket, run)
+    }
+  })
+  // `node:http` answers a request that the client leaves incomplete.
+  socket.prependListener('end', pass).prependListener('end', resume)
+  socket.once('close', release)
+}
+
+/** True if the next request of a connection can skip `node:http`. */
+function isIdle(socket: Connection, server: Server): boolean {
+  // `_httpMessage` is null after the first response, while no other is in progress.
+  return socket._httpMessage === null && socket.writableLength === 0 && server.listenerCount('request') < 2
 }
 
 /** Removes and returns the function that passes received bytes to `node:http`. */
@@ -132,11 +159,4 @@ function beforeClosingIdle(server: Server, act: () => void): void {
     act()
     closeIdleConnections()
   }
-}
-
-function isPatient(bytes: Buffer): boolean {
-  return (
-    bytes.length > patientStart.length &&
-    bytes.compare(patientStart, 0, patientStart.length, 0, patientStart.length) === 0
-  )
 }

@@ -15,17 +15,25 @@ interface Wire {
   readonly server: Server
   /** How each request was answered, in order. */
   readonly ways: string[]
+  /** The bodies of the requests for `/stream`, which wait until no more of them arrive. */
+  readonly noticed: string[]
   open(): Socket & { ask(...pieces: string[]): Promise<string> }
 }
 
 /** Starts a server that echoes the body, and answers everything but `/slow` without `node:http` if it can. */
 async function startServer(echo: (body: string) => string = (body) => body): Promise<Wire> {
   const ways: string[] = []
+  const noticed: string[] = []
   const answerWhole: AnswerWhole = ({ url, body }) => {
     if (url === '/slow') return undefined
     ways.push('whole')
     const text = echo(body.toString())
     return { status: '200 OK', headers: { 'content-length': Buffer.byteLength(text) }, body: text }
+  }
+  function notice(request: Buffer): boolean {
+    const isPatient = request.includes('POST /stream ')
+    if (isPatient) noticed.push(request.toString().slice(-1))
+    return isPatient
   }
   const cuts = { tooMany: 0, pipelined: 0, unread: 0 }
   const server = createHttpServer(
@@ -37,7 +45,7 @@ async function startServer(echo: (body: string) => string = (body) => body): Pro
     },
     undefined,
     cuts,
-    answerWhole,
+    { answer: answerWhole, notice },
   )
   const sockets: Socket[] = []
   server.on('connection', (socket) => sockets.push(socket))
@@ -64,7 +72,7 @@ async function startServer(echo: (body: string) => string = (body) => body): Pro
     }
     return Object.assign(socket, { ask })
   }
-  return { server, ways, open }
+  return { server, ways, noticed, open }
 }
 
 test('the second request of a connection skips node:http, and its response has the same bytes', async () => {
@@ -135,16 +143,6 @@ test('a client that ends its connection before the body gets 400', async () => {
   expect(String(await answered)).toMatch(/^HTTP\/1\.1 400 /)
 })
 
-test('a client that ends its connection after a confirmation gets the response', async () => {
-  const { ways, open } = await startServer()
-  const client = open()
-  await client.ask(post('a'))
-  const answered = client.ask(post('b', '/stream'))
-  client.end()
-  expect(await answered).toMatch(/\r\n\r\nb$/)
-  expect(ways).toEqual(['http', 'whole'])
-})
-
 test('node:http soon receives a request without its body, and can then reject it', async () => {
   vi.useFakeTimers({ toFake: ['setInterval'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -159,33 +157,48 @@ test('node:http soon receives a request without its body, and can then reject it
   expect(socket._httpMessage).not.toBeNull()
 })
 
-test('confirmations of changes are processed before requests that wait, and answered after them', async () => {
-  const { ways, open } = await startServer((body) => {
-    const endMs = performance.now() + 2 * requestsTurnMs
-    while (performance.now() < endMs);
-    return body
-  })
-  const clients = Array.from({ length: 10 }, open)
+/** Stops the clock of the server, so that patient requests wait until the test starts it again. */
+function stopClock(): () => void {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now())
+  const start = () => clock.mockRestore()
+  onTestFinished(start)
+  return start
+}
+
+test('a patient request is noticed at once, and answered when no more arrive', async () => {
+  const { ways, noticed, open } = await startServer()
+  const [first, second, other] = [open(), open(), open()]
+  await Promise.all([first.ask(post('a')), other.ask(post('a'))])
+  const startClock = stopClock()
+  const answers = [first.ask(post('b', '/stream')), second.ask(post('c', '/stream'))]
+  await expect.poll(() => noticed.toSorted()).toEqual(['b', 'c'])
+  expect(await other.ask(post('d'))).toMatch(/d$/)
+  expect(ways).toEqual(['http', 'http', 'whole'])
+  startClock()
+  expect((await Promise.all(answers)).map((answer) => answer.slice(-1))).toEqual(['b', 'c'])
+})
+
+test('a patient request is answered before the next request of its connection, its end, and that of the server', async () => {
+  const { server, noticed, open } = await startServer()
+  const clients = [open(), open(), open()] as const
   await Promise.all(clients.map((client) => client.ask(post('a'))))
-  ways.length = 0
-  const answers: string[] = []
-  const asked = clients.map(async (client, i) => {
-    const answer = await client.ask(post(`${i}`, i === 0 ? '/stream' : '/'))
-    answers.push(answer.slice(-1))
-  })
-  await Promise.all(asked)
-  expect(answers).toHaveLength(10)
-  expect(answers.at(-1)).toBe('0')
-  // Later requests of the same connection keep the order.
-  const [client] = clients
-  let received = ''
-  client?.on('data', (text) => {
-    received += text
-  })
-  client?.write(post('b', '/stream'))
-  await expect.poll(() => ways.length).toBe(11)
-  client?.write(post('c'))
-  await expect.poll(() => received.match(/(?<=\r\n\r\n)./g)?.join('')).toBe('bc')
+  stopClock()
+  const received = clients.map((): string[] => [])
+  for (const [i, client] of clients.entries())
+    client.on('data', (text) => received[i]?.push(String(text))).write(post('b', '/stream'))
+  const bodies = () =>
+    received.map((texts) =>
+      texts
+        .join('')
+        .match(/(?<=\r\n\r\n)./g)
+        ?.join(''),
+    )
+  await expect.poll(() => noticed).toHaveLength(3)
+  clients[0].write(post('c'))
+  clients[1].end()
+  await expect.poll(bodies).toEqual(['bc', 'b', undefined])
+  server.close()
+  await expect.poll(bodies).toEqual(['bc', 'b', 'b'])
 })
 
 test('a server that closes answers the requests that wait for their turn', async () => {
@@ -226,7 +239,7 @@ test('a request that waits for its turn ends with its connection', async () => {
     response.end()
   })
   const waiting = Promise.withResolvers<Socket>()
-  answerWholeRequests(server, () => undefined, waiting.resolve)
+  answerWholeRequests(server, { answer: () => undefined }, waiting.resolve)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   const { port } = server.address() as AddressInfo

@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { scopeOfRequest } from '../../access/scope.ts'
 import type { RouteServices } from '../../services.ts'
 import type { EventStream } from '../../stream/sse.ts'
+import type { StreamClient } from '../../stream/stream-client.ts'
 import { networkOf } from '../../transport/network-of.ts'
 import type { FrameSince } from './shared-frames.ts'
 import type { TranslationCache } from './translation-cache.ts'
@@ -45,7 +46,7 @@ export async function followState(
   { changes, clients, streams, isAdmitted }: FollowParts,
 ): Promise<FastifyReply> {
   let stream: EventStream | undefined
-  let onSent: ((sentMs: number) => void) | undefined
+  let client: StreamClient | undefined
   let sent = ''
   let [isTelling, isDue] = [false, false]
   async function tell(): Promise<void> {
@@ -62,7 +63,7 @@ export async function followState(
         stream ??= open()
         if (frame !== null && !stream.push(frame)) continue
         sent = state
-        onSent?.(startedMs)
+        if (client) client.sentMs = startedMs
       }
     } finally {
       isTelling = false
@@ -86,7 +87,7 @@ export async function followState(
         return undefined
       },
     })
-    onSent = kind && clients.follow(request, reply.raw, { kind, canAnswer: false }).onSent
+    client = kind && clients.follow(request, reply.raw, { kind, canAnswer: false })
     return opened
   }
   reply.raw.once('close', changes.join(update))

@@ -5,7 +5,7 @@ import { evaluating, streaming, streamingOfrep } from '../../access/access.ts'
 import { eventStream } from '../../openapi/operation.ts'
 import { privately, scopeFields, scopeQuery, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
-import type { ClientKind } from '../../stream/clients.ts'
+import type { ClientKind } from '../../stream/client.ts'
 import type { Reader } from '../../stream/frames.ts'
 import { networkOf } from '../../transport/network-of.ts'
 import type { App } from '../../types.ts'
@@ -118,12 +118,15 @@ export function ofrepStreamRoute(app: App, parts: StreamParts): void {
   })
 }
 
+const noFrame = Buffer.alloc(0)
+
 function follow(
   request: FastifyRequest,
   reply: FastifyReply,
-  reader: Reader,
+  asked: Reader,
   { catalog, changes, clients, frames, streams, isAdmitted, nodes }: StreamParts,
 ): FastifyReply {
+  const reader = frames.shared(asked)
   const lastSeen = request.headers['last-event-id']
   /** The root of the last change that the client has received or does not need. */
   let sent = typeof lastSeen === 'string' ? lastSeen : frames.newest()
@@ -149,10 +152,9 @@ function follow(
     const newest = frames.newest()
     const frame = frames.missed(reader, sent)
     const question = client?.takeQuestion()
-    const asked = question === undefined ? undefined : frames.question(reader.dialect, question)
+    const questionFrame = question && frames.question(reader.dialect, question)
     // One write for both, because writing takes longer than everything else.
-    const news = frame && asked ? Buffer.concat([frame, asked]) : (frame ?? asked)
-    if (!news || stream.push(news)) sent = newest
+    if (!(frame || questionFrame) || stream.push(frame ?? noFrame, questionFrame)) sent = newest
   }
   const stop = changes.join(tell)
   reply.raw.once('close', stop)

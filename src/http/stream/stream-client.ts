@@ -1,0 +1,42 @@
+import { randomInt } from 'node:crypto'
+import type { Client } from './client.ts'
+
+/** The most that `randomInt` allows. A client must not guess the id of another one. */
+const idsMax = 2 ** 48 - 1
+
+/** The client of a stream, with the state of its question. All times are monotonic. */
+export class StreamClient implements Client {
+  /** A number, because a `Map` finds it faster than a text from a request. */
+  readonly id = randomInt(idsMax)
+  readonly description: Client['description']
+  /** False if the protocol of the client has no confirmations. */
+  readonly canAnswer: boolean
+  seenMs = performance.now()
+  currentMs = Number.NEGATIVE_INFINITY
+  /** True until the stream has sent the question. */
+  isDue = false
+  /** True until the client has answered. */
+  isAsked = false
+  askedMs = 0
+  /** The stream has sent all changes until this time. The code that sends its events sets it. */
+  sentMs = this.seenMs
+
+  constructor(description: Client['description'], canAnswer: boolean) {
+    this.description = description
+    this.canAnswer = canAnswer
+  }
+
+  /** Returns the text of a question for the client, to send after all changes. undefined if there is none. */
+  takeQuestion(): string | undefined {
+    if (!this.isDue) return undefined
+    this.isDue = false
+    this.askedMs = performance.now()
+    return `${this.id}:${this.askedMs}`
+  }
+}
+
+/** Returns the id of the client and the time in the text of a question. */
+export function readQuestion(text: string): readonly [id: number, askedMs: number] {
+  const colonAt = text.indexOf(':')
+  return [Number(text.slice(0, colonAt)), Number(text.slice(colonAt + 1)) || 0]
+}

@@ -1,0 +1,47 @@
+import { setTimeout as delay, setImmediate } from 'node:timers/promises'
+import { connectionsTurnMs } from '../../base/limits.ts'
+import { Queue } from './event-loop-budget.ts'
+
+/**
+ * Milliseconds without a new request after which the waiting ones are processed. Short, because a proxy with few
+ * connections sends more only after the answers.
+ */
+const quietMs = 20
+/** Milliseconds after which requests are processed although more arrive. */
+export const patientMsMax = 1_000
+
+/** Postpones requests whose clients do not wait for the answer, while more of them arrive. */
+export class PatientRequests {
+  readonly #waiting = new Queue<() => void>()
+  #addedMs = 0
+  #isRunning = false
+
+  add(process: () => void): void {
+    this.#waiting.push(process)
+    this.#addedMs = performance.now()
+    if (!this.#isRunning) void this.#run()
+  }
+
+  processAll(): void {
+    for (const process of this.#waiting.drain()) process()
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true
+    const latestMs = performance.now() + patientMsMax
+    while (this.#waiting.length > 0) {
+      const nowMs = performance.now()
+      if (nowMs < Math.min(this.#addedMs + quietMs, latestMs)) await delay(quietMs)
+      else await this.#processUntil(nowMs + connectionsTurnMs)
+    }
+    this.#isRunning = false
+  }
+
+  async #processUntil(endMs: number): Promise<void> {
+    for (const process of this.#waiting.drain()) {
+      process()
+      if (performance.now() >= endMs) break
+    }
+    await setImmediate()
+  }
+}
