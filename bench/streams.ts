@@ -1,9 +1,12 @@
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { constants, setPriority } from 'node:os'
+import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import type { Answer } from '../src/answers/answers.ts'
+import { FlagsClient } from '../src/sdk/node.ts'
 import { ask } from '../test/support/cluster/api.ts'
 import { spawnMain, whenReady } from '../test/support/cluster/launch.ts'
 import { metricsOf, sampleOf } from '../test/support/cluster/metrics.ts'
@@ -14,14 +17,19 @@ import { publish, spread, tenth } from './support/report.ts'
  * Measures one node with the maximum number of event streams, each from its own address, and one change per second: the
  * time until all streams have a change, the memory of a stream, and the latency of evaluations meanwhile. Then the time
  * from sending a change until 99 % of the clients have confirmed it, and the latency of evaluations meanwhile. Clients
- * confirm over another open connection, of which some share one, because the streams take half of the file descriptors.
+ * confirm with the request of `FlagsClient` over another open connection. Some share one, for lack of file descriptors.
  * Requires `ulimit -n 20000`. `node bench/streams.ts [--streams 9999] [--changes 20]`
  */
-const goals = { allReceivedMs: 1_000, streamKb: 20, evaluationP99Ms: 20, confirmedMs: 300 }
+const goals = { allReceivedMs: 1_000, streamKb: 20, evaluationP99Ms: 20, confirmedMs: 300, confirmingSlowdown: 2 }
+/** Includes one heartbeat of the streams. */
+const idleMs = 15_000
 /** The number of streams that open concurrently. */
 const batch = 100
-const confirmingMax = 9_000
+/** Each process can open 20,000 files. */
+const confirmingMax = 9_900
 const question = 'event: confirm\ndata: '
+/** All streams read into this buffer, because the clients share the processors with the node. */
+const received = Buffer.alloc(64 * 1024)
 
 const { values } = parseArgs({
   options: { streams: { type: 'string', default: '9999' }, changes: { type: 'string', default: '20' } },
@@ -33,6 +41,12 @@ const node = await whenReady(spawnMain(args))
 process.once('exit', () => process.kill(node.pid, 'SIGKILL'))
 const flag = { type: 'string', variations: { x: 'first' }, enabled: true, fallthrough: { variation: 'x' } }
 await ask(node, 'PUT', '/flags/f', flag)
+const confirmationHead = await recordConfirmation()
+const evaluating = new Worker(new URL('./support/steady-questions.ts', import.meta.url), {
+  workerData: `${node.url}/flags/f/evaluate?user_id=u`,
+})
+// On Linux, this affects only the thread of the clients. Evaluations then wait for the node, and not for a processor.
+setPriority(constants.priority.PRIORITY_BELOW_NORMAL)
 
 /** The value of the current change, and the streams that have not received it yet. */
 let news = 'first'
@@ -46,7 +60,7 @@ for (let opened = 0; opened < streams; opened += batch)
   await Promise.all(Array.from({ length: Math.min(batch, streams - opened) }, (_, i) => openStream(opened + i)))
 const openBytes = await residentBytes()
 
-const evaluating = startEvaluating()
+await takeLatencies()
 const cpuBeforeMs = statsOf(node.pid).cpuMs
 const allReceivedMs: number[] = []
 for (let i = 0; i < changes; i++) {
@@ -60,14 +74,13 @@ for (let i = 0; i < changes; i++) {
   await delay(Math.max(0, 1_000 - (performance.now() - startedMs)))
 }
 const cpuMsPerChange = tenth((statsOf(node.pid).cpuMs - cpuBeforeMs) / changes)
-const evaluationMs = await evaluating.stop()
+const evaluationMs = await takeLatencies()
 
 for (let opened = 0; opened < Math.min(streams, confirmingMax); opened += batch)
   await Promise.all(Array.from({ length: batch }, (_, i) => openConfirming(opened + i)))
-const idle = startEvaluating()
-await delay(5_000)
-const idleEvaluationMs = await idle.stop()
-const evaluatingMeanwhile = startEvaluating()
+await takeLatencies()
+await delay(idleMs)
+const idleEvaluationMs = await takeLatencies()
 const confirmedMs: number[] = []
 for (let i = 0; i < changes; i++) {
   const startedMs = performance.now()
@@ -81,7 +94,7 @@ for (let i = 0; i < changes; i++) {
   // The node answers the confirmations later.
   await delay(2_000)
 }
-const confirmingEvaluationMs = await evaluatingMeanwhile.stop()
+const confirmingEvaluationMs = await takeLatencies()
 const result = {
   streams,
   changes,
@@ -90,6 +103,8 @@ const result = {
   streamKb: tenth((openBytes - emptyBytes) / streams / 1024),
   evaluationMs: spread(evaluationMs),
   confirmedMs: spread(confirmedMs),
+  /** Before V8 has optimized the code for confirmations. */
+  firstConfirmedMs: tenth(confirmedMs[0] ?? Number.NaN),
   idleEvaluationMs: spread(idleEvaluationMs),
   /** While clients confirm. */
   confirmingEvaluationMs: spread(confirmingEvaluationMs),
@@ -101,27 +116,41 @@ const isMet =
   result.allReceivedMs.max < goals.allReceivedMs &&
   result.streamKb < goals.streamKb &&
   result.evaluationMs.p99 < goals.evaluationP99Ms &&
-  result.confirmedMs.p50 < goals.confirmedMs
+  result.confirmedMs.p50 < goals.confirmedMs &&
+  result.confirmingEvaluationMs.p99 <= goals.confirmingSlowdown * result.idleEvaluationMs.p99
 process.exit(isMet ? 0 : 1)
 
-/** Measures evaluations in another thread until `stop`, which returns their latencies. */
-function startEvaluating(): { stop(): Promise<number[]> } {
-  const asking = new Worker(new URL('./support/steady-questions.ts', import.meta.url), {
-    workerData: `${node.url}/flags/f/evaluate?user_id=u`,
-  })
-  return {
-    async stop() {
-      asking.postMessage('stop')
-      const [tookMs] = (await once(asking, 'message')) as [number[]]
-      return tookMs
-    },
-  }
+/** Returns the latencies of the evaluations since the last call. */
+async function takeLatencies(): Promise<number[]> {
+  evaluating.postMessage('report')
+  const [tookMs] = (await once(evaluating, 'message')) as [number[]]
+  return tookMs
 }
 
-/** Opens a connection as a client that has sent a report. */
+/** Returns the request with which `FlagsClient` confirms, up to the length of its body. */
+async function recordConfirmation(): Promise<string> {
+  const recorded = Promise.withResolvers<string>()
+  const proxy = createServer((socket) => {
+    socket.on('data', (bytes: Buffer) => {
+      const [head] = /^POST \/stream.*content-length: /is.exec(bytes.toString('latin1')) ?? []
+      if (head) recorded.resolve(head)
+    })
+    pipeline(socket, connect(Number(new URL(node.url).port), '127.0.0.1'), socket, () => undefined)
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  const client = await FlagsClient.connect({ urls: [`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`] })
+  const asking = setInterval(() => void ask(node, 'GET', '/flags/f/reach'), 100)
+  const head = await recorded.promise
+  clearInterval(asking)
+  await client.close()
+  proxy.close()
+  return head
+}
+
+/** Opens a connection as a client that has sent a report. It sends without delay, as HTTP clients do. */
 async function openConfirming(number: number): Promise<void> {
   const localAddress = `127.2.${number >> 8}.${number & 255}`
-  const socket = connect({ host: '127.0.0.1', port: Number(new URL(node.url).port), localAddress })
+  const socket = connect({ host: '127.0.0.1', port: Number(new URL(node.url).port), localAddress, noDelay: true })
   confirming.push(socket)
   socket.write('GET /health/live HTTP/1.1\r\nHost: node\r\n\r\n')
   await once(socket, 'data')
@@ -129,24 +158,30 @@ async function openConfirming(number: number): Promise<void> {
 }
 
 function confirm(number: number, body: string): void {
-  const head = 'POST /stream HTTP/1.1\r\nHost: node\r\nContent-Type: application/json\r\n'
-  confirming[number % confirming.length]?.write(`${head}Content-Length: ${body.length}\r\n\r\n${body}`)
+  // A shared connection has time for the answer to the other client.
+  const socket = confirming[number] ?? confirming[number - Math.floor(streams / 2)]
+  socket?.write(`${confirmationHead}${body.length}\r\n\r\n${body}`, 'latin1')
 }
 
 /** Opens a stream from an address of its own, because the node limits the streams of an address. */
 async function openStream(number: number): Promise<void> {
   const localAddress = `127.1.${number >> 8}.${number & 255}`
-  const socket = connect({ host: '127.0.0.1', port: Number(new URL(node.url).port), localAddress })
+  const head = Promise.withResolvers<string>()
+  function callback(bytes: number): boolean {
+    const text = received.toString('latin1', 0, bytes)
+    if (text.startsWith('HTTP/')) head.resolve(text)
+    if (waiting.size > 0 && text.includes(news)) waiting.delete(socket)
+    const askedAt = text.indexOf(question)
+    const textAt = askedAt + question.length
+    if (askedAt >= 0) confirm(number, text.slice(textAt, text.indexOf('\n', textAt)))
+    return true
+  }
+  const onread = { buffer: received, callback }
+  const socket = connect({ host: '127.0.0.1', port: Number(new URL(node.url).port), localAddress, onread })
   sockets.push(socket)
   socket.write('GET /stream?definitions=true HTTP/1.1\r\nHost: node\r\nAccept: text/event-stream\r\n\r\n')
-  const [head] = (await once(socket, 'data')) as [Buffer]
-  if (!head.includes(' 200 ')) throw new Error(`stream ${number} is refused: ${head}`)
-  socket.on('data', (chunk: Buffer) => {
-    if (waiting.size > 0 && chunk.includes(news)) waiting.delete(socket)
-    const askedAt = chunk.indexOf(question)
-    const textAt = askedAt + question.length
-    if (askedAt >= 0) confirm(number, chunk.toString('latin1', textAt, chunk.indexOf('\n', textAt)))
-  })
+  const answer = await head.promise
+  if (!answer.includes(' 200 ')) throw new Error(`stream ${number} is refused: ${answer}`)
 }
 
 async function residentBytes(): Promise<number> {

@@ -2,16 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 
 /**
- * Sends evaluations to the node at `workerData` one after another, 10 ms apart, until it receives a message. Then it
- * reports their latencies in milliseconds. It runs in its own thread, so that the work of the benchmark does not delay
+ * Sends evaluations to the node at `workerData` one after another, 10 ms apart. Answers each message with the latencies
+ * since the previous one, in milliseconds. It runs in its own thread, so that the work of the benchmark does not delay
  * it.
  */
 const tookMs: number[] = []
-let stopped = false
-parentPort?.once('message', () => {
-  stopped = true
-})
-while (!stopped) {
+parentPort?.on('message', () => parentPort?.postMessage(tookMs.splice(0)))
+for (;;) {
   const startedMs = performance.now()
   const response = await fetch(workerData as string)
   await response.arrayBuffer()
@@ -19,4 +16,3 @@ while (!stopped) {
   tookMs.push(performance.now() - startedMs)
   await delay(10)
 }
-parentPort?.postMessage(tookMs)
