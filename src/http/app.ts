@@ -126,7 +126,7 @@ function createListener(
   { shortcuts, clients }: { readonly shortcuts: Shortcuts } & Pick<RouteServices, 'clients'>,
 ): Server {
   const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
-  // Thousands of clients confirm a change at once. Checking and answering their requests would take most of the time.
+  // Thousands of clients confirm a change together. Checking and answering their requests would take most of the time.
   function notice(request: Buffer): boolean {
     const confirmed = confirmationIn(request)
     return confirmed !== undefined && clients.answer(confirmed)
