@@ -1,5 +1,5 @@
 const requestStart = Buffer.from('POST /stream')
-const requestEnd = /\r\n\r\n\{"confirm":"([\d.:]+)"\}$/
+const [bodyStart, bodyEnd] = ['\r\n\r\n{"confirm":"', '"}']
 /** More than the longest body that answers a question. */
 const endBytes = 64
 
@@ -10,5 +10,7 @@ const endBytes = 64
  */
 export function confirmationIn(request: Buffer): string | undefined {
   for (let i = 0; i < requestStart.length; i++) if (request[i] !== requestStart[i]) return undefined
-  return requestEnd.exec(request.toString('latin1', request.length - endBytes))?.[1]
+  const end = request.toString('latin1', request.length - endBytes)
+  const bodyAt = end.indexOf(bodyStart)
+  return bodyAt >= 0 && end.endsWith(bodyEnd) ? end.slice(bodyAt + bodyStart.length, -bodyEnd.length) : undefined
 }
