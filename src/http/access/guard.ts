@@ -5,6 +5,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { type Role, roles } from '../../catalog/access/api-keys.ts'
 import { type KeyHolder, KeyView, sees } from '../../catalog/audit-log/key-view.ts'
 import type { Actor, Catalog } from '../../catalog/ports.ts'
+import { addWarning } from '../add-warning.ts'
 import type { App } from '../types.ts'
 import type { Access, RequiredRole } from './access.ts'
 import type { Caller, Callers, Credential } from './callers.ts'
@@ -77,7 +78,7 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
     const id = access.takesKeyId && keyIdOf(request)
     const nowMs = nodeTime.wallMs()
     const key = secret === undefined ? id && keys.find(id, nowMs)?.key : keys.authenticate(secret, nowMs)
-    if (secret !== undefined || key) reply.header('flags-warning', ignoresKeys)
+    if (secret !== undefined || key) addWarning(reply, ignoresKeys)
     if (key) implyScope(request, access, key)
     done()
   }

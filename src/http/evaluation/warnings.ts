@@ -1,6 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { addWarning } from '../add-warning.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { type Selection, selects } from '../views/selection.ts'
@@ -19,10 +20,7 @@ export function warnOfScope(
   warnOfEnvironment(reply, meter, asked, ruleset.environment(namespace, environment))
   // The first flag of a new mesh can follow its clients.
   if (ruleset.isUsed(namespace) || ruleset.namespaces().length === 0) return
-  reply.header(
-    'flags-warning',
-    `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`,
-  )
+  addWarning(reply, `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`)
 }
 
 /**
@@ -36,7 +34,7 @@ export function warnOfEnvironment(reply: FastifyReply, meter: EvaluationMeter, a
   // People also explain flags, and read the header.
   const isProgram = reply.request.routeOptions.config.access?.role === 'evaluate'
   meter.unnamedEnvironments.count({ ...asked, environment: name }, isProgram ? nodeTime.wallMs() : undefined)
-  reply.header('flags-warning', `no flag has the environment ${name || 'of the request'}`)
+  addWarning(reply, `no flag has the environment ${name || 'of the request'}`)
 }
 
 /**
@@ -54,5 +52,5 @@ export function warnOfSelection(
   const flags = ruleset.flags(namespace)
   if (flags.length === 0 || flags.some(({ key }) => isSelected(key))) return
   const names = Object.entries(selection).flatMap(([name, value]) => (value === undefined ? [] : name))
-  reply.header('flags-warning', `no flag matches the ${names.join(' and ')} of the request`)
+  addWarning(reply, `no flag matches the ${names.join(' and ')} of the request`)
 }

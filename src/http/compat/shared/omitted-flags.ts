@@ -1,4 +1,5 @@
 import type { FastifyReply } from 'fastify'
+import { addWarning } from '../../add-warning.ts'
 import type { Scope } from '../../schemas.ts'
 import type { Translation } from './translation-cache.ts'
 
@@ -27,7 +28,7 @@ export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (s
     if (items.size + missing.size > 0) onFetch?.({ namespace, environment })
     if (missing.size === 0) return
     const names = [...missing.keys()].slice(0, namedMax).map(encodeURI).join(', ')
-    reply.header('flags-warning', `this SDK does not support ${missing.size} flags: ${names}`)
+    addWarning(reply, `this SDK does not support ${missing.size} flags: ${names}`)
     const scope = `${namespace}|${environment}`
     if (sent.get(scope) === names) return
     sent.set(scope, names)

@@ -9,6 +9,7 @@ import type { NewGrant } from '../../../catalog/access/grants.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { administeringAll } from '../../access/access.ts'
 import { personIn } from '../../access/credentials.ts'
+import { addWarning } from '../../add-warning.ts'
 import { invalid, missing } from '../../openapi/operation.ts'
 import { ackFields, key, line, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -90,7 +91,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
       checkReviewed(request.body)
       const made = await catalog.grants.create(request.body, authorOptions(request, request.query))
       const warnings = grantWarnings(catalog.ruleset, made, settings.signIn !== undefined)
-      if (warnings.length > 0) reply.header('flags-warning', warnings.join('; '))
+      addWarning(reply, ...warnings)
       return reply.code(201).send(made)
     },
   })

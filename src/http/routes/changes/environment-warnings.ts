@@ -1,5 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import type { Catalog } from '../../../catalog/ports.ts'
+import { addWarning } from '../../add-warning.ts'
 
 interface Place {
   readonly namespace: string
@@ -30,5 +31,5 @@ export function warnOfOthers(
       ? [`this applies to the namespace ${scope}, and not to ${place} in ${others.map(encodeURI).join(', ')}`]
       : []),
   ]
-  if (warnings.length > 0) reply.header('flags-warning', warnings.join('; '))
+  addWarning(reply, ...warnings)
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { KeyPattern } from '../../../catalog/approvals/key-patterns.ts'
 import { administeringAll, readingOverview } from '../../access/access.ts'
+import { addWarning } from '../../add-warning.ts'
 import { invalid } from '../../openapi/operation.ts'
 import { ackFields, key, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -60,7 +61,7 @@ export function keyPatternRoutes(
       const { params, body, query } = request
       const set = await keyPatterns.set(params.namespace, body.pattern, authorOptions(request, query))
       const warnings = patternWarnings(set, ruleset.namespaces())
-      if (warnings.length > 0) reply.header('flags-warning', warnings.join('; '))
+      addWarning(reply, ...warnings)
       return set
     },
   })

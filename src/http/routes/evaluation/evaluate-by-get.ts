@@ -8,6 +8,7 @@ import { parseDigits } from '../../../evaluation/model/values/whole-numbers.ts'
 import { evaluating } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOf } from '../../access/scope.ts'
+import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
 import { getAnswer, isoTime, userWarning } from '../../evaluation/get-answer.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
@@ -78,7 +79,7 @@ function answer(key: string, reply: FastifyReply, query: Query, { catalog, meter
   const scope = scopeOf(query)
   const { context, warning } = contextFromQuery(query)
   reply.header('flags-version', catalog.root())
-  if (warning !== undefined) reply.header('flags-warning', warning)
+  addWarning(reply, warning)
   const nowMs = nodeTime.wallMs()
   const flag = rulesetFor(catalog.ruleset, reply.request.caller).find(scope.namespace, scope.environment, key)
   if (!flag) {
@@ -88,7 +89,7 @@ function answer(key: string, reply: FastifyReply, query: Query, { catalog, meter
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
   const evaluation = flag.evaluate(context, nowMs)
   const withoutUser = userWarning(evaluation)
-  if (withoutUser !== undefined && !reply.hasHeader('flags-warning')) reply.header('flags-warning', withoutUser)
+  if (withoutUser !== undefined && !reply.hasHeader('flags-warning')) addWarning(reply, withoutUser)
   meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(reply.request) })
   const body = getAnswer(flag, evaluation, { userId: context.targetingKey, nowMs })
   return reply.header('content-type', 'application/json; charset=utf-8').send(body)

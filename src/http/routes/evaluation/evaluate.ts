@@ -8,6 +8,7 @@ import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { evaluating } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
+import { addWarning } from '../../add-warning.ts'
 import {
   contextOf,
   evaluateBody,
@@ -80,7 +81,7 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
     schema: { querystring: evaluateQuery, body: evaluateBody },
     handler(request, reply) {
       const warning = subjectWarning(contextOf(request.body))
-      if (warning !== undefined) reply.header('flags-warning', warning)
+      addWarning(reply, warning)
       const options = begin(parts, request.query, reply)
       if (options.isPast) return pastAnswer(catalog, request.body, options)
       return reply.send(evaluate(partsFor(parts, request), request.body, options))

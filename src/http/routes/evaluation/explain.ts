@@ -3,6 +3,7 @@ import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { explaining } from '../../access/access.ts'
 import { scopeOf } from '../../access/scope.ts'
+import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
 import { answerOf, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
@@ -45,7 +46,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       const atMs = at === undefined ? undefined : parsed(instant, at, 'query.at')
       const rules = atMs === undefined ? ruleset : await catalog.rulesetAt({ namespace, key, atMs })
       reply.header('flags-version', catalog.root())
-      if (warning !== undefined) reply.header('flags-warning', warning)
+      addWarning(reply, warning)
       const compiled = rules.find(namespace, environment, key)
       if (!compiled) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
       warnOfEnvironment(reply, meter, scope, compiled.environment)

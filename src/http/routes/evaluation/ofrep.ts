@@ -6,6 +6,7 @@ import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOfRequest } from '../../access/scope.ts'
+import { addWarning } from '../../add-warning.ts'
 import { lacksContext, ofrepContext, ofrepFailure, ofrepSuccess } from '../../evaluation/ofrep-answers.ts'
 import { bulkAnswer, openBulk } from '../../evaluation/ofrep-bulk.ts'
 import { ofrepErrors } from '../../evaluation/ofrep-errors.ts'
@@ -165,7 +166,7 @@ function warn(
 ): void {
   const isBare = lacksContext(reply.request.body)
   const warning = isBare ? 'the body has attributes, but no context' : subjectWarning(context)
-  if (warning !== undefined) reply.header('flags-warning', warning)
+  addWarning(reply, warning)
   warnOfScope(reply, meter, scope, catalog.ruleset)
 }
 

@@ -1,6 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
+import { addWarning } from '../../add-warning.ts'
 import type { NodeView } from '../../ports.ts'
 
 interface Exported {
@@ -34,7 +35,7 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
       : []),
     ...(newer.length > 0 ? [`mode=replace keeps the flags of ${listOf(newer)}, which had none at this time`] : []),
   ]
-  if (warnings.length > 0) reply.header('flags-warning', warnings.join('; '))
+  addWarning(reply, ...warnings)
 }
 
 /** Header values are ASCII. */
