@@ -1,9 +1,21 @@
 import type { FastifyReply } from 'fastify'
 
-export const warningHeader = 'flags-warning'
+const warningHeader = 'flags-warning'
+const separator = '; '
 
-/** Sets the header `Flags-Warning`. Skips undefined. */
+/** Adds warnings to the header `Flags-Warning`, after the earlier ones. Skips undefined and repeated ones. */
 export function addWarning(reply: FastifyReply, ...warnings: readonly (string | undefined)[]): void {
-  const texts = warnings.filter((warning) => warning !== undefined)
-  if (texts.length > 0) reply.header(warningHeader, texts.join('; '))
+  for (const warning of warnings) {
+    if (warning === undefined) continue
+    const text = asciiOf(warning)
+    const earlier = reply.getHeader(warningHeader)
+    if (earlier === undefined) reply.header(warningHeader, text)
+    else if (!`${separator}${earlier}${separator}`.includes(`${separator}${text}${separator}`))
+      reply.header(warningHeader, `${earlier}${separator}${text}`)
+  }
+}
+
+/** Headers contain only ASCII. */
+export function asciiOf(text: string): string {
+  return text.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }

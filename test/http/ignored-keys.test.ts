@@ -41,3 +41,31 @@ test('the client reports that its key has no effect, and gets the values of its 
   expect(client.isEnabled('new-checkout')).toBe(false)
   expect(client.status).toMatchObject({ state: 'ready', error: { code: 'WARNING', message: warning } })
 })
+
+test('a response with several warnings has all of them, and each only once', async () => {
+  const { send } = await startOpenNode()
+  const key = { 'x-api-key': 'unknown' }
+  const warningsOf = async (...request: Parameters<typeof send>) =>
+    String((await send(...request)).headers['flags-warning']).split('; ')
+  const unnamed = 'no flag has the environment prod'
+  expect(await warningsOf('GET', '/flags/new-checkout/evaluate?userid=u&environment=prod', undefined, key)).toEqual([
+    warning,
+    expect.stringContaining('userid'),
+    unnamed,
+  ])
+  expect(await warningsOf('GET', '/ruleset?environment=prod&prefix=nothing')).toEqual([
+    unnamed,
+    expect.stringContaining('no flag matches'),
+  ])
+  expect(await warningsOf('GET', '/ruleset?environment=staging&namespace=shpo')).toEqual([
+    'no flag is in the namespace shpo',
+  ])
+  const repeated = expect.stringContaining('"pattern"')
+  expect(await warningsOf('PUT', '/key-patterns/default', '{"pattern":"^a$","pattern":"^.*$"}', key)).toEqual([
+    warning,
+    repeated,
+  ])
+  const created = await send('POST', '/flags', '{"key":"a","key":"b"}', key)
+  expect(created.json).toMatchObject({ warnings: [{ code: 'NAME_REPEATED' }] })
+  expect(String(created.headers['flags-warning']).split('; ')).toEqual([warning])
+})

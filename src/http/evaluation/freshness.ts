@@ -6,6 +6,7 @@ import { hasVersion } from '../../catalog/visibility/known-version.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { scopeOf } from '../access/scope.ts'
+import { addWarning } from '../add-warning.ts'
 import type { Query } from '../query.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
 import type { App } from '../types.ts'
@@ -103,10 +104,7 @@ export function tellIsolation(app: App, isolated: () => boolean): void {
   /** Only writes have the header `Flags-Replicated`, also if they change nothing at this node. */
   function warnOfWrite({ query }: FastifyRequest, reply: FastifyReply, payload: unknown, done: Sent): void {
     const isDry = (query as { readonly dryRun?: boolean }).dryRun === true
-    if (reply.hasHeader('flags-replicated') && !isDry && isolated()) {
-      const warnings = [reply.getHeader('flags-warning') ?? [], isolatedWrite].flat()
-      reply.header('flags-warning', warnings.join('; '))
-    }
+    if (reply.hasHeader('flags-replicated') && !isDry && isolated()) addWarning(reply, isolatedWrite)
     done(null, payload)
   }
 }

@@ -17,10 +17,11 @@ export function warnOfScope(
   ruleset: Pick<Ruleset, 'environment' | 'isUsed' | 'namespaces'>,
 ): void {
   const { namespace, environment } = asked
-  warnOfEnvironment(reply, meter, asked, ruleset.environment(namespace, environment))
+  const unnamed = countUnnamed(reply, meter, asked, ruleset.environment(namespace, environment))
   // The first flag of a new mesh can follow its clients.
-  if (ruleset.isUsed(namespace) || ruleset.namespaces().length === 0) return
-  addWarning(reply, `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`)
+  if (ruleset.isUsed(namespace) || ruleset.namespaces().length === 0) addWarning(reply, unnamed)
+  // An empty namespace has no environments, so the name of the environment can be correct.
+  else addWarning(reply, `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`)
 }
 
 /**
@@ -29,12 +30,17 @@ export function warnOfScope(
  * few clients read headers.
  */
 export function warnOfEnvironment(reply: FastifyReply, meter: EvaluationMeter, asked: Scope, inForce: string): void {
-  if (asked.environment === inForce) return
+  addWarning(reply, countUnnamed(reply, meter, asked, inForce))
+}
+
+/** Counts a request for an environment that no flag names, and returns its warning. Returns undefined for others. */
+function countUnnamed(reply: FastifyReply, meter: EvaluationMeter, asked: Scope, inForce: string): string | undefined {
+  if (asked.environment === inForce) return undefined
   const name = printable.test(asked.environment) ? asked.environment : ''
   // People also explain flags, and read the header.
   const isProgram = reply.request.routeOptions.config.access?.role === 'evaluate'
   meter.unnamedEnvironments.count({ ...asked, environment: name }, isProgram ? nodeTime.wallMs() : undefined)
-  addWarning(reply, `no flag has the environment ${name || 'of the request'}`)
+  return `no flag has the environment ${name || 'of the request'}`
 }
 
 /**
@@ -47,7 +53,7 @@ export function warnOfSelection(
   namespace: string,
   selection: Selection | undefined,
 ): void {
-  if (!selection || reply.hasHeader('flags-warning')) return
+  if (!selection) return
   const isSelected = selects(ruleset, namespace, selection)
   const flags = ruleset.flags(namespace)
   if (flags.length === 0 || flags.some(({ key }) => isSelected(key))) return

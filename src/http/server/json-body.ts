@@ -1,11 +1,12 @@
 import { isUtf8 } from 'node:buffer'
-import type { FastifyRequest } from 'fastify'
+import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { decodeText } from '../../base/decode-text.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { jsonDepthMax } from '../../base/limits.ts'
 import { findIllFormed, repaired } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+import { addWarning, asciiOf } from '../add-warning.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
 import { accountWith, noteAnswers, readBody } from './read-body.ts'
@@ -17,6 +18,10 @@ const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
 export function acceptJson(app: App, budget: SharedBudget): void {
   app.removeAllContentTypeParsers()
   noteAnswers(app)
+  app.addHook('onRoute', (route) => {
+    if (route.method !== 'GET' && route.config?.access?.role !== 'evaluate')
+      route.onSend = [...[route.onSend ?? []].flat(), warnOfBody]
+  })
   app.addContentTypeParser(jsonMediaType, (request, payload, done) => {
     // The answer does not depend on the body, so the node does not read it.
     if (request.is404) {
@@ -39,25 +44,26 @@ export function acceptJson(app: App, budget: SharedBudget): void {
 /** Receives warnings about a body. */
 type Warn = (warning: string) => void
 
-/** Returns a function that adds a warning to the response, or undefined for evaluations, whose bodies are contexts. */
-function warnerOf({ routeOptions, answer }: FastifyRequest): Warn | undefined {
-  if (routeOptions.config.access?.role === 'evaluate') return undefined
-  return (warning) => answer?.setHeader(warningHeader, asciiOf(warning))
+/** The warning about the body of a request, until its response contains it. */
+const bodyWarnings = new WeakMap<FastifyRequest, string>()
+
+/** Returns a function that notes a warning, or undefined for evaluations, whose bodies are contexts. */
+function warnerOf(request: FastifyRequest): Warn | undefined {
+  if (request.routeOptions.config.access?.role === 'evaluate') return undefined
+  return (warning) => bodyWarnings.set(request, asciiOf(warning))
 }
 
-/** Headers contain only ASCII. */
-function asciiOf(text: string): string {
-  return text.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+/** Returns the warning about a body for the `warnings` of the response, which more people see than the header. */
+export function takeBodyWarnings(request: FastifyRequest): readonly Warning[] {
+  const message = bodyWarnings.get(request)
+  bodyWarnings.delete(request)
+  return message === undefined ? [] : [{ code: 'NAME_REPEATED', path: '', message }]
 }
 
-const warningHeader = 'flags-warning'
-
-/** Moves the warning about a body from the header to the `warnings` of the response, which more people see. */
-export function takeBodyWarnings({ answer }: FastifyRequest): readonly Warning[] {
-  const message = answer?.getHeader(warningHeader)
-  if (message === undefined) return []
-  answer?.removeHeader(warningHeader)
-  return [{ code: 'NAME_REPEATED', path: '', message: String(message) }]
+/** Adds the warning about a body to the header, unless the route has taken it. */
+const warnOfBody: onSendHookHandler = (request, reply, payload, done) => {
+  addWarning(reply, bodyWarnings.get(request))
+  done(null, payload)
 }
 
 function attempt(work: () => unknown, done: (error: Error | null, value?: unknown) => void): void {

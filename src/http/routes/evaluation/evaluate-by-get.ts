@@ -88,8 +88,8 @@ function answer(key: string, reply: FastifyReply, query: Query, { catalog, meter
   }
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
   const evaluation = flag.evaluate(context, nowMs)
-  const withoutUser = userWarning(evaluation)
-  if (withoutUser !== undefined && !reply.hasHeader('flags-warning')) addWarning(reply, withoutUser)
+  // A misspelled parameter is the likely reason for a missing user.
+  if (warning === undefined) addWarning(reply, userWarning(evaluation))
   meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(reply.request) })
   const body = getAnswer(flag, evaluation, { userId: context.targetingKey, nowMs })
   return reply.header('content-type', 'application/json; charset=utf-8').send(body)
