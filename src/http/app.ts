@@ -35,6 +35,7 @@ import { requestIds } from './transport/request-ids.ts'
 import { createTlsIdentity } from './transport/tls-identity.ts'
 import { withoutPrefix } from './transport/url-prefix.ts'
 import type { App } from './types.ts'
+import { warnOfReplication } from './writes/replication-warnings.ts'
 
 /**
  * Creates the HTTP API. `inject` sends a request in process, `listen` opens the port. Closing completes the requests in
@@ -63,6 +64,7 @@ export async function createApp(parts: AppParts): Promise<App> {
     logRequests(app, logger)
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
+    warnOfReplication(app, node)
     noteClients(app, shared.clients)
     await app.register((scope: App) => routesOf(scope, { ...shared, routes }))
   }

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { livePeer } from '../support/in-memory/node-view.ts'
 import { createTestbed } from './testbed.ts'
 
 const bulk = '/ofrep/v1/evaluate/flags'
@@ -37,6 +38,36 @@ test('a write of such a node warns that other nodes do not have it yet', async (
   expect(await warning(true)).toContain('this node has lost its peers')
   const plan = await send('POST', '/import?dryRun=true', { flags: [{ key: 'b' }] })
   expect([plan.status, plan.headers['flags-warning']]).toEqual([200, undefined])
+})
+
+test('every write and export of a node that has lost some of its peers warns of them', async () => {
+  const { send, node } = await createTestbed()
+  // A node that has left, and the former address of a live one, answer no clients.
+  node.members = [livePeer(), livePeer({ state: 'dead' }), livePeer({ id: 'left', state: 'left' })]
+  const created = await send('POST', '/flags', { key: 'a', enabled: true })
+  expect([created.headers['flags-warning'], created.headers['flags-unreachable']]).toEqual([undefined, undefined])
+  node.members.push(livePeer({ id: 'one', state: 'dead' }), livePeer({ id: 'two', state: 'dead' }))
+  const warned = { 'flags-warning': expect.stringContaining('has lost 2 of its peers'), 'flags-unreachable': '2' }
+  const off = await send('PATCH', '/flags/a?ack=all', { enabled: false })
+  expect(off).toMatchObject({ status: 200, headers: { ...warned, 'flags-replicated': '1/1' } })
+  const { id } = (await send('POST', '/keys', { name: 'shop', role: 'read' })).json as { id: string }
+  expect(await send('DELETE', `/keys/${id}`)).toMatchObject({ status: 204, headers: warned })
+  expect((await send('PATCH', '/flags/missing', { enabled: false })).headers).not.toHaveProperty('flags-warning')
+  expect((await send('GET', '/export')).headers['flags-warning']).toContain('has lost 2 of its peers')
+})
+
+test('a write warns if fewer nodes confirm it than it asked for, also one without Flags-Replicated', async () => {
+  const { send, replica } = await createTestbed()
+  replica.pretendPeers(['127.0.0.1:7947', '127.0.0.1:7948'])
+  const warning = 'the change is stored, but only 1 of 3 nodes confirmed it in time'
+  const query = '?ack=majority&timeoutMs=1'
+  expect((await send('POST', '/flags?ack=all', { key: 'a' })).headers).not.toHaveProperty('flags-warning')
+  const peers = replica.peers()
+  replica.pretendPeers([])
+  const silent = vi.spyOn(replica, 'peers').mockReturnValue(peers)
+  onTestFinished(() => silent.mockRestore())
+  expect((await send('PATCH', `/flags/a${query}`, { description: 'x' })).headers['flags-warning']).toBe(warning)
+  expect((await send('POST', `/keys${query}`, { name: 'shop', role: 'read' })).headers['flags-warning']).toBe(warning)
 })
 
 test('an export of such a node warns that it can lack changes, because it can be a backup', async () => {

@@ -82,18 +82,15 @@ export function createDurableWrites({ replica, now, delay }: DurableWritesParts)
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       const stored = disk.wait(ticket.id, bytes)
       // Starts before the disk confirms, because a fast peer can be first.
-      const peers = ack
-        ? awaitPeers(ticket.stamp, ack, peersWanted(ack.ack, alive))
-        : Promise.resolve(new Map<string, number>())
+      const wanted = ack ? peersWanted(ack.ack, alive) : 0
+      const peers = ack ? awaitPeers(ticket.stamp, ack, wanted) : Promise.resolve(new Map<string, number>())
       await stored
       const here = since(now().monotonicMs)
       const spread = peers.then((by): Spread => {
         const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
-        return {
-          stamp: ticket.stamp,
-          replicated: { nodes: 1 + there.length, of: Math.max(alive, 1) },
-          tookMs: { here, peers: Object.fromEntries(there) },
-        }
+        const replicated = { nodes: 1 + there.length, of: Math.max(alive, 1) }
+        if (there.length < wanted) ack?.onTimeout?.(replicated)
+        return { stamp: ticket.stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
       })
       return { stamp: ticket.stamp, spread }
     },

@@ -8,6 +8,8 @@ export type { Actor } from '../audit-log/log-entry.ts'
 export interface AckRequest {
   readonly ack: 'one' | 'majority' | 'all'
   readonly timeoutMs: number
+  /** Receives the confirmations if they are too few after `timeoutMs`. */
+  readonly onTimeout?: (replicated: Spread['replicated']) => void
 }
 
 export interface WriteOptions {

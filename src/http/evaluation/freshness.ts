@@ -6,7 +6,6 @@ import { hasVersion } from '../../catalog/visibility/known-version.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { scopeOf } from '../access/scope.ts'
-import { addWarning } from '../add-warning.ts'
 import type { Query } from '../query.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
 import type { App } from '../types.ts'
@@ -84,34 +83,17 @@ export function honourMinVersion(app: App, freshness: Freshness): void {
   })
 }
 
-/**
- * Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The answers are correct for its root.
- * Writes get a warning, because programs at other nodes still receive the former state.
- */
+/** Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The answers are correct for its root. */
 export function tellIsolation(app: App, isolated: () => boolean): void {
   app.addHook('onRoute', (route) => {
-    if (route.config?.access?.role !== 'evaluate') {
-      if (route.method !== 'GET') route.onSend = [...[route.onSend ?? []].flat(), warnOfWrite]
-      return
-    }
+    if (route.config?.access?.role !== 'evaluate') return
     route.preHandler = [route.preHandler ?? []].flat()
     route.preHandler.push((_request, reply, done) => {
       if (isolated()) reply.header('flags-stale', 'true')
       done()
     })
   })
-
-  /** Only writes have the header `Flags-Replicated`, also if they change nothing at this node. */
-  function warnOfWrite({ query }: FastifyRequest, reply: FastifyReply, payload: unknown, done: Sent): void {
-    const isDry = (query as { readonly dryRun?: boolean }).dryRun === true
-    if (reply.hasHeader('flags-replicated') && !isDry && isolated()) addWarning(reply, isolatedWrite)
-    done(null, payload)
-  }
 }
-
-type Sent = (error: Error | null, payload: unknown) => void
-
-const isolatedWrite = 'this node has lost its peers, which receive its changes when it reaches them again'
 
 /** Waits for the versions in `Flags-Min-Version`. Throws MALFORMED. */
 async function freshen(freshness: Freshness, request: FastifyRequest, reply: FastifyReply): Promise<void> {

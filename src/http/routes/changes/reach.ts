@@ -5,7 +5,8 @@ import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { readingAll } from '../../access/access.ts'
 import { missing } from '../../openapi/operation.ts'
-import type { MeshMember, NodeView } from '../../ports.ts'
+import { otherNodes } from '../../other-nodes.ts'
+import type { MeshMember } from '../../ports.ts'
 import { environment, keyParams, namespace } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { ReachQuestion } from '../../stream/reach.ts'
@@ -54,18 +55,11 @@ export function reachRoute(
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
       const all = await Promise.all([
         reachHere(question).then((answer): Asked => [{ name: node.name, url: node.url, state: 'alive' }, answer]),
-        ...othersOf(node).map((member) => ask(member, question)),
+        ...otherNodes(node).map((member) => ask(member, question)),
       ])
       return { key, namespace, version, ...summaryOf(all) }
     },
   })
-}
-
-/** Returns the other nodes that may answer clients. A node that has changed its address is still listed with both. */
-function othersOf({ id, members }: NodeView): readonly MeshMember[] {
-  const all = members()
-  const living = new Set([id, ...all.filter(({ state }) => state === 'alive').map((one) => one.id)])
-  return all.filter((one) => one.id !== id && one.state !== 'left' && (one.state !== 'dead' || !living.has(one.id)))
 }
 
 function summaryOf(all: readonly Asked[]): Pick<Reach, 'nodes' | 'clients' | 'waitingFor'> {

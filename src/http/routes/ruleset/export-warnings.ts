@@ -2,6 +2,7 @@ import type { FastifyReply } from 'fastify'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { addWarning } from '../../add-warning.ts'
+import { countUnreachable } from '../../other-nodes.ts'
 import type { NodeView } from '../../ports.ts'
 
 interface Exported {
@@ -10,7 +11,7 @@ interface Exported {
   readonly at?: number | undefined
   /** Namespaces without flags and segments at this time. */
   readonly newer: readonly string[]
-  readonly node: Pick<NodeView, 'isolated' | 'notReady'>
+  readonly node: Pick<NodeView, 'id' | 'isolated' | 'members' | 'notReady'>
   readonly catalog: Pick<Catalog, 'ruleset'>
 }
 
@@ -22,12 +23,16 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
     ...(environments ? [`the environments ${listOf(environments)}`] : []),
   ]
   const isLate = node.isolated() || node.notReady() !== null
+  const unreachable = isLate ? 0 : countUnreachable(node)
   const { ruleset } = catalog
   const isMisspelled = namespace !== undefined && !ruleset.isUsed(namespace) && ruleset.namespaces().length > 0
   const warnings = [
     ...(isMisspelled ? [`no flag is in the namespace ${listOf([namespace])}, so check the spelling`] : []),
     ...(isLate
       ? ['the export can lack changes of other nodes, because this one has lost its peers or is not ready']
+      : []),
+    ...(unreachable > 0
+      ? [`the export can lack changes of other nodes, because this one has lost ${unreachable} of its peers`]
       : []),
     ...(own.length > 0 ? [`the export contains only ${own.join(' and ')} of the API key`] : []),
     ...(at !== undefined && at > nodeTime.wallMs()
