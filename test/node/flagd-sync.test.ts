@@ -170,6 +170,8 @@ test('a provider needs a key, and a selector with flags', async () => {
     expect(await fetchAll({ authorization })).toBe(true)
     expect(await fetchAll({ authorization, 'flagd-selector': 'flagSetId=default|default' })).toBe(true)
     expect(await fetchAll({ authorization, 'flagd-selector': 'flagSetId=shop|production' })).toBe(5)
+    expect(await fetchAll({ authorization, 'flagd-selector': 'flagSetId=shpo' })).toBe(5)
+    expect(await fetchAll({ authorization, 'flagd-selector': 'flagSetId=shpo|default' })).toBe(5)
   } finally {
     client.close()
     sync.stop()

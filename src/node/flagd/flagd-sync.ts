@@ -12,6 +12,7 @@ import type { Logger } from 'pino'
 import { flagdMessageBytesMax, flagdStreamsMax } from '../../base/limits.ts'
 import type { CatalogCore } from '../../catalog/catalog.ts'
 import type { Config } from '../../config/config.ts'
+import { unsupported } from '../../http/compat/shared/omitted-flags.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
 import { createTlsIdentity, type Pem } from '../../http/transport/tls-identity.ts'
 import type { App } from '../../http/types.ts'
@@ -107,7 +108,7 @@ class FlagdDefinitions {
     if (response.statusCode !== 200)
       throw new SyncError(codes.get(response.statusCode) ?? internal, response.json().detail)
     // Compares texts, because each stream would otherwise parse all flags.
-    const isEmpty = payload.endsWith('"flags":{}}') && response.headers['flags-warning'] === undefined
+    const isEmpty = payload.endsWith('"flags":{}}') && !String(response.headers['flags-warning']).includes(unsupported)
     const isOther = environment && !payload.startsWith(`{"metadata":${JSON.stringify({ flagSetId: selector })}`)
     // An empty definition would remove all flags from the provider.
     if (selector && (isEmpty || isOther))

@@ -13,6 +13,9 @@ export type ReportOmitted = (
   translation: Pick<Translation<unknown>, 'environment' | 'items' | 'missing'>,
 ) => void
 
+/** The beginning of the warning about omitted flags. */
+export const unsupported = 'this SDK does not support'
+
 /**
  * Reports omitted flags in the header `Flags-Warning`, and with `log` after each change. `onFetch` receives the
  * environment in force.
@@ -28,7 +31,7 @@ export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (s
     if (items.size + missing.size > 0) onFetch?.({ namespace, environment })
     if (missing.size === 0) return
     const names = [...missing.keys()].slice(0, namedMax).map(encodeURI).join(', ')
-    addWarning(reply, `this SDK does not support ${missing.size} flags: ${names}`)
+    addWarning(reply, `${unsupported} ${missing.size} flags: ${names}`)
     const scope = `${namespace}|${environment}`
     if (sent.get(scope) === names) return
     sent.set(scope, names)
