@@ -45,3 +45,14 @@ test('deliveries lists the last messages with their responses, and resend sends 
   env.FLAGS_URL = (await startFakeNode(200, { delivered: true, status: 204 })).url
   expect((await run('webhooks', 'resend', 'a', 'm1')).out).toBe('The receiver responded with 204.\n')
 })
+
+test('a second webhook for a URL is added with a warning if the receiver then gets messages twice', async () => {
+  const { run } = await createMeshToAsk()
+  const { id } = JSON.parse((await run('webhooks', 'add', url, '--json')).out)
+  expect((await run('webhooks', 'add', url, '--event', 'segment.changed')).err).not.toContain('warning')
+  expect((await run('webhooks', 'add', `${url}2`)).err).not.toContain('warning')
+  const again = await run('webhooks', 'add', url.replace('chat', 'CHAT'), '--event', 'flag.changed', 'guard.fired')
+  expect(again).toMatchObject({ code: 0, out: expect.stringMatching(/^whsec_\S+\n$/) })
+  expect(again.err).toContain(`warning: the webhook ${id} already sends flag.changed to this URL`)
+  expect(again.err).not.toContain('token')
+})

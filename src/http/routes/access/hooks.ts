@@ -1,8 +1,9 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { reasonCharactersMax } from '../../../base/limits.ts'
-import { hookEvents, noHook } from '../../../catalog/access/webhooks.ts'
+import { type Hook, hookEvents, noHook } from '../../../catalog/access/webhooks.ts'
 import { administeringAll } from '../../access/access.ts'
+import { addWarning } from '../../add-warning.ts'
 import { missing } from '../../openapi/operation.ts'
 import { ackFields } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -98,6 +99,7 @@ export function hookRoutes(
     schema: { querystring: hooksQuery, body: newHookBody },
     async handler(request, reply) {
       const { hook, secret } = await hooks.create(request.body, authorOptions(request, request.query))
+      addWarning(reply, ...duplicateWarnings(hook, hooks.list()))
       return reply
         .code(201)
         .header('cache-control', 'no-store')
@@ -137,6 +139,16 @@ export function hookRoutes(
       await hooks.remove(request.params.id, authorOptions(request, request.query))
       return reply.code(204).send()
     },
+  })
+}
+
+/** Returns a warning for each other active webhook with the same URL and a common event. The URL can be a secret. */
+function duplicateWarnings(added: Hook, all: readonly Hook[]): readonly string[] {
+  const { href } = new URL(added.url)
+  return all.flatMap(({ id, url, events, disabledAt }) => {
+    const common = events.filter((event) => added.events.includes(event))
+    if (id === added.id || disabledAt !== undefined || common.length === 0 || new URL(url).href !== href) return []
+    return `the webhook ${id} already sends ${common.join(', ')} to this URL, which now gets these messages from both: remove one of them`
   })
 }
 
