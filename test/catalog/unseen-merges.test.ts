@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest'
 import { unseenMerges } from '../../src/catalog/approvals/unseen-merges.ts'
 import { watchMerges } from '../../src/node/telemetry/merge-watch.ts'
-import { createTestMesh, type TestNode } from './testbed.ts'
+import { createTestMesh, idOf, type TestNode } from './testbed.ts'
 
 const approved = { approval: { because: 'reviewed' } } as const
 const inProduction = (settings: object) => ({ environments: { production: settings } })
@@ -15,7 +15,7 @@ async function warnings(one: object, other: object): Promise<readonly unknown[]>
   await first.catalog.protections.set({ namespace: 'default', environment: 'production', approvals: 1 }, first)
   await mesh.converged()
   const warn = vi.fn()
-  for (const { catalog } of mesh.nodes) watchMerges(catalog, { warn })
+  for (const [index, { catalog }] of mesh.nodes.entries()) watchMerges(catalog, { warn }, idOf(index))
   mesh.cut()
   await first.catalog.flags.patch('default', 'checkout', one, { ...first, ...approved })
   await second.catalog.flags.patch('default', 'checkout', other, second)

@@ -84,7 +84,17 @@ function subjectsOf(segment: object | null): object | null {
 
 /** Returns the segments that decide what an environment serves, because a flag refers to them and is not off there. */
 export function segmentsUsedIn(definitions: Definitions, namespace: string, environment: string): ReadonlySet<string> {
-  const named = definitions.flags(namespace).flatMap((flag) => {
+  return segmentsUsedBy(definitions, definitions.flags(namespace), namespace, environment)
+}
+
+/** The same for some flags of the namespace. */
+export function segmentsUsedBy(
+  definitions: Pick<Definitions, 'segment'>,
+  flags: readonly FlagDefinition[],
+  namespace: string,
+  environment: string,
+): ReadonlySet<string> {
+  const named = flags.flatMap((flag) => {
     if (!isOnIn(flag, environment)) return []
     return [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()]
   })

@@ -9,8 +9,9 @@ import { yieldEvery } from '../../http/transport/in-turns.ts'
  * know that an environment is protected or frozen.
  */
 export function watchMerges(
-  catalog: Pick<Catalog, 'approvalCounts' | 'flags' | 'freezes' | 'log' | 'onChange' | 'protections'>,
+  catalog: Pick<Catalog, 'approvalCounts' | 'flags' | 'freezes' | 'log' | 'onChange' | 'protections' | 'ruleset'>,
   logger: Pick<Logger, 'warn'>,
+  nodeId: string,
 ): void {
   catalog.onChange((change) => {
     for (const merge of unseenMerges(catalog, change)) {
@@ -23,7 +24,7 @@ export function watchMerges(
   })
 
   async function reportUnknowing(change: CatalogChange): Promise<void> {
-    for (const place of await yieldEvery(unknowingChanges(catalog, change))) {
+    for (const place of await yieldEvery(unknowingChanges({ ...catalog, nodeId }, change))) {
       catalog.approvalCounts.concurrent++
       logger.warn(place, 'a separated node changed a protected or frozen environment')
     }
