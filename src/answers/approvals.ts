@@ -37,7 +37,7 @@ export const proposal = z
     reason: z.string().optional(),
     createdAt: instant,
     expiresAt: instant,
-    required: z.int().describe('Number of people who must approve it'),
+    required: z.int().describe('Number of people who must approve it. With 0, an open proposal can be applied'),
     environments: z.array(protection),
     opinions: z.array(opinion),
     changes: z.array(plannedChange).describe('With definitions only in the answer for a single proposal'),
@@ -55,5 +55,5 @@ export const protections = z.object({ protections: z.array(storedProtection) })
 
 export const approval = z.union([
   z.object({ proposal: z.string(), by: z.array(person.extend({ comment: z.string().optional() })) }),
-  z.object({ because: z.enum(['emergency', 'reviewed', 'automatic']) }),
+  z.object({ because: z.enum(['emergency', 'reviewed', 'automatic', 'unprotected']) }),
 ])

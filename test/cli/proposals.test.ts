@@ -58,7 +58,12 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   expect((await run('proposals', 'apply', other)).code).toBe(1)
   expect((await run('proposals', 'apply', other, '--emergency', '--reason', 'fire')).out).toBe('Applied.\n')
   expect((await run('history', 'f')).out).toContain('fire (emergency, not approved)')
+  expect((await run('rollout', 'f', '20%')).code).toBe(3)
+  const [, left = ''] = /^(\w{32}) +open +f +/m.exec((await run('proposals', 'list')).out) ?? []
   expect((await run('protect', 'production', '--remove')).code).toBe(0)
+  expect((await run('proposals', 'show', left)).out).toMatch(/^open, .*^needs no approval/ms)
+  expect((await run('proposals', 'apply', left)).out).toBe('Applied.\n')
+  expect((await run('audit')).out).toMatch(/deleted +proposal .* not approved, no longer protected$/m)
   expect((await run('rollout', 'f', '10%')).code).toBe(0)
 })
 

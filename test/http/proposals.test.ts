@@ -4,19 +4,11 @@ import type { NewGrant } from '../../src/catalog/access/grants.ts'
 import { hookEventOf } from '../../src/catalog/access/webhooks.ts'
 import type { LogEntry } from '../../src/catalog/audit-log/log-entry.ts'
 import { adminKey } from './access-keys.ts'
-import { createPeopleTestbed, type PeopleTestbed } from './signed-in.ts'
+import { createNode, newest, proposed, rollout, served } from './protected-node.ts'
+import type { PeopleTestbed } from './signed-in.ts'
 import type { Answer } from './testbed.ts'
 
 const needsApproval = { status: 403, json: { code: 'APPROVAL_REQUIRED' } }
-
-/** Creates a node with the protected environment `production`, and a flag that is on there and off elsewhere. */
-async function createNode(approvals = 1): Promise<PeopleTestbed & { readonly ada: string; readonly bob: string }> {
-  const node = await createPeopleTestbed()
-  const flag = { key: 'checkout', enabled: false, environments: { production: { enabled: true } } }
-  expect(await node.as(adminKey, 'POST', '/flags', flag)).toMatchObject({ status: 201 })
-  expect(await node.as(adminKey, 'PUT', '/protections/production', { approvals })).toMatchObject({ status: 200 })
-  return { ...node, ada: node.session('ada'), bob: node.session('bob') }
-}
 
 /** Returns the token of a CI job with the role `write`. */
 async function jobOf({ catalog, session }: PeopleTestbed, grant: Partial<NewGrant> = {}): Promise<string> {
@@ -24,21 +16,6 @@ async function jobOf({ catalog, session }: PeopleTestbed, grant: Partial<NewGran
   await catalog.grants.create({ claim: 'groups', value: 'main', role: 'write', issuer, ...grant }, { actor })
   return session('job', ['main'], issuer)
 }
-
-const rollout = { environments: { production: { fallthrough: { variation: 'off' } } } }
-
-async function proposed(node: PeopleTestbed, secret: string, patch: object = rollout): Promise<string> {
-  const { status, json } = await node.as(secret, 'PATCH', '/flags/checkout?propose=true', patch)
-  expect([status, json]).toEqual([202, expect.objectContaining({ state: 'open' })])
-  return (json as { id: string }).id
-}
-
-const served = async (node: PeopleTestbed) =>
-  ((await node.as(adminKey, 'GET', '/flags/checkout/evaluate?environment=production')).json as { value: unknown }).value
-
-/** Returns the newest entry of the flag in the audit log. */
-const newest = ({ catalog }: PeopleTestbed) =>
-  catalog.log.query({ namespaces: ['default'], key: 'checkout', limit: 1 }).entries[0]
 
 test('another person approves a proposal, which applies it, and the history names both', async () => {
   const node = await createNode()

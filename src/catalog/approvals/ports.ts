@@ -15,12 +15,13 @@ export interface Person extends Pick<Actor, 'id' | 'name'> {
 export interface ProposalStatus extends Proposal {
   /**
    * `approved`: has all approvals, but is not applied, because they arrived at separated nodes. `outdated`: the flag or
-   * segment has changed since. `declined`: the person who declined it must approve it first.
+   * segment has changed since. `declined`: the person who declined it must approve it first. Without any approval, a
+   * proposal is `open`, also if it requires none.
    */
   readonly state: 'open' | 'approved' | 'declined' | 'outdated'
   /** The protected environments that it affects. */
   readonly environments: readonly Protection[]
-  /** Number of people who must approve it. */
+  /** Number of people who must approve it. 0 if it no longer affects a protected environment. */
   readonly required: number
   /** Oldest first. An opinion counts while the person has the right to make the change. */
   readonly opinions: readonly (Opinion & { readonly counts: boolean })[]
@@ -46,7 +47,8 @@ export interface Proposals {
   /** Stores an opinion. The last required approval applies the proposal. Throws FORBIDDEN and VERSION_MISMATCH. */
   decide(id: string, opinion: NewOpinion, person: Person, options: WriteOptions): Promise<Decided>
   /**
-   * Applies a proposal that has all approvals. `options.approval` replaces them. Throws FORBIDDEN and VERSION_MISMATCH.
+   * Applies a proposal that has all approvals or requires none. `options.approval` replaces them. Throws FORBIDDEN and
+   * VERSION_MISMATCH.
    */
   apply(id: string, options: WriteOptions): Promise<Decided>
   withdraw(id: string, options: WriteOptions): Promise<void>

@@ -48,7 +48,7 @@ export class ProposalReview {
       ? 'outdated'
       : !valid.every(({ agrees }) => agrees)
         ? 'declined'
-        : valid.length >= required
+        : valid.length >= Math.max(required, 1)
           ? 'approved'
           : 'open'
     return { ...proposal, state, environments, required, opinions }

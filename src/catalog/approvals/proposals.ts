@@ -16,7 +16,7 @@ import { withoutProvenance } from '../model/resource-model.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import type { DurableWrites } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
-import type { WriteOptions } from '../writes/write-options.ts'
+import type { WriteApproval, WriteOptions } from '../writes/write-options.ts'
 import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
 import {
   type Opinion,
@@ -80,6 +80,8 @@ export function createProposals(parts: ProposalsParts): Proposals {
         const valid = status.opinions.filter(({ counts }) => counts)
         if (options.approval) return store.apply(status, options.approval, options)
         if (state === 'approved') return store.apply(status, approvalOf(status, valid), options)
+        if (state === 'open' && required === 0)
+          return store.apply(status, undefined, { ...options, reason: options.reason ?? status.reason })
         const why = state === 'declined' ? 'was declined' : `has ${valid.length} of ${required} approvals`
         throw new FlagsError('FORBIDDEN', `The proposal ${why}. Nothing was changed.`)
       }),
@@ -145,8 +147,11 @@ class ProposalStore {
     return { status: await this.#review.statusOf(this.existing(id)) }
   }
 
-  /** Writes the changes, and deletes the proposal and its opinions, in one step. */
-  async apply(status: ProposalStatus, approval: Approval, options: WriteOptions): Promise<Decided> {
+  /**
+   * Writes the changes, and deletes the proposal and its opinions, in one step. Without `approval`, they are an
+   * ordinary write of the caller, which a protection or freeze rejects.
+   */
+  async apply(status: ProposalStatus, approval: WriteApproval | undefined, options: WriteOptions): Promise<Decided> {
     const { id, stamp, author, from, reason, changes, segments } = status
     const revisions = changes.map((change): Revision => {
       const { kind, namespace, key } = change
@@ -158,8 +163,10 @@ class ProposalStore {
       return { kind: 'segment', namespace, key, revise: () => this.#review.checkSegments(status) }
     })
     // A caller who can write without approval is responsible for the change.
-    const authored = 'by' in approval ? { actor: { ...author, from }, reason } : {}
-    const entry = this.#entryOf({ id, before: stamp, change: 'deleted', after: null, approval }, options)
+    const authored = approval && 'by' in approval ? { actor: { ...author, from }, reason } : {}
+    // Without `approval`, the entry would be that of a withdrawal.
+    const ending = { id, before: stamp, change: 'deleted', after: null, approval: approval ?? unprotected } as const
+    const entry = this.#entryOf(ending, options)
     const written = await this.#parts.changeSeveral([...revisions, ...unchanged], {
       ...{ ...options, ...authored, approval, change: 'updated' },
       also: [...this.#records.removal(id), entry],
@@ -186,7 +193,9 @@ class ProposalStore {
   }
 }
 
-function approvalOf({ id }: Proposal, opinions: readonly Pick<Opinion, 'by' | 'comment'>[]): Approval {
+const unprotected: Approval = { because: 'unprotected' }
+
+function approvalOf({ id }: Proposal, opinions: readonly Pick<Opinion, 'by' | 'comment'>[]): WriteApproval {
   return { proposal: id, by: opinions.map(({ by, comment }) => ({ ...by, comment })) }
 }
 

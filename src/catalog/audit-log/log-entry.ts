@@ -28,6 +28,8 @@ export type Approval =
     }
   /** `reviewed`: a key whose changes are reviewed elsewhere. `automatic`: a guard or bandit of an approved rollout. */
   | { readonly because: 'emergency' | 'reviewed' | 'automatic' }
+  /** Only in the entry of a proposal that was applied when it required no approval. */
+  | { readonly because: 'unprotected' }
 
 /** Kinds of resources in the audit log. */
 export const resourceKinds = [

@@ -12,6 +12,9 @@ export interface AckRequest {
   readonly onTimeout?: (replicated: Spread['replicated']) => void
 }
 
+/** The approvals that allow a write. */
+export type WriteApproval = Exclude<Approval, { readonly because: 'unprotected' }>
+
 export interface WriteOptions {
   readonly actor: Actor
   /** The access of the actor. A write outside of it throws FORBIDDEN, and stores nothing. */
@@ -25,7 +28,7 @@ export interface WriteOptions {
   readonly ifNoneMatch?: string
   readonly reason?: string
   /** Why the write may change protected environments. Without it, such a write throws ApprovalRequired. */
-  readonly approval?: Approval
+  readonly approval?: WriteApproval | undefined
   /** Part of the log messages of all nodes that receive the write. */
   readonly requestId?: string
   readonly ack?: AckRequest

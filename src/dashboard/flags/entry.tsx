@@ -107,6 +107,8 @@ export function Who({ entry: { actor, node, reason, at, conflict, approval } }: 
 function approvalText(approval: NonNullable<AuditEntry['approval']>): string {
   const { approvedBy, because } = texts.proposals
   if (!('by' in approval)) return because[approval.because]
+  // The key sees no names, or an earlier release applied a proposal without approvals.
+  if (approval.by.length === 0) return texts.proposals.fromProposal
   return approvedBy(approval.by.map(({ name, comment }) => isolated(name) + (comment ? ` “${isolated(comment)}”` : '')))
 }
 

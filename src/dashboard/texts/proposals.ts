@@ -8,6 +8,7 @@ export const proposalsTexts = {
     strip: (author: string) => `Proposed by ${author}:`,
     required: (count: number) => `Changes require ${counted(count, 'approval')}`,
     waiting: (count: number) => `waiting for ${counted(count, 'approval')}`,
+    notRequired: 'No approval required',
     groups: { mine: 'Waiting for you', own: 'Your proposals', others: 'Others' },
     passed: (effect: string) => `The planned time has passed. After the approval, ${effect} immediately.`,
     planned: (time: string, effect: string) => `On ${time}, ${effect}.`,
@@ -56,8 +57,14 @@ export const proposalsTexts = {
     closedAt: (state: string, time: string) => `${state} on ${time}`,
     closedHeading: 'This proposal is closed',
     closedText: 'It was applied or withdrawn, or it has expired. The audit log lists applied changes.',
+    fromProposal: 'from a proposal',
     approvedBy: (names: readonly string[]) => `approved by ${listed(names)}`,
-    because: { emergency: 'emergency, not approved', reviewed: 'reviewed elsewhere', automatic: 'automatic' },
+    because: {
+      emergency: 'emergency, not approved',
+      reviewed: 'reviewed elsewhere',
+      automatic: 'automatic',
+      unprotected: 'not approved, no longer protected',
+    },
   },
 
   protection: {

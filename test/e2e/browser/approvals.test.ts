@@ -141,3 +141,16 @@ test('a proposed switch keeps the unsaved changes of the flag', async () => {
   await ada.getByRole('button', { name: 'Review' }).click()
   expect(await ada.locator('ins').allTextContents()).toEqual(['"web"'])
 })
+
+test('a proposal whose protection was removed can be applied, and the page calls nothing approved', async () => {
+  await mesh.call(0, 'PUT', '/protections/production', { approvals: 1 })
+  const flag = { key: 'released', environments: { production: { enabled: true } } }
+  const { id } = (await mesh.call(0, 'POST', '/flags?propose=true', flag)) as { id: string }
+  await mesh.call(0, 'DELETE', '/protections/production')
+  const bob = await signedIn('bob', `/ui/proposals/${id}`)
+  await bob.getByText('No approval required').waitFor()
+  expect(await bob.getByRole('main').innerText()).not.toMatch(/approved/i)
+  await bob.getByRole('button', { name: 'Apply', exact: true }).click()
+  await bob.getByRole('main').getByText('Applied', { exact: true }).waitFor()
+  expect(await bob.getByRole('main').innerText()).not.toMatch(/approved/i)
+})

@@ -159,7 +159,9 @@ function describeProposal(proposal: Proposal): string {
       changes: changes.map(complete),
       warnings,
     }),
-    `needs ${required === 1 ? '1 approval' : `${required} approvals`}\n`,
+    required === 0
+      ? 'needs no approval, because it no longer affects a protected environment\n'
+      : `needs ${required === 1 ? '1 approval' : `${required} approvals`}\n`,
     ...said,
   ].join('')
 }

@@ -51,7 +51,7 @@ export function ClosedProposal({ id }: { readonly id: string }) {
           )}
           {entries
             .toReversed()
-            .filter((one) => one !== created && (one.change === 'updated' || (one.approval && 'by' in one.approval)))
+            .filter((one) => one !== created && (one.change === 'updated' || isLastApproval(one)))
             .map((one) => (
               <Opinion
                 key={one.version}
@@ -68,6 +68,11 @@ export function ClosedProposal({ id }: { readonly id: string }) {
       </Card>
     </div>
   )
+}
+
+/** Returns whether the person who applied a proposal has approved it. Others can apply it too. */
+function isLastApproval({ actor, approval }: AuditEntry): boolean {
+  return approval !== undefined && 'by' in approval && approval.by.some(({ id }) => id === actor.id)
 }
 
 /** The applied changes, each with an Undo button. */

@@ -43,7 +43,7 @@ export function ProposalsOf({ flagKey }: { readonly flagKey: string }) {
         <p key={proposal.id} class="strip">
           <bdi>{t.strip(proposal.author.name)}</bdi> <ProposedChange proposal={proposal} />
           {proposal.state === 'open' ? (
-            <span class="quiet">{t.waiting(missingApprovals(proposal))}</span>
+            <span class="quiet">{proposal.required === 0 ? t.notRequired : t.waiting(missingApprovals(proposal))}</span>
           ) : (
             <StateBadge state={proposal.state} />
           )}

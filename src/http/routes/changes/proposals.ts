@@ -4,6 +4,7 @@ import { FlagsError } from '../../../base/errors.ts'
 import type { Decided, Person, ProposalStatus } from '../../../catalog/approvals/ports.ts'
 import { type Access, overviewing, watchingNode } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
+import { addWarning } from '../../add-warning.ts'
 import { invalid } from '../../openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
 import type { App } from '../../types.ts'
@@ -117,15 +118,19 @@ function endingRoutes(app: App, parts: ProposalAnswerParts): void {
       access: deciding,
       operation: {
         tag: 'Approvals',
-        summary: 'Apply an approved proposal, or any in an emergency',
+        summary: 'Apply a proposal that needs no further approval, or any in an emergency',
         refusals,
         answers: { 200: 'proposal' },
       },
     },
     schema: { params: idParams, querystring: applyQuery },
-    async handler(request) {
+    async handler(request, reply) {
       const { id } = await visible(request, parts)
-      return answerOf(request, parts, await proposals.apply(id, optionsOf(request)))
+      const decided = await proposals.apply(id, optionsOf(request))
+      const { state, required } = decided.status
+      if (state === 'open' && required === 0)
+        addWarning(reply, 'nobody approved the proposal, which no longer affects a protected environment')
+      return answerOf(request, parts, decided)
     },
   })
 

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { approvalsMax } from '../../../base/limits.ts'
 import { administeringAll, readingOverview } from '../../access/access.ts'
+import { addWarning } from '../../add-warning.ts'
 import { invalid } from '../../openapi/operation.ts'
 import { ackFields, key, namespace, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -9,6 +10,7 @@ import type { HttpSettings } from '../../transport/limits.ts'
 import type { App } from '../../types.ts'
 import { authorOptions } from '../../writes/writing.ts'
 import { warnOfOthers } from './environment-warnings.ts'
+import { watchProposals } from './watch-proposals.ts'
 
 const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
@@ -23,7 +25,7 @@ const params = z.object({ environment: key })
 /** Adds `/protections`, the environments whose changes require approval. */
 export function protectionRoutes(
   app: App,
-  { catalog: { protections, ruleset }, settings }: Pick<RouteServices, 'catalog' | 'settings'>,
+  { catalog: { proposals, protections, ruleset }, settings }: Pick<RouteServices, 'catalog' | 'settings'>,
 ): void {
   app.route({
     method: 'GET',
@@ -65,8 +67,10 @@ export function protectionRoutes(
       checkPeople(settings)
       const { environment } = request.params
       const wanted = { namespace: request.query.namespace, environment, approvals: request.body.approvals }
+      const released = await watchProposals(proposals)
       const protection = await protections.set(wanted, authorOptions(request, request.query))
       warnOfOthers(reply, ruleset, wanted, protections.list())
+      addWarning(reply, await released())
       return protection
     },
   })
@@ -86,7 +90,9 @@ export function protectionRoutes(
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
       const { namespace } = request.query
+      const released = await watchProposals(proposals)
       await protections.remove(namespace, request.params.environment, authorOptions(request, request.query))
+      addWarning(reply, await released())
       return reply.code(204).send()
     },
   })
