@@ -87,14 +87,31 @@ export interface Options {
   readonly credentials?: RequestCredentials
   /** True for requests that continue after the user has left the page. */
   readonly keepalive?: boolean
+  /** Warnings that a preview has shown. The page does not repeat them after the write. */
+  readonly reviewed?: readonly Fault[] | undefined
 }
 
-/** Sends a request to the node. Throws Problem for error responses, and TypeError without a response. */
+/** The warnings of the last write, until the user closes them. */
+export const writeWarnings = signal<readonly Fault[]>([])
+/** Requests that change no data, or whose screens show the warnings themselves. */
+const withOwnWarnings = /^\/(?:whatif|evaluate|sign-in|proposals|protections|keys$)/
+
+/**
+ * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError
+ * without a response.
+ */
 export async function ask<T>(path: string, options: Options = {}): Promise<Answer<T>> {
   const response = await send(path, options)
   const text = await response.text()
   const body = (text === '' ? undefined : parseJson(text)) as T
-  return { status: response.status, body, headers: response.headers }
+  const answer = { status: response.status, body, headers: response.headers }
+  const { method = 'GET', query, reviewed = [] } = options
+  // 202 is a proposal.
+  if (method !== 'GET' && query?.dryRun !== 'true' && answer.status !== 202 && !withOwnWarnings.test(path)) {
+    const known = new Set(reviewed.map(({ message }) => message))
+    writeWarnings.value = warningsOf(answer).filter(({ message }) => !known.has(message))
+  }
+  return answer
 }
 
 /** Returns the warnings in the body and in the header of a response. */

@@ -15,7 +15,7 @@ export function faultWords({ path, message }: InputFault): string {
   return place === '' ? capitalized(said) : `${place}: ${said}`
 }
 
-/** Warnings after a message, which is visible for some seconds. */
+/** Warnings after a message, which covers a part of the page. */
 const warningsMax = 3
 
 /** Adds warnings to a message, and the number of further ones. */

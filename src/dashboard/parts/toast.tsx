@@ -1,4 +1,6 @@
 import type { TargetedEvent } from 'preact'
+import { writeWarnings } from '../api/client.ts'
+import { withWarnings } from '../changes/fault-words.ts'
 import { members } from '../state/mesh.ts'
 import { hide, keep, letGo, toast } from '../state/toast.ts'
 import { arrivalText, type Travel } from '../state/travel.ts'
@@ -13,6 +15,7 @@ export function ToastPlace() {
   }
   return (
     <div class="toasts" role="status" onMouseEnter={keep} onMouseLeave={leave} onFocusIn={keep} onFocusOut={leave}>
+      <Warnings />
       {shown && (
         <div class={shown.isBad ? 'toast bad' : 'toast'}>
           {shown.travel && <Arrived travel={shown.travel} />}
@@ -40,6 +43,22 @@ export function ToastPlace() {
           </button>
         </div>
       )}
+    </div>
+  )
+}
+
+/** Shows the warnings of the last write. They stay longer than its message, because the user may have to act. */
+function Warnings() {
+  if (writeWarnings.value.length === 0) return null
+  const close = () => {
+    writeWarnings.value = []
+  }
+  return (
+    <div class="toast warn">
+      <span>{withWarnings(texts.savedWithWarnings, writeWarnings.value)}</span>
+      <button type="button" class="u" onClick={close}>
+        {texts.close}
+      </button>
     </div>
   )
 }

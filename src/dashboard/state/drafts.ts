@@ -124,6 +124,8 @@ function removeSaved(saved: Flag, base: Flag): void {
 export async function saveDraft({ base, mine }: Draft, reason: string): Promise<void> {
   const query = { namespace: base.namespace, reason }
   const onProposed = () => removeSaved(mine, base)
+  // The user can save before the verdict on the last edit arrives.
+  const reviewed = verdict.peek()?.warnings
   const patch = createMergePatch(base, mine) as object
   const dependents = renamedIn({ base, mine })
   if (dependents.length > 0) {
@@ -135,14 +137,14 @@ export async function saveDraft({ base, mine }: Draft, reason: string): Promise<
       .sort()
       .at(-1)
     const headers = { 'if-match': `"${version}"` }
-    await write(base.key, '/flags', { method: 'PATCH', body: patches, headers, query, onProposed })
+    await write(base.key, '/flags', { method: 'PATCH', body: patches, headers, query, onProposed, reviewed })
     const written = await get<Flag>(pathOf('flags', base.key), { namespace: base.namespace })
     takeWritten(written)
     removeSaved(mine, written)
     return
   }
   const headers = { 'if-match': `"${base.version}"` }
-  removeSaved(mine, await patchFlag(base.key, patch, { headers, query, onProposed }))
+  removeSaved(mine, await patchFlag(base.key, patch, { headers, query, onProposed, reviewed }))
 }
 
 /** Returns the flags that require a variation which the draft renames, before and after the new name. */

@@ -1,4 +1,3 @@
-import type { Fault } from '../api/client.ts'
 import type { Member, MeshView } from '../api/types.ts'
 import { texts } from '../texts.ts'
 import { members, mesh, standingOf } from './mesh.ts'
@@ -11,8 +10,6 @@ export interface Travel {
   readonly version: string
   /** Milliseconds until the write was on disk, by the address of the node. `here` is the connected one. */
   readonly tookMs: Readonly<Record<string, number>>
-  /** Likely mistakes in the write. */
-  readonly warnings: readonly Fault[]
   /** Number of live nodes. */
   readonly of: number
   /** The last state of the mesh before the write, which does not include it. */

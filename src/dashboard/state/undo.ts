@@ -1,6 +1,5 @@
 import { type Fault, Problem } from '../api/client.ts'
 import type { AuditEntry } from '../api/types.ts'
-import { withWarnings } from '../changes/fault-words.ts'
 import { changeWords } from '../changes/lines.ts'
 import { exactTime } from '../parts/format.ts'
 import { taskTexts } from '../task-texts.ts'
@@ -34,15 +33,9 @@ export function redo(entry: AuditEntry): Promise<void> {
   return undoWrite({ version, namespace, kind, key, again: true }, reason, t.doneAgain(key))
 }
 
-interface WrittenOptions extends Pick<Toast, 'explain'> {
-  /** The user has seen the warnings before the write. */
-  readonly isReviewed?: true
-}
-
-/** Shows the result of the last write with its warnings, its progress and an Undo button. */
-export function showWritten(done: string, { isReviewed, ...more }: WrittenOptions = {}): void {
+/** Shows the result of the last write with its progress and an Undo button. */
+export function showWritten(text: string, more: Pick<Toast, 'explain'> = {}): void {
   const travel = lastWrite.peek()
-  const text = withWarnings(done, (!isReviewed && travel?.warnings) || [])
   const undo = travel && (() => void undoWrite({ version: travel.version }))
   show({ text, travel, undo, ...more })
 }

@@ -4,6 +4,7 @@ export const commonTexts = {
   toContent: 'Skip to content',
   cancel: 'Cancel',
   close: 'Close',
+  savedWithWarnings: 'Saved with warnings',
   edit: 'Edit',
   moreActions: 'More actions',
   noJson: (fault: string) => `Invalid JSON: ${fault}`,

@@ -165,7 +165,7 @@ test('the schedule of a flag without an off variation gives the percentage to it
   })
 })
 
-test('a new flag with texts needs different values', async () => {
+test('a new flag with texts needs different values, and the page shows the warnings about a new flag', async () => {
   const page = await mesh.open(0, '/ui/flags')
   await page.getByRole('button', { name: 'New flag' }).first().click()
   const dialog = page.getByRole('dialog')
@@ -177,6 +177,19 @@ test('a new flag with texts needs different values', async () => {
   await create.click()
   await page.getByRole('heading', { name: 'greeting' }).waitFor()
   expect(await mesh.call(0, 'GET', '/flags/greeting')).toMatchObject({ variations: { on: 'Hello', off: '' } })
+
+  await mesh.call(0, 'GET', '/export?format=flagd')
+  await page.goBack()
+  await page.getByRole('button', { name: 'New flag' }).first().click()
+  await dialog.getByLabel('Key').fill('sizes')
+  await dialog.getByLabel('Type').selectOption('json')
+  await dialog.getByLabel('Value').first().fill('[1]')
+  await create.click()
+  await page.getByRole('heading', { name: 'sizes' }).waitFor()
+  const warning = page.getByRole('status').getByText(/^Saved with warnings.*does not reach the SDKs of flagd/)
+  await warning.waitFor()
+  await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
+  await warning.waitFor({ state: 'detached' })
 })
 
 test('a switch names the schedule that it ends', async () => {

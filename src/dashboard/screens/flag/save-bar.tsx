@@ -51,7 +51,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
     setProblem(undefined)
     try {
       await saveDraft(draft, reason)
-      showWritten(summaryOf(draft), { isReviewed: true })
+      showWritten(summaryOf(draft))
     } catch (error) {
       setProblem(error as Error)
     } finally {
