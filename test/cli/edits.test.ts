@@ -142,3 +142,11 @@ test('rules have numbers, with which they can be removed', async () => {
   for (const none of ['2', '0', 'pro']) expect((await run('rule', 'remove', 'f', none)).code).toBe(1)
   expect((await run('rule', 'list', 'f', '--json')).out).toContain('"team"')
 })
+
+test('rollout says that its percentage applies to the users whom the coverage includes', async () => {
+  const { run } = await createNodeToAsk()
+  await run('create', 'f', '--on')
+  await run('rollout', 'f', '50')
+  await run('set', 'f', 'fallthrough.rollout.coverage=2000')
+  expect((await run('rollout', 'f', '50')).out).toBe('f serves on to 50 % of the included 20 % of users.\n')
+})

@@ -177,3 +177,36 @@ test('rollouts at the same time all come through, one after the other', async ()
   const answers = await Promise.all([1, 2, 3].map((percentage) => send('POST', '/flags/a/rollout', { percentage })))
   expect(answers.map((answer) => answer.status)).toEqual([200, 200, 200])
 })
+
+const halves = ['on', 'off'].map((variation) => ({ variation, weight: 5_000 }))
+const covered = { enabled: true, fallthrough: { rollout: { coverage: 2_000, weights: halves } } }
+const removed = { code: 'COVERAGE_REMOVED', message: expect.stringContaining('all users instead of 20 %') }
+const smaller = (share: string) => ({ code: 'ROLLOUT_SMALLER', message: expect.stringContaining(share) })
+const at = '2099-01-01T00:00:00Z'
+
+test.for([
+  ['PATCH', '/flags/a', { rolloutPercentage: 50 }, [removed]],
+  ['PATCH', '/flags', { a: { rolloutPercentage: 50 } }, [removed]],
+  ['POST', '/flags/a/rollout', { percentage: 50, environment: 'qa' }, [removed]],
+  ['POST', '/flags/a/rollout', { percentage: 30 }, [smaller('6 % of the users, not to 30 %')]],
+  ['POST', '/flags/a/rollout', { percentage: 100 }, [smaller('20 % of the users, not to 100 %')]],
+  ['POST', '/flags/a/rollout', { percentage: 80, at }, [smaller('16 % of the users, not to 80 %')]],
+  ['POST', '/flags/a/rollout', { percentage: 0 }, []],
+  ['PATCH', '/flags/a', { description: 'new' }, []],
+] as const)('%s %s with %j says what becomes of the coverage', async ([method, path, body, expected]) => {
+  const { send } = await createTestbed()
+  await send('PUT', '/flags/a', covered)
+  const { warnings = [] } = (await send(method, path, body)).json as { warnings?: { path: string }[] }
+  expect(warnings.filter(({ path }) => path.endsWith('.coverage'))).toMatchObject(expected)
+})
+
+test('a later step in an environment keeps the coverage and the curve that it inherits', async () => {
+  const { send } = await createTestbed()
+  const schedule = [{ at: '2098-01-01T00:00:00Z', weights: halves }]
+  const rollout = { ...covered.fallthrough.rollout, curve: 'linear', schedule }
+  await send('PUT', '/flags/a', { enabled: true, fallthrough: { rollout } })
+  const { json } = await send('POST', '/flags/a/rollout', { percentage: 80, at, environment: 'qa' })
+  expect((json as Flag).environments?.qa?.fallthrough).toMatchObject({
+    rollout: { ...rollout, schedule: [...schedule, { at }] },
+  })
+})

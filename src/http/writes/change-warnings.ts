@@ -8,6 +8,7 @@ import type { Existing } from '../../evaluation/compile/check/check-references.t
 import { scheduleWarnings } from '../../evaluation/compile/time/schedule-warnings.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { coverageWarnings } from '../../evaluation/model/warnings/coverage-warnings.ts'
 import { newWarnings } from '../../evaluation/model/warnings/warning.ts'
 import {
   type Others,
@@ -63,6 +64,11 @@ export function createWarner({ catalog: { ruleset }, outcomes, ofClients }: Warn
     return [{ code: 'EXPERIMENT_RESTARTED', path: 'experiment', message }]
   }
 
+  const ofRollouts: Warn<FlagDefinition> = (flag, view, former) => [
+    ...ofRestart(flag, view, former),
+    ...(former ? coverageWarnings(view.flag(former), view.flag(flag)) : []),
+  ]
+
   const ofTurnOff: Warn<FlagDefinition> = (flag, view, former) =>
     former ? turnOffWarnings(ruleset, view, { before: former, after: flag }) : []
 
@@ -70,7 +76,7 @@ export function createWarner({ catalog: { ruleset }, outcomes, ofClients }: Warn
     const found = [...brokenByAll(ruleset, changes, view)]
     // Each search for dependents reads all flags.
     const ofChange: Warn<FlagDefinition> = (...change) =>
-      changes.length > searchesMax ? ofRestart(...change) : [...ofRestart(...change), ...ofTurnOff(...change)]
+      changes.length > searchesMax ? ofRollouts(...change) : [...ofRollouts(...change), ...ofTurnOff(...change)]
     const result = resultOf(ruleset, changes)
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
@@ -101,7 +107,7 @@ export function createWarner({ catalog: { ruleset }, outcomes, ofClients }: Warn
   return {
     ofFlag: (flag, view, former) => [
       ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset),
-      ...ofRestart(flag, view, former),
+      ...ofRollouts(flag, view, former),
       ...ofTurnOff(flag, view, former),
     ],
     ofChanges: (changes, view) => yieldEvery(steps(changes, view)),

@@ -14,6 +14,7 @@ import {
   withPercentage,
 } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { inEnvironment } from '../views/environment-view.ts'
 
 export interface RolloutRequest {
@@ -66,7 +67,10 @@ function withStep(held: Serve | undefined, next: Serve, at: string): object {
   const former = held && 'rollout' in held ? held.rollout : undefined
   const steps = (former?.schedule ?? []).filter((step) => Date.parse(step.at) !== Date.parse(at))
   const schedule = [...steps, { at, weights }].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at))
-  return { variation: null, rollout: { ...rollout, weights: former?.weights ?? allTo(held, weights), schedule } }
+  // An environment that inherits the rollout gets a copy, which must serve the same until the new step.
+  const { coverage, curve } = former ?? {}
+  const current = { ...withoutUndefined({ coverage, curve }), weights: former?.weights ?? allTo(held, weights) }
+  return { variation: null, rollout: { ...rollout, ...current, schedule } }
 }
 
 /** Returns weights that serve the variation in force to all, in the order of the next ones. */

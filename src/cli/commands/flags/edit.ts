@@ -94,11 +94,15 @@ export function addEditCommands(program: Command, start: Start): void {
 /** Names what a rollout splits, and what users without it get. */
 function splitText(flag: FlagDefinition, environment = 'default'): string {
   const { fallthrough } = settingsIn(flag, environment).targeting
-  const { bucketBy = 'targetingKey', weights } =
-    fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : { weights: [] }
-  if (bucketBy === 'targetingKey') return 'users'
+  const {
+    bucketBy = 'targetingKey',
+    weights,
+    coverage = bucketsCount,
+  } = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : { weights: [] }
+  const covered = coverage === bucketsCount ? '' : `the included ${toPercent(coverage)} % of `
+  if (bucketBy === 'targetingKey') return `${covered}users`
   const attribute = [bucketBy].flat().join(' or ')
-  return `the values of ${attribute} (users without one get ${weights.at(-1)?.variation})`
+  return `${covered}the values of ${attribute} (users without one get ${weights.at(-1)?.variation})`
 }
 
 function rolloutSteps(flag: FlagDefinition, environment = 'default'): readonly ScheduleStep[] {

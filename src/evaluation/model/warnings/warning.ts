@@ -24,6 +24,8 @@ export type WarningCode =
   | 'NEVER_HOLDS'
   /** Fewer subjects than the weights suggest. */
   | 'ROLLOUT_SMALLER'
+  /** A rollout that included only a part of the subjects now includes all. */
+  | 'COVERAGE_REMOVED'
   /** Another share of the subjects than the weight, because the hash of another server has few parts. */
   | 'ROLLOUT_ROUNDED'
   /** Less than 1 % of the subjects, which can be a mistyped fraction. */

@@ -15,6 +15,7 @@ import { bucketsCount } from '../names.ts'
 import { toBasisPoints, toPercent } from '../values/percentage.ts'
 import { areSimilar } from '../values/similar-names.ts'
 import { joinPath } from '../values/well-formed.ts'
+import { rolloutWarning } from './coverage-warnings.ts'
 import { unservedVariations } from './unserved-variations.ts'
 import { attributeWarnings, userWarnings, valueWarnings } from './value-warnings.ts'
 import type { Warning } from './warning.ts'
@@ -207,18 +208,6 @@ function partsWarning({ algorithm = 'flags', buckets, weights }: Rollout, at: st
     return [{ code: 'ROLLOUT_ROUNDED', path: `${at}.weights`, message }]
   }
   return []
-}
-
-/** Coverage and weights multiply: 50 % of 20 % is 10 %. */
-function rolloutWarning({ coverage = bucketsCount, weights }: Rollout, at: string): Warning[] {
-  const [first] = weights
-  const split = weights.filter(({ weight }) => weight > 0).length > 1
-  if (coverage === bucketsCount || !split || !first) return []
-  const message =
-    coverage === 0
-      ? 'the rollout includes no users, because its coverage is 0'
-      : `"${first.variation}" goes to ${toPercent((first.weight * coverage) / bucketsCount)} % of the users, not to ${toPercent(first.weight)} %, because the rollout includes only ${toPercent(coverage)} % of them`
-  return [{ code: 'ROLLOUT_SMALLER', path: `${at}.coverage`, message }]
 }
 
 function prerequisiteWarnings(
