@@ -149,7 +149,8 @@ test('a large import that is interrupted says what the mesh has, and how to cont
   expect(err).toContain('Nothing else was imported.')
 })
 
-test('the dry run of a large import counts each flag once', async () => {
-  const { code, out, written } = await importLarge(() => false, '--dry-run', '--json')
+test('the dry run of a large import counts each flag once, and says that it takes several writes', async () => {
+  const { code, out, err, written } = await importLarge(() => false, '--dry-run', '--json')
+  expect(err).toContain('It takes 2, each of which writes all or nothing.')
   expect([code, written, JSON.parse(out)]).toMatchObject([0, [], { flags: { created: 20_001 } }])
 })

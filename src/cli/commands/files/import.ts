@@ -62,7 +62,7 @@ export function addImportCommand(program: Command, start: Start, env: NodeJS.Pro
   const command = program
     .command('import')
     .argument('[file]', 'document in JSON or YAML; - is standard input')
-    .description('import flags and segments; writes all or none')
+    .description('import flags and segments; writes all or none, up to 20,000 at a time')
     .addOption(
       new Option(
         '--mode <mode>',
@@ -134,7 +134,7 @@ async function importAll(session: Session, document: Document, options: ImportOp
     throw new CommandError('The document is too large for --mode replace: import it without, into an empty mesh.')
   const post = (part: ImportDocument, dryRun: boolean) =>
     postImport(session, { content: JSON.stringify(part), contentType: 'application/json' }, { ...options, dryRun })
-  return options.dryRun ? planParts(parts, post) : writeParts(parts, post, session.terminal)
+  return options.dryRun ? planParts(parts, post, session.terminal) : writeParts(parts, post, session.terminal)
 }
 
 async function postImport(

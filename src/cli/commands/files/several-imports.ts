@@ -12,7 +12,8 @@ export interface Imported {
 type Post = (document: ImportDocument, dryRun: boolean) => Promise<Imported>
 
 /** Returns what an import of all parts would change. Throws RefusedError if a node would reject one of them. */
-export async function planParts(parts: readonly ImportPart[], post: Post): Promise<ImportReport> {
+export async function planParts(parts: readonly ImportPart[], post: Post, terminal: Terminal): Promise<ImportReport> {
+  if (parts.length > 1) terminal.err(`${describeSplit(parts)}\n`)
   const reports: ImportReport[] = []
   for (const part of parts) {
     const { report } = await checked(part, post)
@@ -31,7 +32,7 @@ export async function writeParts(parts: readonly ImportPart[], post: Post, termi
   const isSplit = parts.length > 1
   const total = parts.reduce((sum, part) => sum + sizeOf(part), 0)
   if (isSplit) {
-    say(`The document is too large for one import. It takes ${parts.length}, each of which writes all or nothing.`)
+    say(describeSplit(parts))
     for (const part of parts) await checked(part, post)
   }
   const reports: ImportReport[] = []
@@ -50,6 +51,10 @@ export async function writeParts(parts: readonly ImportPart[], post: Post, termi
     }
   }
   return reports.reduce(sumOf)
+}
+
+function describeSplit(parts: readonly ImportPart[]): string {
+  return `The document is too large for one import. It takes ${parts.length}, each of which writes all or nothing.`
 }
 
 /** Says what the mesh has after a failure, and how to continue or return. */
