@@ -105,7 +105,9 @@ export class Follower {
         return { what: 'blocked', retryAfterMs: tooLargeMs }
       }
       if (isUseless(failure, aliveSinceMs)) return { what: 'blocked', retryAfterMs: failure.retryAfterMs }
-      if (aliveSinceMs === undefined || isAboutMore(failure)) return this.#failed(failure)
+      // Other failures are only the end of a stream, which is normal.
+      if (aliveSinceMs === undefined || failure.code === 'REFUSED' || isUnreadable(failure))
+        return this.#failed(failure)
     }
     if (isHidden()) return { what: 'hidden' }
     this.#parts.onLost()
@@ -126,11 +128,6 @@ export class Follower {
 
 function isUnreadable({ code }: FlagsClientError): boolean {
   return code === 'MALFORMED' || code === 'NEWER_FORMAT'
-}
-
-/** True if the failure is more than the end of a stream, which is normal. */
-function isAboutMore(failure: FlagsClientError): boolean {
-  return failure.code === 'REFUSED' || isUnreadable(failure)
 }
 
 /** True if the node may work without streams: the stream delivered nothing, or the node has no capacity for it. */

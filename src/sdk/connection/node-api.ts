@@ -28,7 +28,7 @@ const eventCharactersMax = 1024 * 1024
 
 export interface NodeApiOptions {
   readonly requestedScope: Partial<Scope>
-  readonly apiKey: string | undefined
+  readonly apiKey?: string | undefined
   readonly fetch: typeof fetch
   /** True if the client also uses nodes that other nodes name. */
   readonly discover: boolean
