@@ -1,5 +1,5 @@
 import { serversOnly } from '../evaluation/model/available-to.ts'
-import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
+import type { Evaluation, EvaluationContext, FlagDefinition, SegmentDefinition } from '../evaluation/model/model.ts'
 import type { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'
 import type { Reporter } from './reports/reporter.ts'
@@ -51,6 +51,11 @@ export interface AnswerSource {
   /** True if there is a ruleset or a snapshot to answer from. */
   readonly hasRuleset: boolean
   find(key: string): Answering | undefined
+  /** Returns the flags and segments with their rules. Missing if a node evaluates them. */
+  definitions?(): {
+    readonly flags: readonly FlagDefinition[]
+    readonly segments?: readonly SegmentDefinition[] | undefined
+  }
   /** Sorted. */
   keys(): string[]
   /** The wall clock for schedules. */

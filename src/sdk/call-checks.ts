@@ -1,5 +1,7 @@
 import { subjectWarning } from '../evaluation/model/intended-names.ts'
 import type { Evaluation, EvaluationContext } from '../evaluation/model/model.ts'
+import type { AnswerSource } from './answer-source.ts'
+import { createAttributeCheck } from './attribute-check.ts'
 
 interface Answer extends Pick<Evaluation, 'subjectMissing'> {
   readonly value: unknown
@@ -20,10 +22,12 @@ export function printMistakes(
     /** The only user of a client whose flags a node evaluates. */
     readonly context?: EvaluationContext
   },
+  source: AnswerSource,
   valueOr: (value: unknown, fallback: unknown) => unknown,
 ): void {
   const evaluate = client.evaluate.bind(client)
   const printed = new Set<string>()
+  const checkAttributes = createAttributeCheck(source, (text) => print(text, () => text))
 
   function print(mistake: string, text: () => string): void {
     if (printed.has(mistake) || printed.size === mistakesMax) return
@@ -47,6 +51,7 @@ export function printMistakes(
           () =>
             `RemoteFlagsClient ignores the user "${asked}" of a call. Use setContext, or FlagsClient for many users.`,
         )
+      checkAttributes(client.context ?? context)
     } catch {}
   }
 

@@ -113,7 +113,7 @@ export class RemoteSession extends Connection implements AnswerSource {
           this.#take(answers, response.headers.get('etag'))
           if (sent !== context) assignments?.store(sent, answers.flags)
           this.#saved = { ...answers, of: this.#identity(), at: Date.now() }
-          this.save()
+          this.cache?.changed()
         }
       }
       this.warn(response.headers.get('flags-warning') ?? undefined)
@@ -152,7 +152,15 @@ function answersIn({ format, flags, root, takenAt }: Snapshot): KnownAnswers {
   return { flags: answers, metadata: { version: root }, at: takenAt }
 }
 
-function flagOf({ variant, value, reason = 'ERROR', errorCode, errorDetails, metadata = {} }: RemoteAnswer): Answering {
+/** OFREP omits the value of a variation that is null. */
+function flagOf({
+  variant,
+  value = variant && null,
+  reason = 'ERROR',
+  errorCode,
+  errorDetails,
+  metadata = {},
+}: RemoteAnswer): Answering {
   const { version, ruleId, ...others } = metadata
   const failure = errorCode && { errorCode, errorDetails }
   return answering({ value, variation: variant, reason, ...(ruleId && { ruleId }), ...failure }, version, others)

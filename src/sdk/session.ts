@@ -53,6 +53,10 @@ export class Session extends Connection implements AnswerSource {
     return this.#ruleset.keys()
   }
 
+  definitions(): Pick<RulesetDocument, 'flags' | 'segments'> {
+    return this.#ruleset.definitions()
+  }
+
   override async start(): Promise<void> {
     await this.#startFromWhatIsThere()
     await super.start()
@@ -110,7 +114,7 @@ export class Session extends Connection implements AnswerSource {
 
   async #takeNew(document: RulesetDocument): Promise<void> {
     await this.#take(document)
-    this.save()
+    this.cache?.changed()
   }
 
   async #take(document: RulesetDocument): Promise<void> {

@@ -75,6 +75,45 @@ test('a client names each call without the intended effect once', async () => {
   ])
 })
 
+const misread = [
+  'Rules cannot read the Set in the attribute roles. Use an array or a plain object.',
+  'Rules cannot read the Map in the attribute device.labels. Use an array or a plain object.',
+  'The attribute createdAt looks like seconds, but before and after read milliseconds. Use a Date, or multiply it by 1000.',
+]
+const unusual = {
+  targetingKey: '1750000000',
+  roles: new Set(['admin']),
+  device: { labels: new Map([['os', 'ios']]), seenAt: new Date(), empty: {} },
+  createdAt: 1_750_000_000,
+}
+
+test('a client names a Set, a Map and seconds that a rule reads as milliseconds, also after many calls', async () => {
+  const rule = (attribute: string, op: 'after' | 'gt') => ({
+    if: { attribute, op, values: [1_700_000_000_000] },
+    serve: { variation: 'on' },
+  })
+  const rules = [rule('createdAt', 'after'), rule('paidAt', 'gt'), rule('seen', 'after')]
+  const connect = async () => {
+    const client = await FlagsClient.connect({ bootstrap: { flags: [{ key: 'a', enabled: true, rules }] } })
+    const circular: Record<string, unknown> = { paidAt: 1_750_000_000, seen: 1_750_000_000_000 }
+    circular.self = circular
+    client.isEnabled('a', circular)
+    for (let calls = 0; calls < 2_000; calls++) client.isEnabled('a', calls < 1_500 ? {} : unusual)
+    return client
+  }
+  expect(await printed(connect)).toEqual(misread)
+})
+
+test('a client whose flags a node evaluates names them in the context of its user', async () => {
+  const connect = async () => {
+    const bootstrap = { ...answer, flags: { a: { value: true, variation: 'on', reason: 'STATIC' as const } } }
+    const client = await RemoteFlagsClient.connect({ urls, fetch, context: unusual, bootstrap })
+    client.isEnabled('a')
+    return client
+  }
+  expect(await printed(connect)).toEqual(misread)
+})
+
 test('a client names the overrides without an effect', async () => {
   const bootstrap = { flags: [{ key: 'a' }, { key: 'b' }] }
   const connect = (environment: string) => () =>

@@ -79,6 +79,59 @@ test('a Date in the context matches the same rules in the process and at a node'
   }
 })
 
+test('both clients return the fallback for the value null, as a node does, and null without one', async () => {
+  const { url, send } = await startTestbed()
+  const flag = { type: 'json', variations: { none: null }, enabled: true, fallthrough: { variation: 'none' } }
+  await send('PUT', '/flags/layout', flag)
+  for (const client of [await connect({ urls: [url] }), await connectRemote({ urls: [url] })]) {
+    expect(client.getValue('layout', context, { columns: 2 })).toEqual({ columns: 2 })
+    expect(client.getValue('layout', context)).toBeNull()
+    expect(client.evaluate('layout', context)).toEqual({ value: null, variation: 'none', reason: 'STATIC' })
+  }
+})
+
+test('ids as numbers, bigints and objects with toJSON match the same rules in the process and at a node', async () => {
+  const { url, send } = await startTestbed()
+  const onIf = (attribute: string, op: string) => ({
+    enabled: true,
+    rules: [{ if: { attribute, op, values: ['5'] }, serve: { variation: 'on' } }],
+    fallthrough: { variation: 'off' },
+  })
+  const weights = [
+    { variation: 'off', weight: 1 },
+    { variation: 'on', weight: 9_999 },
+  ]
+  const documents = [
+    { key: 'user', ...onIf('targetingKey', 'in') },
+    { key: 'groups', ...onIf('groups', 'arrayContainsAny') },
+    { key: 'company', ...onIf('company', 'arrayContainsAll') },
+    { key: 'split', enabled: true, fallthrough: { rollout: { bucketBy: 'company', weights } } },
+  ]
+  await send('POST', '/import', { flags: documents })
+  const local = await connect({ urls: [url] })
+  const objectId = { toJSON: () => '5' }
+  for (const [targetingKey, id] of [
+    [5, 5n],
+    [objectId, objectId],
+  ]) {
+    const asked = { targetingKey: targetingKey as never, groups: [id], company: id }
+    const remote = await connectRemote({ urls: [url], context: asked })
+    expect(remote.keys().map((key) => remote.isEnabled(key))).toEqual([true, true, true, true])
+    for (const key of remote.keys()) expect(local.evaluate(key, asked), key).toEqual(remote.evaluate(key))
+  }
+})
+
+test('the OpenFeature provider passes a Set as a list and a Map as an object', async () => {
+  const { url, send } = await startTestbed()
+  const all = ['roles', 'device.os'].map((attribute) => ({ attribute, op: 'in', values: ['a'] }))
+  const rules = [{ if: { all }, serve: { variation: 'on' } }]
+  await send('POST', '/flags', { key: 'both', enabled: true, rules, fallthrough: { variation: 'off' } })
+  const provider = new FlagsMeshWebProvider(await connectRemote({ urls: [url] }))
+  await provider.initialize({ roles: new Set(['a']), device: new Map([['os', 'a']]) } as never)
+  expect(provider.resolveBooleanEvaluation('both', false, {}).value).toBe(true)
+  await provider.onClose()
+})
+
 test('a remote client with a bigint in its context follows changes', async () => {
   const { url, send } = await startNode()
   const client = await connectRemote({ urls: [url], context: { ...context, account: 9_007_199_254_740_993n } })

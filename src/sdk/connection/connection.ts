@@ -84,11 +84,6 @@ export abstract class Connection {
     }
   }
 
-  /** Saves the content soon. */
-  protected save(): void {
-    this.cache?.changed()
-  }
-
   /** Applies the changes that an event contains. Returns false if it does not contain them. */
   protected async apply(_change: Readonly<Record<string, unknown>>): Promise<boolean> {
     return false
@@ -162,7 +157,7 @@ export abstract class Connection {
   }
 
   #apiUntil(signal: AbortSignal): NodeApi {
-    return new NodeApi({ ...this.#settings, apiKey: this.#settings.apiKey, clock: this.#clock, signal })
+    return new NodeApi({ ...this.#settings, clock: this.#clock, signal })
   }
 
   #follow(): Promise<void> {

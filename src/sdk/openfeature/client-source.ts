@@ -143,10 +143,16 @@ export class ClientSource {
 function carry(context: EvaluationContext): EvaluationContext | undefined {
   if (!Object.values(context).some((value) => typeof value === 'object' && value !== null)) return context
   try {
-    return JSON.parse(JSON.stringify(context, digitsOf))
+    return JSON.parse(JSON.stringify(context, asJson))
   } catch {
     return undefined
   }
+}
+
+/** JSON would contain a Set or a Map as an empty object, before the client can warn of it. */
+function asJson(name: string, value: unknown): unknown {
+  if (value instanceof Set) return [...value]
+  return value instanceof Map ? Object.fromEntries(value) : digitsOf(name, value)
 }
 
 function failed<Value>(

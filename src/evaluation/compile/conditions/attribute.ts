@@ -9,6 +9,7 @@ export type Read = (context: EvaluationContext) => unknown
  * objects (`device.os`). Paths do not enter lists. Ignores inherited properties such as `constructor` and `__proto__`.
  */
 export function compileAttribute(name: string): Read {
+  if (name === 'targetingKey') return readTargetingKey
   if (name in Object.prototype) return (context) => (Object.hasOwn(context, name) ? context[name] : undefined)
   // A plain property read is several times faster, and safe for names that are not inherited.
   if (!name.includes('.')) return (context) => context[name]
@@ -23,6 +24,21 @@ export function compileAttribute(name: string): Read {
     }
     return value
   }
+}
+
+/** Nodes receive the key of a user as text, also if a program has it as a number or an object. */
+function readTargetingKey({ targetingKey }: EvaluationContext): unknown {
+  if (typeof targetingKey === 'string') return targetingKey
+  return typeof targetingKey === 'number' ? String(targetingKey) : asSent(targetingKey)
+}
+
+/**
+ * Returns what a request contains for a `bigint`, a Date or another value with `toJSON`. Programs that evaluate
+ * themselves get the same result.
+ */
+export function asSent(value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value)
+  return isObject(value) && typeof value.toJSON === 'function' ? value.toJSON() : value
 }
 
 /** Compiles the subject of a rollout: the first of the attributes with a value. */
@@ -49,7 +65,7 @@ export function compileSubject(
  */
 export function subjectText(value: unknown): string | undefined {
   if (typeof value === 'string') return value === '' ? undefined : value
-  return typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint'
-    ? String(value)
-    : undefined
+  const sent = asSent(value)
+  const isScalar = typeof sent === 'string' || typeof sent === 'number' || typeof sent === 'boolean'
+  return isScalar && sent !== '' ? String(sent) : undefined
 }

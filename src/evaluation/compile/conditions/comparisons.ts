@@ -3,6 +3,7 @@ import type { Json } from '../../model/model.ts'
 import { parseRelativeTime } from '../../model/relative-time.ts'
 import { type Compare, type Compile, CompileError } from '../compilation.ts'
 import { spendItemSteps } from '../deciding.ts'
+import { asSent } from './attribute.ts'
 import {
   counts,
   each,
@@ -32,15 +33,6 @@ function anyItem(actual: unknown, holds: (item: unknown) => boolean, stepsAnItem
   spendItemSteps(actual.length * stepsAnItem)
   for (const item of actual) if (holds(asSent(item))) return true
   return false
-}
-
-/**
- * Returns what a request contains for a `bigint`, a Date or another value with `toJSON`. Programs that evaluate
- * themselves get the same result.
- */
-function asSent(value: unknown): unknown {
-  if (typeof value === 'bigint') return String(value)
-  return isObject(value) && typeof value.toJSON === 'function' ? value.toJSON() : value
 }
 
 /** Tests the values. Most conditions have only one, and a direct call is several times faster. */
@@ -167,7 +159,8 @@ function toMoment(value: Json): { readonly ms: number; readonly isRelative: bool
 /** A single value counts as a list with one item, because query strings do not distinguish the two. */
 function itemsOf(actual: unknown): readonly unknown[] | undefined {
   if (Array.isArray(actual)) return actual
-  return actual === undefined || typeof actual === 'object' ? undefined : [actual]
+  const sent = asSent(actual)
+  return sent === undefined || typeof sent === 'object' ? undefined : [sent]
 }
 
 export function arrayContains(
@@ -180,11 +173,17 @@ export function arrayContains(
       const items = itemsOf(actual)
       if (!items) return false
       spendItemSteps(items.length)
-      const held = new Set(caseInsensitive ? items.map(fold) : items)
-      if (typed) addReadings(held, items)
+      // A copy of each list would slow down the usual ones.
+      const sent = items.some(isConverted) ? items.map(asSent) : items
+      const held = new Set(caseInsensitive ? sent.map(fold) : sent)
+      if (typed) addReadings(held, sent)
       return holds((value) => held.has(value), wanted)
     }
   }
+}
+
+function isConverted(item: unknown): boolean {
+  return typeof item === 'object' || typeof item === 'bigint'
 }
 
 /**
