@@ -175,7 +175,10 @@ export function arrayContains(
       spendItemSteps(items.length)
       // A copy of each list would slow down the usual ones.
       const sent = items.some(isConverted) ? items.map(asSent) : items
-      const held = new Set(caseInsensitive ? sent.map(fold) : sent)
+      const compared = caseInsensitive ? sent.map(fold) : sent
+      // Up to four searches take less time than building a set.
+      if (!typed && wanted.length <= 4) return holds((value) => compared.includes(value), wanted)
+      const held = new Set(compared)
       if (typed) addReadings(held, sent)
       return holds((value) => held.has(value), wanted)
     }
