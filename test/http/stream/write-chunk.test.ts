@@ -1,5 +1,7 @@
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener, request } from 'node:http'
+import https from 'node:https'
 import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -33,6 +35,22 @@ test('clients of HTTP/1.1 and 1.0 receive small and large data in the order in w
   const older = connect(port, '127.0.0.1').setEncoding('utf8')
   older.write('GET / HTTP/1.0\r\n\r\n')
   expect((await text(older)).split('\r\n\r\n')[1]).toBe(whole)
+})
+
+test('a client of HTTPS receives the data encrypted', async () => {
+  const [cert, key] = ['cert', 'key'].map((kind) =>
+    readFileSync(new URL(`../fixtures/first.${kind}.pem`, import.meta.url)),
+  )
+  const server = https.createServer({ cert, key }, async (_request, response) => {
+    await new Promise((written) => response.write('greeting', written))
+    writeChunk(response, Buffer.from(' secret'), '?', ignore)
+    response.end()
+  })
+  onTestFinished(() => void server.close().closeAllConnections())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.address() as AddressInfo
+  const [response] = await once(https.get({ port, host: '127.0.0.1', rejectUnauthorized: false }), 'response')
+  expect(await text(response)).toBe('greeting secret?')
 })
 
 test('a client that reads late receives all data, and the writer learns when it has left', async () => {
