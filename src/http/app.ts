@@ -8,6 +8,7 @@ import { guard } from './access/guard.ts'
 import { allRoutes, firstRoutes } from './all-routes.ts'
 import { honourMinVersion, tellIsolation } from './evaluation/freshness.ts'
 import { errorsBeforeRouting } from './evaluation/ofrep-errors.ts'
+import { noticeConfirmations } from './fast-path/confirmations.ts'
 import { addShortcuts, Shortcuts } from './fast-path/shortcuts.ts'
 import { allowWorkers } from './fast-path/worker-api.ts'
 import { LateRoutes } from './late-routes.ts'
@@ -24,7 +25,6 @@ import { logRequests } from './server/request-log.ts'
 import { zodValidator } from './server/zod-validator.ts'
 import type { RouteServices } from './services.ts'
 import { type AppParts, createSharedParts } from './shared-parts.ts'
-import { confirmationIn } from './stream/confirmation-in.ts'
 import { noteClients } from './stream/note-clients.ts'
 import { answerNodes } from './stream/reach.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
@@ -82,7 +82,7 @@ export async function createApp(parts: AppParts): Promise<App> {
   app.setErrorHandler(problemHandler(logError))
   answerNodes(app, shared.reachHere)
   app.decorate('clients', shared.clients)
-  allowWorkers(app, { callers, meter, cuts, countHot: times.addHot })
+  allowWorkers(app, { callers, meter, cuts, clients: shared.clients, countHot: times.addHot })
   await addRoutes(app, firstRoutes)
   allowDraining(app)
   closeGracefully(app, shared.stop)
@@ -128,11 +128,7 @@ function createListener(
   { shortcuts, clients }: { readonly shortcuts: Shortcuts } & Pick<RouteServices, 'clients'>,
 ): Server {
   const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
-  // Thousands of clients confirm a change together. Checking and answering their requests would take most of the time.
-  function notice(request: Buffer): boolean {
-    const confirmed = confirmationIn(request)
-    return confirmed !== undefined && clients.answer(confirmed)
-  }
+  const notice = noticeConfirmations(clients)
   return events
     ? createHttpServer(withEvents(shortcuts.before(handler), events), identity, cuts)
     : createHttpServer(shortcuts.before(handler), identity, cuts, { answer: shortcuts.answerWhole, notice })

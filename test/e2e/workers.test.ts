@@ -1,6 +1,7 @@
 import { Agent, request } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
+import { FlagsClient } from '../../src/sdk/index.ts'
 import type { NodeProcess } from '../support/cluster/launch.ts'
 import { startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { until } from '../support/cluster/until.ts'
@@ -139,6 +140,18 @@ test('bodies of every kind pass through, and one that is rejected early gets its
   expect((await fetch(`${node.url}/flags/pieces`, { method: 'HEAD' })).status).toBe(200)
   expect((await fetch(`${node.url}/flags/pieces`, { method: 'DELETE' })).status).toBe(204)
   expect((await fetch(`${node.url}/flags`, { method: 'OPTIONS' })).status).toBe(405)
+})
+
+test('clients confirm a change through workers', async () => {
+  const clients = await Promise.all(times(6).map(() => FlagsClient.connect({ urls: [node.url] })))
+  onTestFinished(() => Promise.all(clients.map((client) => client.close())).then())
+  for (const enabled of [true, false]) {
+    await ask(node, '/flags/confirmed', { method: 'PUT', body: { enabled } })
+    await expect
+      .poll(async () => (await ask(node, '/flags/confirmed/reach')).json)
+      .toMatchObject({ clients: { total: 6, confirmed: 6 } })
+    expect(clients.map((client) => client.isEnabled('confirmed'))).toEqual(clients.map(() => enabled))
+  }
 })
 
 test('a stream goes through a worker, and the node ends while it is open', async () => {

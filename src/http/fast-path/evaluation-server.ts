@@ -7,6 +7,7 @@ import { answerBrokenRequest } from '../server/errors.ts'
 import { type ConnectionCuts, createHttpServer } from '../transport/http-server.ts'
 import type { TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
+import { noticeConfirmations, usualConfirmation } from './confirmations.ts'
 import { proxyTo } from './proxy-to.ts'
 import { Shortcuts } from './shortcuts.ts'
 import { type OfrepUsualParts, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './usual-answers.ts'
@@ -24,9 +25,11 @@ export interface EvaluationServerParts extends Omit<OfrepUsualParts, 'streamToke
   readonly logger: Logger
   readonly cuts: ConnectionCuts
   readonly countRequest: (seconds: number) => void
+  /** Passes the confirmation of a client to the main thread. */
+  readonly confirm: (text: string) => void
 }
 
-/** Creates a server that answers common evaluations and proxies all other requests. */
+/** Creates a server that answers common evaluations and confirmations, and proxies all other requests. */
 export function createEvaluationServer(parts: EvaluationServerParts): {
   readonly server: Server
   readonly endStreams: () => void
@@ -44,11 +47,18 @@ export function createEvaluationServer(parts: EvaluationServerParts): {
   shortcuts.add({ ...post, url, access: evaluatingOfrep, shortcut: usualOfrepBulk(ofrep) })
   shortcuts.add({ ...post, url: '/evaluate', access: evaluating, shortcut: usualPost(usual) })
   shortcuts.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, shortcut: usualGet(usual) })
+  function answer(text: string): boolean {
+    parts.confirm(text)
+    return true
+  }
+  const confirmation = usualConfirmation({ clients: { answer }, headersForPages: parts.headersForPages })
+  shortcuts.add({ ...post, url: '/stream', access: evaluating, shortcut: confirmation })
   const onward = proxyTo(socketPath, (request) => {
     const secret = secretOf(request)
     if (secret !== undefined) keys?.learn(secret)
   })
   const identity = tls && createTlsIdentity(tls, logger)
-  const server = createHttpServer(shortcuts.before(onward.listener), identity, cuts, { answer: shortcuts.answerWhole })
+  const whole = { answer: shortcuts.answerWhole, notice: noticeConfirmations({ answer }) }
+  const server = createHttpServer(shortcuts.before(onward.listener), identity, cuts, whole)
   return { server: server.on('clientError', answerBrokenRequest), endStreams: onward.endStreams }
 }

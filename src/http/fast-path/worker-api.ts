@@ -2,6 +2,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import type { Caller, Callers } from '../access/callers.ts'
 import type { CountedEvaluation, EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { CountedFlag } from '../metering/flag-tally.ts'
+import type { ConnectedClients } from '../stream/clients.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { App } from '../types.ts'
 
@@ -17,6 +18,8 @@ export interface WorkerApi {
   holderOf(secret: string): KeyHolder | null
   /** Adds the counts of a worker since its last call. */
   count(answered: Answered): void
+  /** Counts the confirmations that clients have sent to a worker. */
+  confirm(texts: readonly string[]): void
 }
 
 export interface KeyHolder {
@@ -49,12 +52,13 @@ interface WorkerDeskParts {
   readonly callers: Callers | undefined
   readonly meter: Pick<EvaluationMeter, 'add'>
   readonly cuts: ConnectionCuts
+  readonly clients: Pick<ConnectedClients, 'answer'>
   readonly countHot: (requests: number, seconds: number) => void
 }
 
 const hourMs = 3_600_000
 
-export function allowWorkers(app: App, { callers, meter, cuts, countHot }: WorkerDeskParts): void {
+export function allowWorkers(app: App, { callers, meter, cuts, clients, countHot }: WorkerDeskParts): void {
   app.decorate('workers', {
     holderOf(secret) {
       const nowMs = nodeTime.wallMs()
@@ -71,6 +75,9 @@ export function allowWorkers(app: App, { callers, meter, cuts, countHot }: Worke
       cuts.pipelined += more.pipelined
       for (const { flag, evaluation, ...more } of evaluations) meter.add(flag, evaluation, more)
       for (const [id, usedMs] of keys) callers?.uses.noteUse(id, usedMs)
+    },
+    confirm(texts) {
+      for (const text of texts) clients.answer(text)
     },
   })
 }

@@ -23,6 +23,7 @@ const tell = (message: FromWorker) => main.postMessage(message)
 const { host, port, tls, corsOrigins, logLevel, name, idleMs, workers, keyed, shared } = workerData as WorkerTask
 let { socketPath } = workerData as WorkerTask
 let isClosing = false
+const confirmed: string[] = []
 
 const copy = new RulesetCopy()
 const counts = new AnsweredCounts()
@@ -32,6 +33,7 @@ const { server, endStreams } = createEvaluationServer({
   meter: counts,
   cuts: counts.cuts,
   countRequest: counts.request,
+  confirm,
   headersForPages: pageHeaders(corsOrigins),
   keys: keyed ? keys : undefined,
   isOutdated: () => Atomics.load(shared, newest) !== copy.heard || Atomics.load(shared, isolated) === 1,
@@ -63,6 +65,11 @@ const telling = setInterval(tellAnswered, tellEveryMs)
 /** Called after the first change, which contains the whole ruleset. */
 function listen(): void {
   server.listen({ host, port, reusePort: true }, () => tell({ type: 'listening' }))
+}
+
+/** Sends the confirmations of one turn of the event loop in one message. */
+function confirm(text: string): void {
+  if (confirmed.push(text) === 1) setImmediate(() => tell({ type: 'confirmed', texts: confirmed.splice(0) }))
 }
 
 function tellAnswered(): void {

@@ -89,6 +89,7 @@ export class EvaluationWorkers {
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'listening') resolve()
         else if (message.type === 'answered') workerApi.count(message.answered)
+        else if (message.type === 'confirmed') workerApi.confirm(message.texts)
         else send(worker, { type: 'holder', secret: message.secret, holder: workerApi.holderOf(message.secret) })
       })
       worker.once('error', (error) => {

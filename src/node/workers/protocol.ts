@@ -52,3 +52,4 @@ export type FromWorker =
   | { readonly type: 'listening' }
   | { readonly type: 'whoHolds'; readonly secret: string }
   | { readonly type: 'answered'; readonly answered: Answered }
+  | { readonly type: 'confirmed'; readonly texts: readonly string[] }

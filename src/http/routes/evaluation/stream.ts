@@ -2,6 +2,7 @@ import type { OutgoingHttpHeaders } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { evaluating, streaming, streamingOfrep } from '../../access/access.ts'
+import { usualConfirmation } from '../../fast-path/confirmations.ts'
 import { eventStream } from '../../openapi/operation.ts'
 import { privately, scopeFields, scopeQuery, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -71,13 +72,7 @@ export function confirmRoute(
     url: '',
     config: {
       access: evaluating,
-      // Thousands of clients confirm at the same time.
-      shortcut({ headers, body }) {
-        const { success, data } = confirmation.safeParse(body)
-        if (!success) return undefined
-        clients.answer(data.confirm)
-        return { json: '{}', headers: headersForPages(headers.origin) }
-      },
+      shortcut: usualConfirmation({ clients, headersForPages }),
       operation: {
         tag: 'Live updates',
         summary: 'Confirm the changes of a stream',
