@@ -96,8 +96,8 @@ export default defineConfig({
         setupFiles: [...shared.setupFiles, 'test/processor-time.ts'],
       }),
       project('nodes', { ...shared, include: nodes }),
-      project('upgrades', { include: ['test/promises/upgrades/*.test.ts'], testTimeout: 10 * minute }),
-      project('attacks', { include: [attacks], testTimeout: 10 * minute }),
+      project('upgrades', { ...shared, include: ['test/promises/upgrades/*.test.ts'], isolate: true, maxWorkers: 2 }),
+      project('attacks', { ...shared, include: [attacks], maxWorkers: 2 }),
       project('fuzz', {
         include: properties,
         env: {
@@ -107,14 +107,14 @@ export default defineConfig({
         setupFiles: ['test/random-seed.ts'],
         testTimeout: 24 * 60 * minute,
       }),
-      project('sdks', { include: [experiments], testTimeout: 10 * minute }),
+      project('sdks', { ...shared, include: [experiments] }),
       project('sim', { include: ['test/simulator/*.sim.ts'], testTimeout: 30 * minute }),
-      project('packages', { include: ['test/packages/*.test.ts'], maxWorkers: 3, testTimeout: 20 * minute }),
-      project('browser', { include: ['test/e2e/browser/**/*.test.ts'], testTimeout: 10 * minute }),
+      project('packages', { ...shared, include: ['test/packages/*.test.ts'], testTimeout: 20 * minute }),
+      project('browser', { ...shared, include: ['test/e2e/browser/**/*.test.ts'], maxWorkers: 2 }),
       project('emulated', { include: ['test/e2e/emulated/*.test.ts'], testTimeout: 20 * minute }),
       project('keycloak', { include: ['test/e2e/keycloak/*.test.ts'], testTimeout: 5 * minute }),
       // These tests mostly wait until nodes detect a fault.
-      project('netns', { include: testsOnVirtualNetworks(), maxWorkers: 4, testTimeout: 10 * minute }),
+      project('netns', { ...shared, include: testsOnVirtualNetworks(), maxWorkers: 4 }),
     ],
   },
 })
