@@ -3,12 +3,12 @@
 # read them. Prints which tests it skips because a tool is missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/ci/toolchains.sh
 
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 status=0
 skipped() { echo "Skipped the tests of $1: $2" >&2; }
-have() { command -v "$1" >/dev/null; }
 # debian COMMAND PACKAGE: installs the package if the command is missing. Fails if that is not possible.
 debian() {
   have "$1" && return
@@ -24,8 +24,8 @@ fi
 
 if ! have python3; then
   skipped 'the chart and the dashboard' 'python3 is missing'
-elif ! { python3 -m venv "$work/venv" && timeout 180 "$work/venv/bin/pip" install --requirement test/deploy/requirements.txt; } >"$work/install.log" 2>&1; then
-  skipped 'the chart and the dashboard' "$(tail -n 1 "$work/install.log")"
+elif ! python_with test/deploy/requirements.txt; then
+  skipped 'the chart and the dashboard' "$(lastly)"
 else
   "$work/venv/bin/python" -m unittest discover --start-directory test/deploy --pattern '*_test.py' || status=1
 fi

@@ -22,12 +22,12 @@ example() {
 # in_process NAME POLL_MS PROTOCOL COMMAND: adds a program for follow-mesh.ts.
 in_process() { printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/programs.tsv"; }
 
-admin_key="$(node_modules/.bin/node src/main.ts keygen api)"
+admin_key="$(flags_mesh keygen api)"
 FLAGS_ADMIN_KEY="$admin_key" start_node
 trap stop_node EXIT
-FLAGS_URL="$url" FLAGS_API_KEY="$admin_key" node_modules/.bin/node src/main.ts import --yes "$providers/flags.json" >/dev/null
+FLAGS_URL="$url" FLAGS_API_KEY="$admin_key" flags_mesh import --yes "$providers/flags.json" >/dev/null
 # Applications use a key with the role evaluate.
-key="$(FLAGS_URL="$url" FLAGS_API_KEY="$admin_key" node_modules/.bin/node src/main.ts keys create providers --role evaluate)"
+key="$(FLAGS_URL="$url" FLAGS_API_KEY="$admin_key" flags_mesh keys create providers --role evaluate)"
 # A port without a server.
 nobody=http://127.0.0.1:1
 

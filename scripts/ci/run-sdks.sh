@@ -8,7 +8,7 @@ work="$1"
 sdks="$PWD/test/conformance/sdks"
 status=0
 ip link set lo up
-admin_key="$(node_modules/.bin/node src/main.ts keygen api)"
+admin_key="$(flags_mesh keygen api)"
 FLAGS_ADMIN_KEY="$admin_key" start_node
 trap stop_node EXIT
 

@@ -5,6 +5,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/ci/node-for-tests.sh
+. scripts/ci/toolchains.sh
 
 seconds="${FLAGS_SCHEMATHESIS_SECONDS:-90}"
 here=test/conformance/schemathesis
@@ -13,14 +14,12 @@ skip() {
   exit 0
 }
 
-command -v python3 >/dev/null || skip 'python3 is missing'
+have python3 || skip 'python3 is missing'
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
-python3 -m venv "$work/venv" >/dev/null 2>&1 || skip 'python3 cannot create a virtual environment'
-timeout 180 "$work/venv/bin/pip" install --quiet --disable-pip-version-check --requirement "$here/requirements.txt" >"$work/pip.log" 2>&1 ||
-  skip "cannot install it: $(tail -n 1 "$work/pip.log")"
+python_with "$here/requirements.txt" || skip "cannot install it: $(lastly)"
 
-admin_key="$(node_modules/.bin/node src/main.ts keygen api)"
+admin_key="$(flags_mesh keygen api)"
 
 # run [OPTION…]: tests a node of its own. Excludes streams, because they do not end.
 run() (

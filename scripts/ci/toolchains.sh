@@ -1,8 +1,8 @@
-# Functions for scripts that test clients in other languages. They need a temporary folder in $work. Concurrent
+# Functions for scripts that install programs in other languages. They need a temporary folder in $work. Concurrent
 # installations need different names in $log.
 
-# Without debug information, Go builds take a fifth less processor time.
-export GOFLAGS='-ldflags=-w -gcflags=all=-dwarf=false'
+# Go builds take less processor time without debug information, optimization and early garbage collection.
+export GOFLAGS="-ldflags=-w '-gcflags=all=-dwarf=false -N -l'" GOGC=800
 # Programs that run for seconds take a third of the processor time without the optimizing compiler of Java.
 export JDK_JAVA_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
@@ -10,8 +10,11 @@ have() { command -v "$1" >/dev/null; }
 install() { timeout 300 "$@" >"$work/${log:-install}.log" 2>&1; }
 lastly() { tail -n 1 "$work/${log:-install}.log"; }
 
-# python_with REQUIREMENTS: creates a virtual environment in $work/venv.
-python_with() { install python3 -m venv "$work/venv" && install "$work/venv/bin/pip" install --requirement "$1"; }
+# python_with REQUIREMENTS: creates a virtual environment in $work/venv. Python compiles only the modules that run.
+python_with() {
+  install python3 -m venv "$work/venv" &&
+    install "$work/venv/bin/pip" install --no-compile --disable-pip-version-check --requirement "$1"
+}
 
 # classpath_of POM: prints the class path with the dependencies.
 classpath_of() {
