@@ -79,3 +79,8 @@ test('documents and deployment files name the version of package.json', () => {
   expect(named.length).toBeGreaterThan(10)
   expect(named.filter(([, version]) => version !== manifest.version)).toEqual([])
 })
+
+test('the documented installation from git is the tested one', () => {
+  const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/operations.md')) ?? []
+  expect(read('test/packages/git.test.ts')).toContain(`const documented = '${documented}'`)
+})

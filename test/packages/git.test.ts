@@ -1,16 +1,14 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { whenReady } from '../support/cluster/launch.ts'
 import { emptyProject, launch, run, withRegistry } from './empty-project.ts'
 
 const root = join(import.meta.dirname, '../..')
+/** `test/documents.test.ts` compares it with the documentation. */
+const documented = 'npm install --global "$(npm pack --silent git+URL)"'
 
 test('the documented command installs a working program from a git repository', async (context) => {
   const folder = emptyProject()
-  const operations = readFileSync(join(root, 'docs/operations.md'), 'utf8')
-  const [documented = ''] = /npm install --global "[^`]+(?=`)/.exec(operations) ?? []
-  expect(documented).toContain('git+URL')
   const line = documented.replace('git+URL', `git+file://${root}`)
   await withRegistry(context, folder, 'env', `npm_config_prefix=${folder}`, 'sh', '-c', line)
   const command = join(folder, 'bin/flags-mesh')

@@ -41,9 +41,9 @@ test('CI lists failed steps with their output, and what was skipped with the rea
 })
 
 test('CI compares existing paths to find out which steps to skip', () => {
-  const steps = /^ *step_if_changed (?:.*\\\n)*.*$/gm
+  const steps = /^ *(?:step_if_changed|has_changed) (?:.*\\\n)*.*$/gm
   const text = readFileSync(join(checkout, '.ci/run'), 'utf8').match(steps) ?? []
   expect(text.length).toBeGreaterThan(4)
-  const listing = `step_if_changed() { ls -d "$@" >/dev/null; }\n${text.join('\n')}`
+  const listing = `has_changed() { ls -d "$@" >/dev/null; }; step_if_changed() { has_changed "$@"; }\n${text.join('\n')}`
   expect(spawnSync('bash', ['-c', listing], { cwd: checkout, encoding: 'utf8' }).stderr).toBe('')
 })
