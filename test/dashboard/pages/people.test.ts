@@ -44,7 +44,7 @@ test('access to a misspelled environment gets a warning', async () => {
   await page.enter('Group', 'platform')
   await page.enter('Environments (comma-separated, empty for all)', 'prodction')
   await page.click('Grant access')
-  await page.text('Access granted. No flag has the environment prodction: check the spelling')
+  await page.text('Saved with warnings. No flag has the environment prodction: check the spelling')
 })
 
 test('the list of API keys names those whose changes need no approval', async () => {

@@ -11,7 +11,7 @@ test('a change with one click says what is probably wrong with the result', asyn
   await node.send('PATCH', '/flags/checkout', { rules: null })
   const page = await openPage(node, '/ui/flags/checkout/history')
   await page.click('Undo', 0)
-  await page.text(/Change undone: checkout\. .*never matches, so the rule has no effect/)
+  await page.text(/Saved with warnings\. .*never matches, so the rule has no effect.*Change undone: checkout/)
 })
 
 test('the preview of an import names a mistake that many flags have once', async () => {
