@@ -23,7 +23,7 @@ export const started = promise
 /** Milliseconds until a signal ends a starting node that waits for its disk. It has no requests to finish. */
 const stopStartMsMax = 3_000
 /** Milliseconds until a second signal ends the process, even if the disk does not respond. */
-const hurryMs = 1_000
+const forcedStopMs = 1_000
 
 async function serve(config: import('./config/config.ts').Config, thread?: StorageThread): Promise<void> {
   let opening: import('./node/open-store.ts').OpenedStore | undefined
@@ -34,7 +34,7 @@ async function serve(config: import('./config/config.ts').Config, thread?: Stora
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       process.on(name, () => {
         // Acknowledged writes are on disk. `process.exit` waits for the disk, and no timer runs meanwhile.
-        setTimeout(() => process.kill(process.pid, 'SIGKILL'), asked ? hurryMs : stopMs)
+        setTimeout(() => process.kill(process.pid, 'SIGKILL'), asked ? forcedStopMs : stopMs)
         // A second signal skips the wait for open requests.
         if (asked) void Promise.resolve(opening?.store.close()).then(() => process.exit(1))
         asked = true

@@ -24,7 +24,7 @@ const several: Readonly<Record<string, (catalog: Catalog, actor: Actor) => Promi
         revise: (held?: object) => ({ ...held, ...flag }),
       } as const
     })
-    return catalog.changeSeveral(revisions, { actor, change: 'updated' })
+    return catalog.applyBatch(revisions, { actor, change: 'updated' })
   },
 }
 

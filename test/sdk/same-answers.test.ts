@@ -54,7 +54,7 @@ async function replaceAll({ replica, catalog }: ListeningTestbed, { flags, segme
   return catalog.root()
 
   function lifeOf(kind: 'flag' | 'segment', key: string) {
-    return { ...catalog.ruleset.life(kind, 'default', key), birth: '' }
+    return { ...catalog.ruleset.generation(kind, 'default', key), birth: '' }
   }
 }
 

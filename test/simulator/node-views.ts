@@ -77,7 +77,7 @@ export class NodeViews {
     const model = flagModelOf(ruleset)
     const registers = Array.from(flags, ([key, after]) => {
       const before = ruleset.flag(namespace, key)
-      const life = model.life(namespace, key)
+      const life = model.generation(namespace, key)
       const changed = registersOf(model, before, after, { ...life, by: actor.name })
       const change = after ? 'updated' : 'deleted'
       const entry = { change, namespace, key, before: before?.version ?? null, after, life } as const

@@ -79,7 +79,7 @@ export class SegmentVersions {
     }
   }
 
-  /** Writes segments together, like `changeSeveral`. */
+  /** Writes segments together, like `applyBatch`. */
   #store(node: SimNode, definitions: readonly Omit<SegmentDefinition, 'namespace'>[]): void {
     const { ruleset } = this.#views.of(node)
     const model = segmentModelOf(ruleset)
@@ -90,7 +90,7 @@ export class SegmentVersions {
     const registers = changes.flatMap((change) => {
       const { key, after } = change
       const others = othersOf(change)
-      const authorship = { ...model.life(namespace, key), by: 'sim', ...(others !== undefined && { others }) }
+      const authorship = { ...model.generation(namespace, key), by: 'sim', ...(others !== undefined && { others }) }
       return registersOf(model, ruleset.segment(namespace, key), after, authorship)
     })
     try {

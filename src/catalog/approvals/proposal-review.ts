@@ -144,6 +144,6 @@ function checkChange<D, T extends D & (Flag | Segment)>(
   view: KeyView,
 ): void {
   const definition = after as D | null
-  const changes = registersOf(model, model.get(namespace, key), definition, model.life(namespace, key))
+  const changes = registersOf(model, model.get(namespace, key), definition, model.generation(namespace, key))
   checkWrite(model, { namespace, key, after: definition }, changes, { view })
 }

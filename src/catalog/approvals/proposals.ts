@@ -31,7 +31,7 @@ import { segmentsBehind } from './rebase.ts'
 import { ServedBefore } from './served-before.ts'
 
 export interface ProposalsParts extends ProposalRecordsParts, ProposalReviewParts {
-  readonly changeSeveral: ApplyBatch
+  readonly applyBatch: ApplyBatch
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
@@ -167,7 +167,7 @@ class ProposalStore {
     // Without `approval`, the entry would be that of a withdrawal.
     const ending = { id, before: stamp, change: 'deleted', after: null, approval: approval ?? unprotected } as const
     const entry = this.#entryOf(ending, options)
-    const written = await this.#parts.changeSeveral([...revisions, ...unchanged], {
+    const written = await this.#parts.applyBatch([...revisions, ...unchanged], {
       ...{ ...options, ...authored, approval, change: 'updated' },
       also: [...this.#records.removal(id), entry],
     })

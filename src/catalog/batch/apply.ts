@@ -3,7 +3,7 @@ import { faultsListedMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import type { Users } from '../../evaluation/model/dependents.ts'
+import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../approvals/protected-effects.ts'
 import type { WriteCheck } from '../approvals/write-check.ts'
@@ -18,12 +18,12 @@ import { checkAllPreconditions } from '../writes/preconditions.ts'
 import { checkWrite, logged } from '../writes/resource-writer.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type Definition, type Planned, referenceFaults, within } from './faults.ts'
-import type { ApplyBatch, Revision, SeveralOptions } from './types.ts'
+import type { ApplyBatch, BatchOptions, Revision } from './types.ts'
 
-export interface SeveralParts {
+export interface BatchParts {
   readonly flags: ResourceModel<FlagDefinition, Flag>
   readonly segments: ResourceModel<SegmentDefinition, Segment>
-  readonly ruleset: Existing & Users
+  readonly ruleset: Existing & DefinitionSource
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
@@ -35,7 +35,7 @@ export interface SeveralParts {
  * Returns a function that writes several changes under one stamp, all or none. It checks the result as a whole, so that
  * a flag and its prerequisite can go together. Throws INVALID, NOT_FOUND, FORBIDDEN and VERSION_MISMATCH.
  */
-export function createSeveralChanges(parts: SeveralParts): ApplyBatch {
+export function createApplyBatch(parts: BatchParts): ApplyBatch {
   const { ruleset, writes, locks, log, approvals, pause } = parts
   return async (revisions, options) => {
     const keys = revisions.map(({ kind, namespace, key }) => resourceKey(kind, namespace, key))
@@ -76,7 +76,7 @@ export function createSeveralChanges(parts: SeveralParts): ApplyBatch {
 
 /** Throws FORBIDDEN before VERSION_MISMATCH, whose message reveals existing resources. */
 function checkVersionsOf(
-  { flags, segments, log }: Pick<SeveralParts, 'flags' | 'segments' | 'log'>,
+  { flags, segments, log }: Pick<BatchParts, 'flags' | 'segments' | 'log'>,
   revisions: readonly Revision[],
   options: WriteOptions,
 ): void {
@@ -111,7 +111,7 @@ const wholeRefusals: readonly ErrorCode[] = ['FORBIDDEN', 'VERSION_MISMATCH']
 async function plan<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   revisions: readonly Revision[],
-  { pause, options }: { readonly pause: Pause; readonly options: SeveralOptions },
+  { pause, options }: { readonly pause: Pause; readonly options: BatchOptions },
 ): Promise<{ readonly planned: readonly Planned<D, T>[]; readonly faults: readonly InputFault[] }> {
   const planned: Planned<D, T>[] = []
   const faults: InputFault[] = []
@@ -142,7 +142,7 @@ export function planOne<D extends Definition, T extends D & Stored>(
   { namespace, key, before, after }: Omit<Planned<D, T>, 'life' | 'own'>,
   options: WriteOptions,
 ): Planned<D, T> | undefined {
-  const life = model.life(namespace, key)
+  const life = model.generation(namespace, key)
   const own = registersOf(model, before, after, { ...life, by: options.actor.name })
   if (own.length === 0) return undefined
   checkWrite(model, { namespace, key, after }, own, options)
@@ -151,10 +151,10 @@ export function planOne<D extends Definition, T extends D & Stored>(
 
 /** Returns the registers of all changes, each with its log entry. */
 export async function loggedRegisters<D extends Definition, T extends D & Stored>(
-  { log, pause }: Pick<SeveralParts, 'log' | 'pause'>,
+  { log, pause }: Pick<BatchParts, 'log' | 'pause'>,
   model: ResourceModel<D, T>,
   planned: readonly Planned<D, T>[],
-  options: SeveralOptions & { readonly resources: number },
+  options: BatchOptions & { readonly resources: number },
 ): Promise<readonly RegisterChange[]> {
   const registers: RegisterChange[] = []
   const unchangedParts = model.kind === 'segment' ? unchangedPartsOf(planned, model.get) : () => undefined

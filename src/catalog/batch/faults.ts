@@ -2,7 +2,12 @@ import type { InputFault } from '../../base/errors.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { checkEdits, type Existing } from '../../evaluation/compile/check/check-references.ts'
-import { flagDependents, referenceFinder, segmentDependents, type Users } from '../../evaluation/model/dependents.ts'
+import {
+  type DefinitionSource,
+  flagDependents,
+  referenceFinder,
+  segmentDependents,
+} from '../../evaluation/model/dependents.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
@@ -35,7 +40,7 @@ export function within(kind: 'flag' | 'segment', key: string, { path, message }:
 
 /** Returns the new references to missing resources, and the remaining references to deleted ones. */
 export async function referenceFaults(
-  ruleset: Existing & Users,
+  ruleset: Existing & DefinitionSource,
   planned: AllPlanned,
   pause: Pause,
 ): Promise<readonly InputFault[]> {
@@ -67,7 +72,10 @@ export async function referenceFaults(
 }
 
 /** Returns the ruleset without some flags and segments, given as results of `resourceKey`. */
-export function untouched(ruleset: Existing & Users, touched: ReadonlySet<string>): Existing & Users {
+export function untouched(
+  ruleset: Existing & DefinitionSource,
+  touched: ReadonlySet<string>,
+): Existing & DefinitionSource {
   const keep = (kind: 'flag' | 'segment') => (one: Definition) =>
     !touched.has(resourceKey(kind, one.namespace, one.key))
   return {

@@ -3,7 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import { referencesCheckedAtOnce } from '../../base/limits.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Checked } from '../../evaluation/compile/check/check-references.ts'
-import type { Users } from '../../evaluation/model/dependents.ts'
+import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
@@ -26,7 +26,7 @@ import type { Definition, Planned } from './faults.ts'
 import { ImportFaults } from './import-faults.ts'
 import { keptBy } from './kept-definitions.ts'
 import { planShown } from './planned-changes.ts'
-import type { SeveralWritten } from './types.ts'
+import type { BatchWritten } from './types.ts'
 
 export interface Importer {
   /**
@@ -38,7 +38,7 @@ export interface Importer {
     mode: 'merge' | 'replace',
     namespace: string,
     options: WriteOptions & ImportOptions,
-  ): Promise<SeveralWritten<ImportReport>>
+  ): Promise<BatchWritten<ImportReport>>
 }
 
 /** Definitions between two checks of the clock, about 1 ms on a slow core. */
@@ -54,7 +54,7 @@ export interface ImporterParts<F extends Definition, G extends F & Stored, S ext
    * Checks the document together with the existing definitions, except for the namespaces that it replaces.
    */
   readonly check: (flags: readonly F[], segments: readonly S[], replaced: ReadonlySet<string>) => Iterable<Checked>
-  readonly ruleset: Users
+  readonly ruleset: DefinitionSource
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog

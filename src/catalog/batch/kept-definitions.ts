@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import { referencesOf, type Users } from '../../evaluation/model/dependents.ts'
+import { type DefinitionSource, referencesOf } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 
 type Reference = readonly [kind: 'flag' | 'segment', namespace: string, key: string]
@@ -21,7 +21,7 @@ interface Skipping {
  * Returns the ids of stored definitions that an import with the mode `replace` must not delete, although it does not
  * write them: those that the document contains with a fault, and all to which they refer.
  */
-export function keptBy({ flags, segments, namespace, keys = [], written }: Skipping, stored: Users) {
+export function keptBy({ flags, segments, namespace, keys = [], written }: Skipping, stored: DefinitionSource) {
   const bare = keys.map((key) => ({ key }))
   const named = [
     ...[...flags, ...bare].flatMap((body) => nameOf('flag', body, namespace)),
@@ -48,7 +48,7 @@ function nameOf(kind: Reference[0], body: unknown, namespace: string): Reference
   return typeof key === 'string' && typeof own === 'string' ? [[kind, own, key]] : []
 }
 
-function definitionsIn(namespaces: ReadonlySet<string>, stored: Users) {
+function definitionsIn(namespaces: ReadonlySet<string>, stored: DefinitionSource) {
   const found = new Map<string, FlagDefinition | SegmentDefinition>()
   for (const namespace of namespaces) {
     for (const flag of stored.flags(namespace)) found.set(resourceKey('flag', namespace, flag.key), flag)

@@ -15,7 +15,7 @@ export interface Revision {
 }
 
 /** The numbers of changed flags and segments. */
-export interface SeveralReport {
+export interface BatchReport {
   readonly created: number
   readonly updated: number
   readonly unchanged: number
@@ -24,7 +24,7 @@ export interface SeveralReport {
   readonly warnings?: readonly Warning[]
 }
 
-export interface SeveralOptions extends WriteOptions {
+export interface BatchOptions extends WriteOptions {
   /** The kind of the log entries. */
   readonly change: ChangeKind
   /** Returns the report without writing. */
@@ -35,13 +35,13 @@ export interface SeveralOptions extends WriteOptions {
   readonly also?: readonly RegisterChange[]
 }
 
-export interface SeveralWritten<T = SeveralReport> extends Spread {
+export interface BatchWritten<T = BatchReport> extends Spread {
   readonly value: T
   readonly changes: readonly ResourceChange[]
 }
 
 /** Changes several flags and segments. */
-export type ApplyBatch = (revisions: readonly Revision[], options: SeveralOptions) => Promise<SeveralWritten>
+export type ApplyBatch = (revisions: readonly Revision[], options: BatchOptions) => Promise<BatchWritten>
 
 export interface UndoRequest {
   /** The version that the write gave to its flags and segments. */
@@ -56,16 +56,16 @@ export interface UndoRequest {
   readonly dryRun?: boolean
 }
 
-export interface UndoReport extends SeveralReport {
+export interface UndoReport extends BatchReport {
   /** Flags and segments that stay as they are, because later writes changed the same settings or others need them. */
   readonly kept?: readonly InputFault[]
 }
 
-export type Undo = (request: UndoRequest, options: WriteOptions) => Promise<SeveralWritten<UndoReport>>
+export type Undo = (request: UndoRequest, options: WriteOptions) => Promise<BatchWritten<UndoReport>>
 
 /** Writes several flags and segments in one step. */
 export interface BatchWrites {
-  readonly changeSeveral: ApplyBatch
+  readonly applyBatch: ApplyBatch
   /**
    * Reverts the changes of one write and keeps later ones. Deletes created flags and restores deleted ones. Throws
    * NOT_FOUND if the audit log does not have the write, and VERSION_MISMATCH if later writes changed all of its

@@ -14,19 +14,19 @@ import { stampAheadMsMax } from '../audit-log/log-index.ts'
 import { ownerOf, type StoredSegments } from '../long-segments/segment-log.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import { createSeveralChanges, type SeveralParts } from './apply.ts'
+import { type BatchParts, createApplyBatch } from './apply.ts'
 import { untouched, within } from './faults.ts'
-import type { ApplyBatch, BatchWrites, Revision, SeveralWritten, Undo, UndoRequest } from './types.ts'
+import type { ApplyBatch, BatchWrites, BatchWritten, Revision, Undo, UndoRequest } from './types.ts'
 
-export function createSeveralWrites(parts: SeveralParts & RecentUndoParts): BatchWrites {
-  const changeSeveral = createSeveralChanges(parts)
-  return { changeSeveral, undo: createUndo(parts, changeSeveral) }
+export function createBatchWrites(parts: BatchParts & RecentUndoParts): BatchWrites {
+  const applyBatch = createApplyBatch(parts)
+  return { applyBatch, undo: createUndo(parts, applyBatch) }
 }
 
 /** Thrown to repeat an undo that found a part of a segment that stays, because the whole segment then stays. */
 class PartKept extends Error {}
 
-function createUndo(parts: SeveralParts & RecentUndoParts, changeSeveral: ApplyBatch): Undo {
+function createUndo(parts: BatchParts & RecentUndoParts, applyBatch: ApplyBatch): Undo {
   const { log, pause, ruleset } = parts
   const stored: StoredSegments = {
     get: ruleset.segment,
@@ -59,13 +59,11 @@ function createUndo(parts: SeveralParts & RecentUndoParts, changeSeveral: ApplyB
       const before = entry && (log.definitionBefore(entry) as object | null)
       return before ? !request.again && isRecentUndo(parts, entry, before, change, options.actor) : false
     }
-    const write = (): Promise<SeveralWritten> =>
-      changeSeveral(revisions, { ...options, change: 'rolledBack', dryRun: request.dryRun, restores }).catch(
-        (error) => {
-          if (error instanceof PartKept) return write()
-          throw error
-        },
-      )
+    const write = (): Promise<BatchWritten> =>
+      applyBatch(revisions, { ...options, change: 'rolledBack', dryRun: request.dryRun, restores }).catch((error) => {
+        if (error instanceof PartKept) return write()
+        throw error
+      })
     const written = await write().catch(async (error) => {
       const created = entries.filter((entry) => entry.before === null && !kept.has(idOf(wholeOf(entry))))
       const needed = request.again ? [] : await neededBy(ruleset, created, pause)
@@ -91,7 +89,7 @@ function idOf({ kind, namespace, key }: LogEntry): string {
 
 /** Returns the created flags and segments to which others refer that were not created, or that are in the result. */
 async function neededBy(
-  ruleset: SeveralParts['ruleset'],
+  ruleset: BatchParts['ruleset'],
   created: readonly LogEntry[],
   pause: Pause,
 ): Promise<readonly LogEntry[]> {

@@ -4,7 +4,7 @@ import type { Segment, SegmentDefinition } from '../../evaluation/model/model.ts
 import { partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
-import type { Revision, SeveralOptions } from '../batch/types.ts'
+import type { BatchOptions, Revision } from '../batch/types.ts'
 import { applyMergePatch } from '../model/merge-patch.ts'
 import { replaceCondition } from '../model/replace-choices.ts'
 import { withoutProvenance } from '../model/resource-model.ts'
@@ -22,7 +22,7 @@ import { alreadyThere } from '../writes/resource-writer.ts'
 import { definitionsIn, wholeEntry, withWholeEntries } from './segment-log.ts'
 
 type Segments = ResourceStore<Segment, SegmentDefinition>
-type Parts = Pick<Catalog, 'segments' | 'changeSeveral' | 'ruleset'>
+type Parts = Pick<Catalog, 'segments' | 'applyBatch' | 'ruleset'>
 
 /** Attempts to write a segment that others change at the same time. */
 const attemptsMax = 5
@@ -101,7 +101,7 @@ function shown<S extends SegmentDefinition>(segment: S, read: ReadSegment): S[] 
 function readsOf({
   segments,
   ruleset,
-}: Omit<Parts, 'changeSeveral'>): Pick<Segments, 'get' | 'list' | 'history' | 'draft'> {
+}: Omit<Parts, 'applyBatch'>): Pick<Segments, 'get' | 'list' | 'history' | 'draft'> {
   const shownAs = (segment: Segment) =>
     shown(segment, readerOf(segments, segment.namespace)).map((whole) => {
       return { ...whole, version: ruleset.segmentVersion(whole.namespace, whole.key) ?? whole.version }
@@ -178,7 +178,7 @@ function readerAt(segments: Segments, namespace: string, version: string): ReadS
 function writesOf(
   parts: Parts,
 ): Pick<Segments, 'create' | 'put' | 'patch' | 'revise' | 'remove' | 'rollback' | 'explain'> {
-  const { segments, changeSeveral } = parts
+  const { segments, applyBatch } = parts
   const { get, history } = readsOf(parts)
 
   const revise: Segments['revise'] = async (namespace, key, next, options) => {
@@ -223,7 +223,7 @@ function writesOf(
         return stored && null
       }
       const revisions = [key, ...keys].map((one): Revision => ({ kind: 'segment', namespace, key: one, revise }))
-      const { value: _, ...spread } = await changeSeveral(revisions, {
+      const { value: _, ...spread } = await applyBatch(revisions, {
         ...withoutPreconditions(options),
         change: 'deleted',
       })
@@ -263,9 +263,9 @@ interface WholeWrite {
 async function writeWhole(
   parts: Parts,
   { namespace, key, next }: WholeWrite,
-  options: SeveralOptions,
+  options: BatchOptions,
 ): Promise<Written<Segment>> {
-  const { segments, changeSeveral } = parts
+  const { segments, applyBatch } = parts
   const read = readerOf(segments, namespace)
   const { get } = readsOf(parts)
   for (let attempt = 1; ; attempt++) {
@@ -285,7 +285,7 @@ async function writeWhole(
       return { kind: 'segment', namespace, key: body.key, revise }
     })
     try {
-      const { value: _, ...spread } = await changeSeveral(revisions, withoutPreconditions(options))
+      const { value: _, ...spread } = await applyBatch(revisions, withoutPreconditions(options))
       const value = get(namespace, key)
       if (!value) throw outdated(key)
       return { value, created: held === undefined, ...spread }

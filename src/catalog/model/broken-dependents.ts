@@ -1,5 +1,5 @@
 import { resourceKey } from '../../base/register-keys.ts'
-import { flagsThatName, type Users } from '../../evaluation/model/dependents.ts'
+import { type DefinitionSource, flagsThatName } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { dependentWarnings } from '../../evaluation/model/warnings/renamed-variations.ts'
@@ -13,15 +13,19 @@ type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
  * Returns warnings for flags that require a variation which a change removes, for example by a new name. They would
  * serve their off variation to all users.
  */
-export function brokenBy(users: Users, before: Varied, after: Varied, view?: KeyView): Warning[] {
+export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, view?: KeyView): Warning[] {
   // Searching all flags would double the time of each write.
   if (hasAll(before, after)) return []
-  const dependents = flagsThatName(users, after.namespace, after.key)
+  const dependents = flagsThatName(source, after.namespace, after.key)
   return dependentWarnings(after, view ? dependents.map((flag) => view.flag(flag)) : dependents)
 }
 
 /** The same for several changes, which can include the dependents. Paths start with the key, as for imports. */
-export function brokenByAll(users: Users, changes: readonly ResourceChange[], view: KeyView): readonly Warning[] {
+export function brokenByAll(
+  source: DefinitionSource,
+  changes: readonly ResourceChange[],
+  view: KeyView,
+): readonly Warning[] {
   const flags = changes.filter(({ kind }) => kind === 'flag') as readonly {
     readonly before: FlagDefinition | null
     readonly after: FlagDefinition | null
@@ -33,10 +37,10 @@ export function brokenByAll(users: Users, changes: readonly ResourceChange[], vi
   )
   if (removing.length === 0) return []
   const changed = new Set(flags.map(({ namespace, key }) => resourceKey('flag', namespace, key)))
-  const result: Users = {
-    ...users,
+  const result: DefinitionSource = {
+    ...source,
     flags: (name) => [
-      ...users.flags(name).filter(({ namespace, key }) => !changed.has(resourceKey('flag', namespace, key))),
+      ...source.flags(name).filter(({ namespace, key }) => !changed.has(resourceKey('flag', namespace, key))),
       ...flags.flatMap(({ namespace, after }) => (after && namespace === name ? [after] : [])),
     ],
   }

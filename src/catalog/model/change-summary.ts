@@ -1,7 +1,7 @@
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../approvals/protected-effects.ts'
-import type { SeveralReport } from '../batch/types.ts'
+import type { BatchReport } from '../batch/types.ts'
 import { withoutProvenance } from './resource-model.ts'
 import { joinParts, type ReadSegment, wholeKeyOf } from './segment-parts.ts'
 
@@ -44,7 +44,7 @@ export class ChangeSummary {
   }
 
   /** Counts the changes. `named` are the flags and segments of the request, which can be unchanged. */
-  count(named: readonly Resource[]): SeveralReport {
+  count(named: readonly Resource[]): BatchReport {
     const changes = this.list()
     const created = changes.filter(({ before }) => before === null).length
     const deleted = changes.filter(({ after }) => after === null).length

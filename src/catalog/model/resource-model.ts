@@ -61,8 +61,8 @@ export interface ResourceModel<D, T extends D & Stored> {
   all(namespace: string): readonly T[]
   /** Returns the resource without server properties, as the target of a merge patch. */
   definition(resource: T): D
-  /** Returns the life of the next write: the current one, or a new one if there is none. */
-  life(namespace: string, key: string): Generation
+  /** Returns the generation of the next write: the current one, or a new one if there is none. */
+  generation(namespace: string, key: string): Generation
   /** Returns all registers of a definition. */
   split(definition: D, authorship: Authorship): RegisterChange[]
   /** Returns the registers that differ between two definitions. Deletes those that only `before` has. */
@@ -99,7 +99,7 @@ export function flagModelOf(ruleset: Ruleset): ResourceModel<FlagDefinition, Fla
     get: ruleset.flag,
     all: ruleset.flags,
     definition: withoutProvenance,
-    life: (namespace, key) => ruleset.life('flag', namespace, key),
+    generation: (namespace, key) => ruleset.generation('flag', namespace, key),
     split: splitFlag,
     changed: changedRegisters,
     asStored: (flag, authorship, stamp) =>
@@ -122,7 +122,7 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
     get: ruleset.segment,
     all: ruleset.segments,
     definition: withoutProvenance,
-    life: (namespace, key) => ruleset.life('segment', namespace, key),
+    generation: (namespace, key) => ruleset.generation('segment', namespace, key),
     split: splitSegment,
     changed: changedSegmentRegisters,
     asStored: (segment, authorship, stamp) =>

@@ -47,7 +47,7 @@ const minuteMs = 60_000
 type Name = readonly [kind: DueChange['kind'], namespace: string, key: string]
 
 export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed }: ScheduleParts): Schedule {
-  const agenda = new ScheduleQueue()
+  const queue = new ScheduleQueue()
   let [wakesAtMs, timer] = [Number.POSITIVE_INFINITY, 0]
 
   function find([kind, namespace, key]: Name): Flag | Segment | undefined {
@@ -59,7 +59,7 @@ export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed
     const windowsFromMs = now().wallMs - windowsMissedMs
     for (const name of names) {
       const [kind, resource, nowMs] = [name[0], find(name), now().wallMs]
-      const fixed = agenda.set(name.join('|'), resource, nowMs)
+      const fixed = queue.set(name.join('|'), resource, nowMs)
       if (resource) {
         const passed = hasMissedWindows(resource, nowMs) ? scheduledInstants(resource, windowsFromMs) : fixed
         for (const instant of passed) {
@@ -80,7 +80,7 @@ export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed
 
   /** Starts a timer for the next scheduled change. */
   function arm(): void {
-    const waitMs = agenda.waitMs(now().wallMs)
+    const waitMs = queue.waitMs(now().wallMs)
     if (waitMs === undefined || now().monotonicMs + waitMs >= wakesAtMs) return
     wakesAtMs = now().monotonicMs + waitMs
     const own = ++timer
@@ -94,7 +94,7 @@ export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed
   }
 
   function elapse(): void {
-    const elapsed = agenda.take(now().wallMs).flatMap(({ name, ...instant }) => {
+    const elapsed = queue.take(now().wallMs).flatMap(({ name, ...instant }) => {
       const [kind, namespace, key] = name.split('|') as unknown as Name
       const resource = find([kind, namespace, key])
       return resource ? [{ kind, resource, ...instant }] : []

@@ -4,7 +4,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 
 interface KnownVersionParts {
-  readonly ruleset: Pick<Ruleset, 'flag' | 'life' | 'segment' | 'segmentVersion'>
+  readonly ruleset: Pick<Ruleset, 'flag' | 'generation' | 'segment' | 'segmentVersion'>
   readonly log: Pick<ChangeLog, 'madeOf' | 'registerOf'>
 }
 
@@ -22,7 +22,7 @@ function hasSegmentVersion(
   key: string,
   version: string,
 ): boolean {
-  const newest = ruleset.segmentVersion(namespace, key) ?? ruleset.life('segment', namespace, key).gone?.segment
+  const newest = ruleset.segmentVersion(namespace, key) ?? ruleset.generation('segment', namespace, key).gone?.segment
   if (newest === undefined || newest === version) return newest === version
   const stamp = stampIn(version)
   const stored = [key, ...partKeysOf({ ...ruleset.segment(namespace, key), key })]
@@ -33,7 +33,7 @@ function hasSegmentVersion(
 
 function hasFlagVersion({ ruleset, log }: KnownVersionParts, namespace: string, key: string, version: string): boolean {
   if (ruleset.flag(namespace, key)?.version === version) return true
-  const { parts = {}, gone = {} } = ruleset.life('flag', namespace, key)
+  const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
   const held: Readonly<Record<string, string>> = { ...gone, ...parts }
   const newest = Object.values(held).reduce((later, stamp) => (stamp > later ? stamp : later), '')
   if (newest < stampIn(version)) return false

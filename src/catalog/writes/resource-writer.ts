@@ -86,7 +86,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
 
   /** Writes all registers of a definition, and deletes those that only `before` has. Throws INVALID. */
   async replace(before: T | undefined, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
-    const life = this.#model.life(after.namespace, after.key)
+    const life = this.#model.generation(after.namespace, after.key)
     const changes = this.#model.split(after, { ...life, by: options.actor.name })
     if (before) changes.push(...gone(this.#model.registerKeys(before), changes))
     return this.#store(before, after, { change, changes, life }, options)
@@ -94,7 +94,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
 
   /** Writes only the registers that differ between two definitions. Throws INVALID. */
   async revise(before: T, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
-    const life = this.#model.life(after.namespace, after.key)
+    const life = this.#model.generation(after.namespace, after.key)
     const changes = this.#model.changed(before, after, { ...life, by: options.actor.name })
     if (changes.length === 0)
       return { value: before, former: before, created: false, spread: this.#writes.writeNothing() }
@@ -106,7 +106,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const { namespace, key } = held
     options.view?.checkWrite(namespace, registers)
     const after = this.#model.definition(held)
-    const life = this.#model.life(namespace, key)
+    const life = this.#model.generation(namespace, key)
     const explains = { version, registers }
     const entry = { change: 'updated', namespace, key, before: held.version, after, life, explains } as const
     // A reason changes no environment.
@@ -119,7 +119,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   async remove(before: T, options: WriteOptions): Promise<VisibleWrite<Deletion>> {
     const { namespace, key, version } = before
     const tombstones = this.#model.registerKeys(before).map((registerKey) => ({ key: registerKey, value: null }))
-    const life = this.#model.life(namespace, key)
+    const life = this.#model.generation(namespace, key)
     const change = { change: 'deleted', namespace, key, before: version, after: null, life } as const
     checkWrite(this.#model, change, tombstones, options)
     // Keys without permission to delete the resource do not see its users.

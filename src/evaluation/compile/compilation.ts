@@ -51,7 +51,7 @@ export interface Buckets {
 /** Another flag that a condition or prerequisite refers to. */
 export interface ReferencedFlag {
   /** Evaluates the flag once per evaluation. Never throws. */
-  ask(context: EvaluationContext, nowMs: number): Evaluation
+  evaluateOnce(context: EvaluationContext, nowMs: number): Evaluation
   isOn(nowMs: number): boolean
   readonly changesOnSchedule: boolean
   readonly changesAnytime: boolean
@@ -73,7 +73,7 @@ export interface Resolver {
 export const permissiveResolver: Resolver = {
   segment: () => ({ test: () => false, changesAnytime: false }),
   flag: () => ({
-    ask: () => ({ value: undefined, variation: undefined, reason: 'DEFAULT' }),
+    evaluateOnce: () => ({ value: undefined, variation: undefined, reason: 'DEFAULT' }),
     isOn: () => true,
     changesOnSchedule: false,
     changesAnytime: false,

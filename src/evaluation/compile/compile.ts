@@ -214,7 +214,7 @@ function compilePrerequisite(prerequisite: Prerequisite, at: string, off: Answer
   noteAsked(compilation, asked)
   const failed = offWithError(off, `${at} requires the flag "${subject}", which returns an error`)
   return (context, nowMs, trace) => {
-    const { variation: actual, errorCode } = asked.ask(context, nowMs)
+    const { variation: actual, errorCode } = asked.evaluateOnce(context, nowMs)
     const isWanted = actual !== undefined && variations.includes(actual)
     const outcome = errorCode === undefined && isWanted && (!enabled || asked.isOn(nowMs))
     if (trace) {

@@ -29,7 +29,7 @@ export interface CompiledFlag {
    */
   evaluate(context: EvaluationContext, nowMs: number, decisions?: Decisions, trace?: Trace): Evaluation
   /** Evaluates the flag for a condition or prerequisite of another flag, once per evaluation. Never throws. */
-  ask(context: EvaluationContext, nowMs: number): Evaluation
+  evaluateOnce(context: EvaluationContext, nowMs: number): Evaluation
   isOn(nowMs: number): boolean
   /** True if it depends on other flags. */
   readonly asksFlags: boolean
@@ -164,7 +164,7 @@ class DecidedFlag implements CompiledFlag {
     return evaluation
   }
 
-  ask(context: EvaluationContext, nowMs: number): Evaluation {
+  evaluateOnce(context: EvaluationContext, nowMs: number): Evaluation {
     const running = runningEvaluation()
     if (this.#asked === undefined || this.#askedIn !== running) {
       this.#asked = this.#answer(context, nowMs)

@@ -4,33 +4,33 @@ import type { FlagDefinition, SegmentDefinition } from './model.ts'
 import { flagReferences, type References, reach, segmentReferences } from './references.ts'
 import { joinPath } from './values/well-formed.ts'
 
-/** Finds flags and segments with references. */
-export interface Users {
+/** The flags and segments in which the functions of this file search for references. */
+export interface DefinitionSource {
   flags(namespace: string): readonly FlagDefinition[]
   segments(namespace: string): readonly SegmentDefinition[]
 }
 
-/** Caches references. Definitions are immutable, so finding the users of a flag reads 10,000 flags only once. */
+/** Caches references. Definitions are immutable, so finding the dependents of a flag reads 10,000 flags only once. */
 const known = new WeakMap<FlagDefinition | SegmentDefinition, readonly References[]>()
 
 /** Returns a fault for each reference to a flag, in any environment. */
-export function flagDependents(users: Users, namespace: string, key: string): InputFault[] {
-  return users
+export function flagDependents(source: DefinitionSource, namespace: string, key: string): InputFault[] {
+  return source
     .flags(namespace)
     .flatMap((flag) => (flag.key === key ? [] : faultOf('flags', flag, referencesOfFlag(flag), 'flags', key)))
 }
 
 /** Returns the flags that refer to a flag. */
-export function flagsThatName(users: Users, namespace: string, key: string): readonly FlagDefinition[] {
+export function flagsThatName(source: DefinitionSource, namespace: string, key: string): readonly FlagDefinition[] {
   const names = (flag: FlagDefinition) => referencesOfFlag(flag).some(({ flags }) => flags.has(key))
-  return users.flags(namespace).filter((flag) => flag.key !== key && names(flag))
+  return source.flags(namespace).filter((flag) => flag.key !== key && names(flag))
 }
 
 /** Returns a fault for each reference to a segment. */
-export function segmentDependents(users: Users, namespace: string, key: string): InputFault[] {
+export function segmentDependents(source: DefinitionSource, namespace: string, key: string): InputFault[] {
   return [
-    ...users.flags(namespace).flatMap((flag) => faultOf('flags', flag, referencesOfFlag(flag), 'segments', key)),
-    ...users
+    ...source.flags(namespace).flatMap((flag) => faultOf('flags', flag, referencesOfFlag(flag), 'segments', key)),
+    ...source
       .segments(namespace)
       .flatMap((one) => (one.key === key ? [] : faultOf('segments', one, referencesOfSegment(one), 'segments', key))),
   ]
@@ -49,10 +49,12 @@ export function referencesOf(definition: FlagDefinition | SegmentDefinition) {
  * Returns a function that finds out whether anything refers to a flag or segment. It reads each definition once, so
  * that a write can delete thousands.
  */
-export function referenceFinder(users: Users): (kind: 'flag' | 'segment', namespace: string, key: string) => boolean {
+export function referenceFinder(
+  source: DefinitionSource,
+): (kind: 'flag' | 'segment', namespace: string, key: string) => boolean {
   const known = new Map<string, Readonly<Record<'flag' | 'segment', ReadonlySet<string>>>>()
   const read = (namespace: string) => {
-    const all = [...users.flags(namespace), ...users.segments(namespace)].map(referencesOf)
+    const all = [...source.flags(namespace), ...source.segments(namespace)].map(referencesOf)
     const found = {
       flag: new Set(all.flatMap(({ flags }) => flags)),
       segment: new Set(all.flatMap(({ segments }) => segments)),
@@ -63,32 +65,32 @@ export function referenceFinder(users: Users): (kind: 'flag' | 'segment', namesp
   return (kind, namespace, key) => (known.get(namespace) ?? read(namespace))[kind].has(key)
 }
 
-/** The users of a flag, by key. */
+/** The dependents of a flag, by key. */
 export interface NamedBy {
   readonly flags: string[]
   readonly segments: string[]
 }
 
-/** Returns all referenced flags with their users. */
-export function namedFlags(users: Users, namespace: string): ReadonlyMap<string, NamedBy> {
+/** Returns all referenced flags with their dependents. */
+export function namedFlags(source: DefinitionSource, namespace: string): ReadonlyMap<string, NamedBy> {
   const named = new Map<string, NamedBy>()
-  function note(kind: keyof NamedBy, user: string, references: readonly References[]): void {
+  function note(kind: keyof NamedBy, dependent: string, references: readonly References[]): void {
     for (const key of new Set(references.flatMap(({ flags }) => [...flags.keys()]))) {
       const by = named.get(key) ?? { flags: [], segments: [] }
       named.set(key, by)
-      if (kind !== 'flags' || key !== user) by[kind].push(user)
+      if (kind !== 'flags' || key !== dependent) by[kind].push(dependent)
     }
   }
-  for (const flag of users.flags(namespace)) note('flags', flag.key, referencesOfFlag(flag))
-  for (const segment of users.segments(namespace)) note('segments', segment.key, referencesOfSegment(segment))
+  for (const flag of source.flags(namespace)) note('flags', flag.key, referencesOfFlag(flag))
+  for (const segment of source.segments(namespace)) note('segments', segment.key, referencesOfSegment(segment))
   return named
 }
 
 /** Returns the segments that flags refer to in any environment, directly or through other segments. */
-export function segmentsInUse(users: Users, namespace: string): ReadonlySet<string> {
-  const segments = new Map(users.segments(namespace).map((segment) => [segment.key, segment]))
+export function segmentsInUse(source: DefinitionSource, namespace: string): ReadonlySet<string> {
+  const segments = new Map(source.segments(namespace).map((segment) => [segment.key, segment]))
   const segmentsIn = (references: readonly References[]) => references.flatMap((one) => [...one.segments.keys()])
-  const named = users.flags(namespace).flatMap((flag) => segmentsIn(referencesOfFlag(flag)))
+  const named = source.flags(namespace).flatMap((flag) => segmentsIn(referencesOfFlag(flag)))
   return reach(named, (key) => {
     const segment = segments.get(key)
     return segment ? segmentsIn(referencesOfSegment(segment)) : []
@@ -97,7 +99,7 @@ export function segmentsInUse(users: Users, namespace: string): ReadonlySet<stri
 
 function faultOf(
   section: 'flags' | 'segments',
-  user: { readonly key: string },
+  dependent: { readonly key: string },
   references: readonly References[],
   kind: keyof References,
   key: string,
@@ -105,7 +107,7 @@ function faultOf(
   const path = references.map((reference) => reference[kind].get(key)).find((found) => found !== undefined)
   if (path === undefined) return []
   const named = kind === 'flags' ? 'flag' : 'segment'
-  return [{ path: `${joinPath(section, user.key)}.${path}`, message: `refers to the ${named} "${key}"` }]
+  return [{ path: `${joinPath(section, dependent.key)}.${path}`, message: `refers to the ${named} "${key}"` }]
 }
 
 function referencesOfFlag(flag: FlagDefinition): readonly References[] {

@@ -28,8 +28,8 @@ export interface FlagRegisters {
 }
 
 /**
- * Assembles a flag from its registers (see `Life` in `registers.ts`). Ignores lives up to `ended`. Creates the document
- * on first use, so that many flags load quickly.
+ * Assembles a flag from its registers (see `Generation` in `registers.ts`). Ignores lives up to `ended`. Creates the
+ * document on first use, so that many flags load quickly.
  */
 export class AssembledFlag implements FlagSource {
   readonly version: string
@@ -70,7 +70,7 @@ export class AssembledFlag implements FlagSource {
     return this.#flag
   }
 
-  get life(): Generation {
+  get generation(): Generation {
     const parts: Record<string, string> = {}
     const gone: Record<string, string> = {}
     for (const [name, register] of partsOf(this.#registers)) {

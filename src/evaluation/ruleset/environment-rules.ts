@@ -20,27 +20,27 @@ export interface NamespaceSource {
 /**
  * The flags of a namespace, compiled for one environment. Compiles a flag on first use and keeps it until it or one of
  * its references changes. Records references before it compiles, including missing ones, so that a change finds its
- * users directly.
+ * dependents directly.
  */
 export class EnvironmentRules {
   readonly #environment: string
   readonly #source: NamespaceSource
   readonly #compiled: Map<string, CompiledFlag>
   /** Maps flags and segments to the flags that must be recompiled when they change. */
-  readonly #flagUsers: Map<string, Set<string>>
-  readonly #segmentUsers: Map<string, Set<string>>
+  readonly #flagDependents: Map<string, Set<string>>
+  readonly #segmentDependents: Map<string, Set<string>>
   #all: readonly CompiledFlag[] | undefined
 
   /**
-   * Copies the compiled flags of `from`, which must have the same source. Each copy may record users of the other;
+   * Copies the compiled flags of `from`, which must have the same source. Each copy may record dependents of the other;
    * invalidating too much only costs time.
    */
   constructor(environment: string, source: NamespaceSource, from?: EnvironmentRules) {
     this.#environment = environment
     this.#source = source
     this.#compiled = new Map(from ? from.#compiled : [])
-    this.#flagUsers = new Map(from ? from.#flagUsers : [])
-    this.#segmentUsers = new Map(from ? from.#segmentUsers : [])
+    this.#flagDependents = new Map(from ? from.#flagDependents : [])
+    this.#segmentDependents = new Map(from ? from.#segmentDependents : [])
   }
 
   find(key: string): CompiledFlag | undefined {
@@ -60,12 +60,12 @@ export class EnvironmentRules {
   flagChanged(key: string): Iterable<string> {
     this.#chains.clear()
     this.#compiled.delete(key)
-    return this.#dropUsers(this.#flagUsers, key)
+    return this.#dropDependents(this.#flagDependents, key)
   }
 
   /** Invalidates and returns the compiled flags that depend on the segment. */
   segmentChanged(key: string): Iterable<string> {
-    return this.#dropUsers(this.#segmentUsers, key)
+    return this.#dropDependents(this.#segmentDependents, key)
   }
 
   readonly #namedFlags = (key: string): Iterable<string> => this.#references(key).flags.keys()
@@ -74,7 +74,7 @@ export class EnvironmentRules {
 
   readonly #resolver: Resolver = {
     segment: (key) => this.#source.segmentTest(key),
-    flag: (key) => this.#ask(key),
+    flag: (key) => this.#referencedFlag(key),
   }
 
   #compile(key: string): CompiledFlag | undefined {
@@ -107,13 +107,13 @@ export class EnvironmentRules {
     const reached = reach(flags.keys(), this.#namedFlags)
     const behind = new Set(segments.keys())
     for (const named of reached) {
-      noteUser(this.#flagUsers, named, key)
+      noteDependent(this.#flagDependents, named, key)
       for (const segment of this.#references(named).segments.keys()) behind.add(segment)
     }
-    for (const named of this.#source.segmentsBehind(behind)) noteUser(this.#segmentUsers, named, key)
+    for (const named of this.#source.segmentsBehind(behind)) noteDependent(this.#segmentDependents, named, key)
   }
 
-  #ask(key: string): ReferencedFlag | string {
+  #referencedFlag(key: string): ReferencedFlag | string {
     if (this.#chains.isEndless(key)) return `refers to the flag "${key}", whose references are circular or too deep`
     return this.find(key) ?? `refers to the flag "${key}", which does not exist`
   }
@@ -123,17 +123,17 @@ export class EnvironmentRules {
     return targeting ? flagReferences(targeting) : noReferences
   }
 
-  #dropUsers(users: Map<string, Set<string>>, key: string): Iterable<string> {
+  #dropDependents(dependents: Map<string, Set<string>>, key: string): Iterable<string> {
     this.#all = undefined
-    const dropped = users.get(key) ?? []
-    for (const user of dropped) this.#compiled.delete(user)
-    users.delete(key)
+    const dropped = dependents.get(key) ?? []
+    for (const dependent of dropped) this.#compiled.delete(dependent)
+    dependents.delete(key)
     return dropped
   }
 }
 
-function noteUser(users: Map<string, Set<string>>, named: string, user: string): void {
-  const known = users.get(named)
-  if (known) known.add(user)
-  else users.set(named, new Set([user]))
+function noteDependent(dependents: Map<string, Set<string>>, named: string, dependent: string): void {
+  const known = dependents.get(named)
+  if (known) known.add(dependent)
+  else dependents.set(named, new Set([dependent]))
 }

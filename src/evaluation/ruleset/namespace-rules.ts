@@ -236,8 +236,8 @@ export class NamespaceRules implements Others {
     return this.#segmentList
   }
 
-  life(kind: 'flag' | 'segment', key: string): Generation {
-    if (kind === 'flag') return this.#flags.get(key)?.life() ?? { birth: '', ended: '', parts: {} }
+  generation(kind: 'flag' | 'segment', key: string): Generation {
+    if (kind === 'flag') return this.#flags.get(key)?.generation() ?? { birth: '', ended: '', parts: {} }
     const register = this.#segments.get(key)?.register
     if (register?.live) return { birth: register.birth, ended: register.ended }
     return { birth: '', ended: register?.stamp ?? '', ...(register && { gone: { segment: register.stamp } }) }

@@ -12,10 +12,12 @@ import { schemaOf } from './schema-of.ts'
  * A flag consists of several registers, one per independent decision: its definition, and for each environment its
  * switch and its targeting. A segment is one register.
  *
- * **The life of a flag.** Different nodes can delete, change and create a flag at the same time, and each register
- * converges to its last write on its own. Therefore each register names its life: `birth`, the stamp of the creation
- * ('' means the register's own stamp; all registers of a creation share one), and `ended`, the stamp up to which lives
- * were over, as far as the author knew. Every node draws the same conclusions from the registers:
+ * A generation is one life of a flag, from its creation to its deletion. Log entries store it as `life`.
+ *
+ * Different nodes can delete, change and create a flag at the same time, and each register converges to its last write
+ * on its own. Therefore each register names its life: `birth`, the stamp of the creation ('' means the register's own
+ * stamp; all registers of a creation share one), and `ended`, the stamp up to which lives were over, as far as the
+ * author knew. Every node draws the same conclusions from the registers:
  *
  * - A register is void if its birth is not after the newest `ended` of any register of the flag. Rules that one node
  *   edits while another deletes and creates the flag again do not appear in the new flag.
@@ -36,7 +38,7 @@ export interface Generation {
   readonly gone?: PartStamps
 }
 
-/** The life of a write (see `Ruleset.life`) and its author. */
+/** The generation of a write (see `Ruleset.generation`) and its author. */
 export interface Authorship extends Generation {
   /** Name of the author. */
   readonly by?: string

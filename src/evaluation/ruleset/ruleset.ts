@@ -45,8 +45,8 @@ export interface Ruleset {
   isUsed(namespace: string): boolean
   /** Returns the names of all namespaces with flags or segments, sorted. */
   namespaces(): readonly string[]
-  /** Returns the life for a write, for `splitFlag` and similar functions. */
-  life(kind: 'flag' | 'segment', namespace: string, key: string): Generation
+  /** Returns the generation for a write, for `splitFlag` and similar functions. */
+  generation(kind: 'flag' | 'segment', namespace: string, key: string): Generation
   /** Compiles a definition as if it were stored. */
   draft(definition: FlagDefinition, environment: string): CompiledFlag
   size(): RulesetSize
@@ -104,7 +104,7 @@ export function createRuleset(): Ruleset {
     segments: (namespace) => rulesOf(namespace).segments(),
     isUsed: (namespace) => !rulesOf(namespace).isEmpty(),
     namespaces: () => [...rules].flatMap(([name, home]) => (home.isEmpty() ? [] : [name])).sort(),
-    life: (kind, namespace, key) => rulesOf(namespace).life(kind, key),
+    generation: (kind, namespace, key) => rulesOf(namespace).generation(kind, key),
     draft: (definition, environment) => rulesOf(definition.namespace).draft(definition, environment),
     bytes: () => [...rules.values()].reduce((sum, home) => sum + home.bytes, 0),
     size() {

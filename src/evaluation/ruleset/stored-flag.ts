@@ -20,7 +20,7 @@ interface Registers {
 
 const nothing: Registers = { definition: undefined, switches: new Map(), targetings: new Map(), bytes: 0 }
 
-/** The registers of one flag, and the flag that they form. `Life` in `registers.ts` has the rules. Immutable. */
+/** The registers of one flag, and the flag that they form. `Generation` in `registers.ts` has the rules. Immutable. */
 export class StoredFlag {
   readonly #namespace: string
   readonly #key: string
@@ -78,9 +78,9 @@ export class StoredFlag {
     return !definition && switches.size === 0 && targetings.size === 0
   }
 
-  /** Returns the life for a write. A creation starts a life after all known ones. */
-  life(): Generation {
-    if (this.assembled) return this.assembled.life
+  /** Returns the generation for a write. A creation starts one after all known ones. */
+  generation(): Generation {
+    if (this.assembled) return this.assembled.generation
     const [definition, onOff, targeting] = this.#essential()
     return {
       birth: '',

@@ -20,7 +20,7 @@ export class StoredRegister<Data> {
   readonly live: boolean
   /** The size of the value. */
   readonly bytes: number
-  /** See `Life` in `registers.ts`. The register's own stamp is written out. */
+  /** See `Generation` in `registers.ts`. The register's own stamp is written out. */
   readonly birth: string
   readonly ended: string
   readonly by: string | undefined

@@ -6,7 +6,7 @@ import { Seal } from '../transport/seal.ts'
 import { decodeHello } from './hello.ts'
 import { hearGroup } from './multicast-discovery.ts'
 
-export interface HearOptions {
+export interface FindOptions {
   readonly cluster: string
   readonly keyring: Keyring
   readonly group: Endpoint
@@ -21,7 +21,7 @@ const bodyBytesMax = 1_400
  * Returns the URL of the first node that announces itself on the network, or null after `deadlineMs`. Nodes announce
  * themselves every 5 s, and in a large mesh twice a second together. Sends nothing. For tools that search for a mesh.
  */
-export async function hearNode({ host, group, ...mesh }: HearOptions, deadlineMs: number): Promise<string | null> {
+export async function findNode({ host, group, ...mesh }: FindOptions, deadlineMs: number): Promise<string | null> {
   const seal = new Seal({ ...mesh, address: '', bodyBytesMax, drops: new Drops() })
   const { promise, resolve } = Promise.withResolvers<string | null>()
   const stop = await hearGroup(group, multicastInterfaces(host), (datagram) => {

@@ -11,7 +11,7 @@ import { frameBytesWanted, framesOf } from './record-frames.ts'
 /** Time until a missing announced record is requested again. */
 const patienceMs = 1_000
 /** Pending requests for announced records. Anti-entropy delivers further ones. */
-const pullsMax = 1_024
+const pendingMax = 1_024
 /** Maximum keys and bytes per response. Anti-entropy delivers the rest. */
 const keysServedMax = 256
 const bytesServedMax = 16 * frameBytesWanted
@@ -29,7 +29,7 @@ export class RecordFetcher {
   readonly #waiting: RegisterMap | undefined
   readonly #outbox: Outbox
   readonly #counters: Counters
-  readonly #pulls = new Map<string, Pull>()
+  readonly #pending = new Map<string, Pull>()
 
   constructor(map: RegisterMap, outbox: Outbox, counters: Counters, waiting?: RegisterMap) {
     this.#map = map
@@ -43,16 +43,16 @@ export class RecordFetcher {
     for (const { key, stamp, ask } of announcements) {
       if (!isIssuable(stamp) || (this.#map.get(key)?.stamp ?? '') >= stamp) continue
       if ((this.#waiting?.get(key)?.stamp ?? '') >= stamp) continue
-      const pull = this.#pulls.get(key)
+      const pull = this.#pending.get(key)
       if (pull !== undefined && pull.stamp >= stamp && now.monotonicMs - pull.askedAtMs < patienceMs) continue
-      this.#pulls.delete(key)
-      this.#pulls.set(key, { stamp, ask, askedAtMs: now.monotonicMs })
+      this.#pending.delete(key)
+      this.#pending.set(key, { stamp, ask, askedAtMs: now.monotonicMs })
       keys.push(key)
     }
     if (keys.length === 0) return
-    for (const key of this.#pulls.keys()) {
-      if (this.#pulls.size <= pullsMax) break
-      this.#pulls.delete(key)
+    for (const key of this.#pending.keys()) {
+      if (this.#pending.size <= pendingMax) break
+      this.#pending.delete(key)
     }
     this.#outbox.sendFrame(from, { kind: 'pull', keys })
     this.#counters.add('pulls_sent')
@@ -76,9 +76,9 @@ export class RecordFetcher {
   /** Converts received records to rumors, with the request for acknowledgement from their announcement. */
   take(records: readonly RegisterRecord[]): Rumor[] {
     return records.map((record) => {
-      const pull = this.#pulls.get(record.key)
+      const pull = this.#pending.get(record.key)
       if (pull === undefined || record.stamp < pull.stamp) return { record, ask: null }
-      this.#pulls.delete(record.key)
+      this.#pending.delete(record.key)
       return { record, ask: record.stamp === pull.stamp ? pull.ask : null }
     })
   }

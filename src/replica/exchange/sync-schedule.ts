@@ -7,15 +7,15 @@ import type { AntiEntropy, SyncOutcome } from './anti-entropy.ts'
 /** Time that gossip has to remove a difference at the first contact. */
 const firstContactJitterMs = 100
 /** A hint means that there are too many changes for gossip. */
-const nudgeJitterMs = 50
+const syncHintJitterMs = 50
 /** An older root is requested again before a session starts. */
 const freshMs = 200
 /** Time until another peer is asked if one does not answer. */
 const answerMs = 400
 /** Peers asked in parallel when a reader waits. */
-const hurriedProbes = 16
+const urgentProbes = 16
 /** Time during which every difference triggers a session, because a reader waits. */
-const hurryMs = 1_000
+const urgentMs = 1_000
 const backoffMsMin = 1_000
 const backoffMsMax = 15_000
 
@@ -28,7 +28,7 @@ export class SyncSchedule {
   readonly #parts: SyncScheduleParts
   #restUntilMs = Number.NEGATIVE_INFINITY
   #dueMs: number | null = null
-  #hurriedUntilMs = Number.NEGATIVE_INFINITY
+  #urgentUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(parts: SyncScheduleParts) {
     this.#parts = parts
@@ -58,7 +58,7 @@ export class SyncSchedule {
   }
 
   /** A packet or frame contained the peer's root. */
-  onRoot(now: Now, peer: Peer, root: string, nudged: boolean): void {
+  onRoot(now: Now, peer: Peer, root: string, syncHint: boolean): void {
     const isFirst = peer.root === ''
     peer.root = root
     peer.lastHeardMs = now.monotonicMs
@@ -74,17 +74,17 @@ export class SyncSchedule {
       peer.differsSinceMs = now.monotonicMs
       peer.syncDueMs = now.monotonicMs + this.#patienceMs(isFirst)
     }
-    if (nudged) this.#hasten(peer, now.monotonicMs + unit(this.#parts.random) * nudgeJitterMs)
-    if (now.monotonicMs < this.#hurriedUntilMs) this.#hasten(peer, now.monotonicMs)
+    if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#parts.random) * syncHintJitterMs)
+    if (now.monotonicMs < this.#urgentUntilMs) this.#hasten(peer, now.monotonicMs)
     this.#arm(now, whenMs(peer))
   }
 
   /** A reader needs a newer version: asks peers with a different root first. */
   requestSync(now: Now): void {
-    this.#hurriedUntilMs = now.monotonicMs + hurryMs
+    this.#urgentUntilMs = now.monotonicMs + urgentMs
     this.#restUntilMs = Number.NEGATIVE_INFINITY
     for (const peer of this.#differing()) this.#hasten(peer, now.monotonicMs)
-    this.#probe(now, this.#parts.peers.pick(this.#parts.random, hurriedProbes))
+    this.#probe(now, this.#parts.peers.pick(this.#parts.random, urgentProbes))
     this.#arm(now, now.monotonicMs)
   }
 

@@ -17,7 +17,7 @@ export interface Content {
 }
 
 /** The state of this node that every packet contains. */
-export interface Standing {
+export interface LocalState {
   readonly isDurable: () => boolean
   readonly others: () => number
   /** See `HandOver`. */
@@ -37,7 +37,7 @@ export class Outbox {
   readonly #effects: MeshEffects
   readonly #map: RegisterMap
   readonly #counters: Counters
-  readonly #standing: Standing
+  readonly #localState: LocalState
   readonly #collection: number
 
   constructor(
@@ -48,27 +48,27 @@ export class Outbox {
     }: { readonly effects: MeshEffects; readonly map: RegisterMap; readonly counters: Counters },
     /** The index of the collection. */
     collection: number,
-    standing: Standing,
+    localState: LocalState,
   ) {
     this.#effects = effects
     this.#map = map
     this.#counters = counters
     this.#collection = collection
-    this.#standing = standing
+    this.#localState = localState
   }
 
   sendPacket(now: Now, to: readonly Address[], content: Content): void {
     if (to.length === 0) return
-    const { isLeaving, farewell } = this.#standing.handOver()
+    const { isLeaving, farewell } = this.#localState.handOver()
     const packet: Packet = {
       root: this.#map.root(),
       wallMs: wireWallMs(now),
       aheadMs: content.aheadMs ?? 0,
-      durable: this.#standing.isDurable(),
+      durable: this.#localState.isDurable(),
       answer: content.answer ?? false,
       syncHint: content.syncHint ?? false,
       toAll: content.toAll ?? false,
-      others: this.#standing.others(),
+      others: this.#localState.others(),
       leaving: isLeaving,
       farewell: content.farewell ?? farewell,
       rumors: content.rumors ?? [],

@@ -139,8 +139,8 @@ export function readPacket(fields: readonly unknown[]): Packet | undefined {
   const [durable, answer, syncHint] = [(flags & 1) !== 0, (flags & 2) !== 0, (flags & 4) !== 0]
   const [toAll, others] = [(flags & toAllBit) !== 0, (flags >> othersShift) & 15]
   const [leaving, farewell] = [(flags & leavingBit) !== 0, (flags >>> farewellShift) & 0xffff]
-  const standing = { root, wallMs, aheadMs, durable, answer, syncHint, toAll, others, leaving, farewell }
-  return { ...standing, rumors, announcements, acks }
+  const state = { root, wallMs, aheadMs, durable, answer, syncHint, toAll, others, leaving, farewell }
+  return { ...state, rumors, announcements, acks }
 }
 
 function packFlags({ durable, answer, syncHint, toAll, others, leaving, farewell }: Packet): number {
@@ -215,8 +215,8 @@ function readSync(fields: readonly unknown[]): SyncFrame | undefined {
   const [more, done, goesOn] = [(flags & 1) !== 0, (flags & 2) !== 0, (flags & 4) !== 0]
   const [onlyLog, isJoining] = [(flags & 8) !== 0, (flags & 16) !== 0]
   const remaining = Math.floor(flags / remainingUnit)
-  const standing = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, absentSinceWallMs }
-  return { kind: 'sync', session, turn, ...standing, summaries, lists, wants, records }
+  const state = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, absentSinceWallMs }
+  return { kind: 'sync', session, turn, ...state, summaries, lists, wants, records }
 }
 
 /** Reads all items. Returns undefined if the value is not an array or an item is invalid. */

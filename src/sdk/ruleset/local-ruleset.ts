@@ -16,7 +16,7 @@ export class LocalRuleset {
   readonly #segments = new Map<string, VersionedSegment>()
   readonly #tests: SegmentTests
   readonly #rules: EnvironmentRules
-  readonly #agenda = new ScheduleQueue()
+  readonly #scheduleQueue = new ScheduleQueue()
   readonly #nowMs: () => number
   #overrides: ReadonlyMap<string, string> = new Map()
 
@@ -87,13 +87,13 @@ export class LocalRuleset {
 
   /** Milliseconds until the next call of `elapse`. undefined if no flag has a schedule. */
   get waitMs(): number | undefined {
-    return this.#agenda.waitMs(this.#nowMs())
+    return this.#scheduleQueue.waitMs(this.#nowMs())
   }
 
   /** Applies scheduled changes. Returns the flags whose values may have changed, as `take` does. */
   elapse(): string[] {
     const changed = new Set<string>()
-    for (const { name } of this.#agenda.take(this.#nowMs())) {
+    for (const { name } of this.#scheduleQueue.take(this.#nowMs())) {
       if (name.startsWith(flagName(''))) this.#flagChanged(name.slice(flagName('').length), changed)
       else this.#segmentChanged(name.slice(segmentName('').length), changed)
     }
@@ -126,13 +126,13 @@ export class LocalRuleset {
 
   #flagChanged(key: string, changed: Set<string>): void {
     changed.add(key)
-    this.#agenda.set(flagName(key), this.#flags.get(key)?.definition, this.#nowMs())
+    this.#scheduleQueue.set(flagName(key), this.#flags.get(key)?.definition, this.#nowMs())
     for (const user of this.#rules.flagChanged(key)) changed.add(user)
   }
 
   #segmentChanged(key: string, changed: Set<string>): void {
     this.#tests.changed(key)
-    this.#agenda.set(segmentName(key), this.#segments.get(key), this.#nowMs())
+    this.#scheduleQueue.set(segmentName(key), this.#segments.get(key), this.#nowMs())
     for (const user of this.#rules.segmentChanged(key)) changed.add(user)
   }
 }

@@ -46,7 +46,7 @@ function createNodes(count: number) {
       receive,
       flag: () => ruleset.flag('default', 'f'),
       put(next: Partial<FlagDefinition> = {}) {
-        const life = ruleset.life('flag', 'default', 'f')
+        const life = ruleset.generation('flag', 'default', 'f')
         const before = ruleset.flag('default', 'f')
         const changes = splitFlag({ ...flag, ...next }, life)
         const gone = (before ? flagRegisterKeys(before) : []).filter((key) => !changes.some((one) => one.key === key))
@@ -55,7 +55,7 @@ function createNodes(count: number) {
       /** `isEarlier` simulates version 0.1.0, which does not store the previous parts of a flag. */
       patch(next: Partial<FlagDefinition>, afterMs?: number, isEarlier = false) {
         const before = ruleset.flag('default', 'f')
-        const { birth, ended, ...had } = ruleset.life('flag', 'default', 'f')
+        const { birth, ended, ...had } = ruleset.generation('flag', 'default', 'f')
         const life = { birth, ended, ...(!isEarlier && had) }
         if (before) write(changedRegisters(before, { ...before, ...next }, life), afterMs)
       },

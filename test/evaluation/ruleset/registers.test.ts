@@ -57,7 +57,7 @@ test('an edit writes only the registers that differ, and deletes those of remove
 test('a flag is what its registers say, with the newest stamp as its version', () => {
   const before = flagOf()
   const ruleset = rulesetFrom(created(before, stamp(1)))
-  const life = ruleset.life('flag', 'default', 'f')
+  const life = ruleset.generation('flag', 'default', 'f')
   expect(life).toMatchObject({ birth: stamp(1), ended: '' })
   const writes = changedRegisters(before, { ...before, enabled: false }, { ...life, by: 'bob' })
   const change = ruleset.apply(stamped(writes, stamp(2)))
@@ -104,7 +104,7 @@ test('a deleted flag does not exist, and its deletion is reported', () => {
   expect(ruleset.find('default', 'qa', 'f')).toBeUndefined()
   expect(ruleset.namespaces()).toEqual([])
   expect(ruleset.apply(deleted(flag, '')).namespaces.size).toBe(0)
-  expect(ruleset.life('flag', 'default', 'f')).toMatchObject(newborn)
+  expect(ruleset.generation('flag', 'default', 'f')).toMatchObject(newborn)
 })
 
 test('a partial edit that is newer than a delete it has not seen does not bring the flag back, nor when the tombstones expire', () => {
@@ -130,7 +130,7 @@ test('a partial edit that is newer than a delete it has not seen does not bring 
 test('rules that were edited in an earlier life do not affect a flag that was created again', () => {
   const old = flagOf({ environments: { qa: { fallthrough: { variation: 'on' } } } })
   const before = rulesetFrom(created(old), deleted(old, stamp(5)))
-  const life = before.life('flag', 'default', 'f')
+  const life = before.generation('flag', 'default', 'f')
   expect(life).toMatchObject({ birth: '', ended: stamp(5), parts: {} })
   const anew = flagOf({ fallthrough: { variation: 'off' }, environments: { eu: {} } })
   const rebirth = stamped(splitFlag(anew, life), stamp(6))
@@ -143,7 +143,7 @@ test('rules that were edited in an earlier life do not affect a flag that was cr
     createdAt: '2026-01-01T00:00:00.006Z',
   })
   expect(ruleset.flag('default', 'f')?.environments).toEqual({ eu: {} })
-  expect(ruleset.life('flag', 'default', 'f')).toMatchObject({ birth: stamp(6), ended: stamp(5) })
+  expect(ruleset.generation('flag', 'default', 'f')).toMatchObject({ birth: stamp(6), ended: stamp(5) })
 })
 
 test('a switch or targeting of a deleted flag has no effect on a new one, and is reported', () => {
@@ -177,7 +177,7 @@ test('a definition that was edited in an earlier life does not hide a flag that 
   const ruleset = rulesetFrom(created(flag), deleted(flag, stamp(5)), rebirth, stale)
   expect(ruleset.flag('default', 'f')).toMatchObject({ description: 'stale', enabled: false })
   expect(ruleset.find('default', 'default', 'f')?.fault).toBe('the definition belongs to a deleted flag')
-  const life = ruleset.life('flag', 'default', 'f')
+  const life = ruleset.generation('flag', 'default', 'f')
   expect(life).toMatchObject({ birth: stamp(6), ended: stamp(5) })
   ruleset.apply(stamped(splitFlag(flag, life), stamp(10)))
   expect(ruleset.find('default', 'default', 'f')).toMatchObject({ fault: '', version: stamp(10) })
@@ -199,7 +199,9 @@ test('two creations that did not know of each other are one flag, of which each 
 test('taking an environment away changes the version', () => {
   const before = flagOf({ environments: { qa: { enabled: false } } })
   const ruleset = rulesetFrom(created(before))
-  ruleset.apply(edited(before, { ...before, environments: undefined }, ruleset.life('flag', 'default', 'f'), stamp(3)))
+  ruleset.apply(
+    edited(before, { ...before, environments: undefined }, ruleset.generation('flag', 'default', 'f'), stamp(3)),
+  )
   expect(ruleset.flag('default', 'f')?.version).toBe(stamp(3))
   expect(ruleset.flag('default', 'f')?.environments).toBeUndefined()
   expect(ruleset.find('default', 'qa', 'f')).toMatchObject({ environment: 'default', constant: true })
@@ -211,7 +213,7 @@ test('segments are registers of their own', () => {
   const change = ruleset.apply(createdSegment(segment))
   expect([...(change.namespaces.get('default')?.segments ?? [])]).toEqual([['s', stamp(1)]])
   expect(ruleset.segments('default')).toEqual([ruleset.segment('default', 's')])
-  const life = ruleset.life('segment', 'default', 's')
+  const life = ruleset.generation('segment', 'default', 's')
   expect(life.birth).toBe(stamp(1))
   ruleset.apply(stamped(changedSegmentRegisters(segment, { ...segment, included: ['b'] }, life), stamp(2)))
   expect(ruleset.segment('default', 's')).toMatchObject({

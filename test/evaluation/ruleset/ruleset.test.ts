@@ -97,17 +97,21 @@ test('a flag is created after all that is known of it, be it a single tombstone'
   const ruleset = createRuleset()
   ruleset.apply(gone(['flag|default|a|switch|default'], stamp(4)))
   const gonePart = { 'switch|default': stamp(4) }
-  expect(ruleset.life('flag', 'default', 'a')).toEqual({ birth: '', ended: stamp(4), parts: {}, gone: gonePart })
+  expect(ruleset.generation('flag', 'default', 'a')).toEqual({ birth: '', ended: stamp(4), parts: {}, gone: gonePart })
   expect(ruleset.find('default', 'default', 'a')).toBeUndefined()
 })
 
 test('a segment has a life, and a deleted one has none', () => {
   const ruleset = rulesetOf([], [{ key: 's' }])
-  expect(ruleset.life('segment', 'default', 's')).toEqual({ birth: stamp(1), ended: '' })
+  expect(ruleset.generation('segment', 'default', 's')).toEqual({ birth: stamp(1), ended: '' })
   const change = ruleset.apply(gone(['segment|default|s'], stamp(2)))
   expect([...(change.namespaces.get('default')?.segments ?? [])]).toEqual([['s', null]])
-  expect(ruleset.life('segment', 'default', 's')).toEqual({ birth: '', ended: stamp(2), gone: { segment: stamp(2) } })
-  expect(ruleset.life('segment', 'default', 'never')).toEqual({ birth: '', ended: '' })
+  expect(ruleset.generation('segment', 'default', 's')).toEqual({
+    birth: '',
+    ended: stamp(2),
+    gone: { segment: stamp(2) },
+  })
+  expect(ruleset.generation('segment', 'default', 'never')).toEqual({ birth: '', ended: '' })
   expect(ruleset.namespaces()).toEqual([])
   // The stamp '' removes all that remains of the segment.
   ruleset.apply(createdSegment(segment('s'), stamp(3)))

@@ -130,7 +130,7 @@ test.each(garbage)('a register with %s costs its own flag and no other', (_name,
     expect(broken?.fault).toContain(`the ${name} ${why}`)
     expect(ruleset.find('default', 'default', 'other')?.evaluate({}, 0).value).toBe(true)
     expect(ruleset.size()).toEqual({ flags: 2, segments: 0, faults: 1 })
-    ruleset.apply(stamped(splitFlag(flagOf(), ruleset.life('flag', 'default', 'f')), stamp(10)))
+    ruleset.apply(stamped(splitFlag(flagOf(), ruleset.generation('flag', 'default', 'f')), stamp(10)))
     expect(ruleset.find('default', 'default', 'f')?.evaluate({}, 0).value).toBe(true)
   }
 })

@@ -127,7 +127,7 @@ test('evidence survives all changes except the one that the guard would make', (
     return (change: object) => {
       const document = { key: 'risky', enabled: true, fallthrough: { rollout: rollout(then) }, ...change }
       const stamp = `${(startMs + ++writes).toString(16).padStart(12, '0')}00000000000000000001`
-      const life = ruleset.life('flag', 'default', 'risky')
+      const life = ruleset.generation('flag', 'default', 'risky')
       const [part] = 'description' in change ? ['definition'] : 'enabled' in change ? ['switch'] : ['targeting']
       const changed = splitFlag(parseFlag('default', document), life).filter(({ key }) => key.includes(`|${part}`))
       ruleset.apply(changed.map((write) => ({ ...write, stamp })))

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import { type Command, Option } from 'commander'
 import { readConfig } from '../../../config/config.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { hearNode } from '../../../mesh/discovery/find-node.ts'
+import { findNode } from '../../../mesh/discovery/find-node.ts'
 import { CommandError } from '../../command-error.ts'
 import { type Session, type Start, talking } from '../../connection/session.ts'
 import { describe, lineOf } from '../../flood/describe.ts'
@@ -79,7 +79,7 @@ async function trafficOf({ api, namespace, environment }: Session, { route, cont
 async function discover(env: NodeJS.ProcessEnv): Promise<string> {
   const { cluster, meshKeyring, multicast, host } = readConfig([], env)
   if (multicast === null) throw new UsageError('FLAGS_MULTICAST is off. Set --url to a node.')
-  const url = await hearNode({ cluster, keyring: meshKeyring, group: multicast, host }, hearMs)
+  const url = await findNode({ cluster, keyring: meshKeyring, group: multicast, host }, hearMs)
   if (url !== null) return url
   throw new CommandError(`Cannot find a node of the mesh "${cluster}" in this network. Set --url to a node.`)
 }

@@ -169,7 +169,7 @@ function compileFlagCondition({ flag, variations }: ConditionOf<'flag'>, at: str
   noteAsked(compilation, asked)
   const failed = new EvaluationError(`${at} requires the flag "${flag}", which returns an error`)
   return (context, nowMs, trace) => {
-    const { variation, errorCode } = asked.ask(context, nowMs)
+    const { variation, errorCode } = asked.evaluateOnce(context, nowMs)
     if (errorCode !== undefined) throw failed
     const outcome = variation !== undefined && variations.includes(variation)
     if (trace) trace.push({ kind: 'flag', at, subject: flag, actual: variation, expected: variations, outcome })

@@ -21,16 +21,16 @@ interface Compiled extends SegmentTest {
 export class SegmentTests {
   readonly #source: (key: string) => SegmentSource | undefined
   readonly #compiled: Map<string, Compiled>
-  readonly #users: Map<string, Set<string>>
+  readonly #dependents: Map<string, Set<string>>
 
   /**
-   * Copies the compiled segments of `from`, which must have the same source. Each copy may record users of the other;
-   * invalidating too much only costs time.
+   * Copies the compiled segments of `from`, which must have the same source. Each copy may record dependents of the
+   * other; invalidating too much only costs time.
    */
   constructor(source: (key: string) => SegmentSource | undefined, from?: SegmentTests) {
     this.#source = source
     this.#compiled = new Map(from ? from.#compiled : [])
-    this.#users = new Map(from ? from.#users : [])
+    this.#dependents = new Map(from ? from.#dependents : [])
   }
 
   /** Returns the test of a segment, or the reason why it is unusable. */
@@ -52,8 +52,8 @@ export class SegmentTests {
   changed(key: string): void {
     this.#chains.clear()
     this.#compiled.delete(key)
-    for (const user of this.#users.get(key) ?? []) this.#compiled.delete(user)
-    this.#users.delete(key)
+    for (const dependent of this.#dependents.get(key) ?? []) this.#compiled.delete(dependent)
+    this.#dependents.delete(key)
   }
 
   readonly #named = (key: string): Iterable<string> => {
@@ -77,9 +77,9 @@ export class SegmentTests {
 
   #compile(key: string, segment: SegmentDefinition): Compiled {
     for (const named of this.behind(this.#named(key))) {
-      const users = this.#users.get(named)
-      if (users) users.add(key)
-      else this.#users.set(named, new Set([key]))
+      const dependents = this.#dependents.get(named)
+      if (dependents) dependents.add(key)
+      else this.#dependents.set(named, new Set([key]))
     }
     const compilation = newCompilation(this.#resolver)
     const test = decideOnce(compileSegment(segment, compilation, `segment:${key}.`))

@@ -62,7 +62,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
           ...({ kind: 'flag', namespace, key } as const),
           revise: (held: object | undefined) => held && withSwitch(held as Flag, name),
         }))
-        await catalog.changeSeveral(revisions, { ...options, change: 'updated' })
+        await catalog.applyBatch(revisions, { ...options, change: 'updated' })
       }
       await environments.create({ namespace, name }, options)
       return { name, startsOff: true }
@@ -94,7 +94,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         ...({ kind: 'flag', namespace, key } as const),
         revise: (held: object | undefined) => held && withoutEnvironment(held as Flag, name),
       }))
-      const written = await catalog.changeSeveral(revisions, { ...options, change: 'updated' })
+      const written = await catalog.applyBatch(revisions, { ...options, change: 'updated' })
       return tellReplicated(reply, written).code(204).send()
     },
   })

@@ -105,7 +105,7 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
         },
       }))
       const options = { ...writeOptions(request, query), change: 'updated' as const, dryRun }
-      const written = await catalog.changeSeveral(revisions, options)
+      const written = await catalog.applyBatch(revisions, options)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
       const value = dryRun ? { ...report, ...shownChanges(changes, view) } : report

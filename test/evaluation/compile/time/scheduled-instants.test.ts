@@ -49,28 +49,28 @@ test('a linear ramp moves in a hundred parts, each 10 s at least', () => {
   expect(partsOf(1).map(({ atMs }) => atMs - ms(0))).toEqual([10_000, 20_000, 30_000, 40_000, 50_000])
 })
 
-test('an agenda holds what is to come, and has nothing to wait for without schedules', () => {
-  const agenda = new ScheduleQueue()
-  agenda.set('plain', flagWith({}), ms(0))
-  expect(agenda.waitMs(ms(0))).toBeUndefined()
-  agenda.set('late', flagWith({ switchSchedule: [{ at: at(600), enabled: false }] }), ms(0))
-  agenda.set('soon', flagWith({ switchSchedule: [1, 2].map((minute) => ({ at: at(minute), enabled: false })) }), ms(0))
-  expect(agenda.waitMs(ms(0))).toBe(60_000)
-  expect(agenda.take(ms(1) - 1)).toEqual([])
-  expect(agenda.take(ms(2)).map(({ name, atMs }) => [name, atMs])).toEqual([
+test('a schedule queue holds what is to come, and has nothing to wait for without schedules', () => {
+  const queue = new ScheduleQueue()
+  queue.set('plain', flagWith({}), ms(0))
+  expect(queue.waitMs(ms(0))).toBeUndefined()
+  queue.set('late', flagWith({ switchSchedule: [{ at: at(600), enabled: false }] }), ms(0))
+  queue.set('soon', flagWith({ switchSchedule: [1, 2].map((minute) => ({ at: at(minute), enabled: false })) }), ms(0))
+  expect(queue.waitMs(ms(0))).toBe(60_000)
+  expect(queue.take(ms(1) - 1)).toEqual([])
+  expect(queue.take(ms(2)).map(({ name, atMs }) => [name, atMs])).toEqual([
     ['soon', ms(1)],
     ['soon', ms(2)],
   ])
   // The system clock can change in the meantime.
-  expect(agenda.waitMs(ms(2))).toBe(60_000)
-  agenda.set('late', undefined, ms(2))
-  expect(agenda.waitMs(ms(2))).toBeUndefined()
+  expect(queue.waitMs(ms(2))).toBe(60_000)
+  queue.set('late', undefined, ms(2))
+  expect(queue.waitMs(ms(2))).toBeUndefined()
 })
 
-test('an agenda keeps the later changes of a flag after the first one', () => {
-  const agenda = new ScheduleQueue()
-  agenda.set('f', flagWith({ switchSchedule: [1, 2].map((minute) => ({ at: at(minute), enabled: false })) }), ms(0))
-  expect(agenda.take(ms(1)).map(({ atMs }) => atMs)).toEqual([ms(1)])
-  expect(agenda.waitMs(ms(1))).toBe(60_000)
-  expect(agenda.take(ms(2)).map(({ atMs }) => atMs)).toEqual([ms(2)])
+test('a schedule queue keeps the later changes of a flag after the first one', () => {
+  const queue = new ScheduleQueue()
+  queue.set('f', flagWith({ switchSchedule: [1, 2].map((minute) => ({ at: at(minute), enabled: false })) }), ms(0))
+  expect(queue.take(ms(1)).map(({ atMs }) => atMs)).toEqual([ms(1)])
+  expect(queue.waitMs(ms(1))).toBe(60_000)
+  expect(queue.take(ms(2)).map(({ atMs }) => atMs)).toEqual([ms(2)])
 })

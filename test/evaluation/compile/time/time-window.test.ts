@@ -85,27 +85,27 @@ test.each([
 test.each([
   ['alone', {}],
   ['with a date after the next weeks', { switchSchedule: [{ at: '2028-01-01T00:00:00Z', enabled: false }] }],
-])('the agenda reports each change of a window, without end: %s', (_name, more) => {
-  const agenda = new ScheduleQueue()
+])('the schedule queue reports each change of a window, without end: %s', (_name, more) => {
+  const queue = new ScheduleQueue()
   let nowMs = Date.parse('2027-03-26T12:00:00Z')
-  agenda.set('f', parseFlag('default', { ...flag, ...more }), nowMs)
+  queue.set('f', parseFlag('default', { ...flag, ...more }), nowMs)
   const found: string[] = []
   while (found.length < 25) {
-    nowMs += agenda.waitMs(nowMs) ?? Number.NaN
-    found.push(...agenda.take(nowMs).map(({ atMs }) => new Date(atMs).toISOString()))
+    nowMs += queue.waitMs(nowMs) ?? Number.NaN
+    found.push(...queue.take(nowMs).map(({ atMs }) => new Date(atMs).toISOString()))
   }
   expect(found.slice(0, 2)).toEqual(['2027-03-26T16:00:00.000Z', '2027-03-29T07:00:00.000Z'])
   expect(found[24]).toBe('2027-04-13T15:00:00.000Z')
 })
 
-test('the agenda keeps a weekly window whose hour the clocks skip once', () => {
+test('the schedule queue keeps a weekly window whose hour the clocks skip once', () => {
   const during: TimeWindow = { days: ['sun'], from: '02:00', to: '03:00', timeZone: 'Europe/Berlin' }
-  const agenda = new ScheduleQueue()
+  const queue = new ScheduleQueue()
   const endMs = Date.parse('2027-03-21T02:00:00Z')
-  agenda.set('f', parseFlag('default', { ...flag, rules: [{ if: { during }, serve: { variation: 'on' } }] }), endMs - 1)
-  expect(agenda.take(endMs)).toHaveLength(1)
+  queue.set('f', parseFlag('default', { ...flag, rules: [{ if: { during }, serve: { variation: 'on' } }] }), endMs - 1)
+  expect(queue.take(endMs)).toHaveLength(1)
   const nextMs = Date.parse('2027-04-04T00:00:00Z')
-  expect([agenda.take(nextMs - 1), agenda.take(nextMs)]).toMatchObject([[], [{ atMs: nextMs }]])
+  expect([queue.take(nextMs - 1), queue.take(nextMs)]).toMatchObject([[], [{ atMs: nextMs }]])
 })
 
 test('flags with the same window find its changes once', () => {
