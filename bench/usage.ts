@@ -18,7 +18,7 @@ import { Samples } from '../src/usage/outcomes/samples.ts'
 import { subjectHash } from '../src/usage/outcomes/subject-hash.ts'
 import { encodeSlice, type Level, levels, sliceKey } from '../src/usage/slice.ts'
 import { Usage } from '../src/usage/usage.ts'
-import { usageCollection } from '../src/usage/usage-collection.ts'
+import { usageCollection, usageName } from '../src/usage/usage-collection.ts'
 import { createMemoryCatalog } from '../test/support/in-memory/catalog.ts'
 import { machine, publish } from './support/report.ts'
 
@@ -130,6 +130,7 @@ const before = memoryMb()
 const collections = [usageCollection(quiet)] as const
 const replica = createReplica({ self: '10.0.0.1:7946', id: '00000000000000aa', random, effects: silent, collections })
 replica.start(now, { records: allRecords(), notes: noNotes })
+const collection = replica.collection(usageName)
 const heldMb = memoryMb() - before
 
 const beforeExperiments = memoryMb()
@@ -137,7 +138,7 @@ const registers = new RegisterMap()
 const samples = fullExperiments(registers)
 const experimentsMb = memoryMb() - beforeExperiments
 
-const usage = new Usage(replica, new EvaluationCounter(() => 'ffffffffffffffff', wallMs))
+const usage = new Usage(collection, new EvaluationCounter(() => 'ffffffffffffffff', wallMs))
 const flag = { namespace: 'default', flag: 'some-flag-of-a-team-7', fromMs: 0, toMs: wallMs, by: 'hour' } as const
 const readFlagMs = cpuMsOf(() => [...flagUsage(usage, now, flag)])
 const readAllMs = cpuMsOf(() => [...allUsage(usage, now, { fromMs: 0, hours: 24, wants: () => true })])
@@ -156,7 +157,7 @@ const countingMs = cpuMsOf(() => {
 const countNs = Math.round((countingMs * 1e6) / counted)
 
 const result = {
-  registers: replica.size().values,
+  registers: collection.size().values,
   memoryMb: Math.round(heldMb),
   experimentsMb: Math.round(experimentsMb),
   countNs,

@@ -67,10 +67,10 @@ export function meshAddressOf(node: NodeProcess): string {
 }
 
 /** Waits until the node and the peer hold the same ruleset. Returns its root hash. */
-export function agreement(node: NodeProcess, { replica }: RawPeer): Promise<string> {
+export function agreement(node: NodeProcess, { rules }: RawPeer): Promise<string> {
   return until('the node and its peer hold the same', async () => {
     const answer = await ask(node, 'GET', '/health')
-    return answer?.body.root === replica.root() ? replica.root() : null
+    return answer?.body.root === rules.root() ? rules.root() : null
   })
 }
 

@@ -3,14 +3,13 @@ import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
 import type { Config } from '../config/config.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
-import type { CollectionEffects, RegisterStore, Replica } from '../replica/ports.ts'
+import type { Collection, CollectionEffects, RegisterStore } from '../replica/ports.ts'
 import { MemoryStore } from '../storage/memory-store.ts'
 import { SqliteStore } from '../storage/sqlite-store.ts'
 import type { StorageThread } from '../storage/storage-thread.ts'
 import { type CounterSource, parseCounterKey, type RunId } from '../usage/counter-register.ts'
 import { EvaluationCounter } from '../usage/evaluation-counter.ts'
 import { Flush } from '../usage/flush.ts'
-import { usageName } from '../usage/usage-collection.ts'
 import { secrets } from './crypto.ts'
 import { collectionEffects } from './replica-effects.ts'
 
@@ -21,7 +20,7 @@ export interface CountingParts {
   readonly nodeId: string
   readonly now: () => Now
   readonly logger: Logger
-  readonly replica: () => Replica
+  readonly usage: () => Collection
 }
 
 /**
@@ -43,18 +42,18 @@ export class Counting {
   readonly #runs = new Set<RunId>()
 
   constructor(parts: CountingParts) {
-    const { now, logger, replica } = parts
+    const { now, logger, usage } = parts
     this.#parts = parts
-    const nodes = () => replica().collection(usageName).peers().length + 1
+    const nodes = () => usage().peers().length + 1
     this.evaluations = new EvaluationCounter(() => this.newRun(), now().wallMs, nodes)
     this.effects = collectionEffects({
       store: () => this.#store,
       now,
-      collection: () => replica().collection(usageName),
+      collection: usage,
       onEvent: (event) => {
         if (event.type === 'handed-over') this.#onHandedOver()
         if (event.type !== 'changed') return
-        const registers = event.keys.map((key) => replica().collection(usageName).get(key))
+        const registers = event.keys.map((key) => usage().get(key))
         if (!event.local && registers.some((register) => this.#isShared(register))) this.#changeRun()
         for (const register of registers) this.#tell(register)
       },
@@ -94,8 +93,8 @@ export class Counting {
     this.#flushNow(false)
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#onHandedOver = resolve
-    const { now, replica } = this.#parts
-    replica().collection(usageName).leave(now(), limitMs)
+    const { now, usage } = this.#parts
+    usage().leave(now(), limitMs)
     await promise
   }
 
@@ -112,9 +111,9 @@ export class Counting {
   }
 
   async #join(): Promise<void> {
-    const { config, now, replica } = this.#parts
+    const { config, now, usage } = this.#parts
     const loaded = await this.#open()
-    const collection = replica().collection(usageName)
+    const collection = usage()
     collection.start(now(), loaded)
     this.#flush = new Flush({
       collection,

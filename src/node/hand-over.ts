@@ -1,12 +1,12 @@
 import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
 import type { Mesh } from '../mesh/mesh.ts'
-import type { Replica, ReplicaEvent } from '../replica/ports.ts'
+import type { Collection, ReplicaEvent } from '../replica/ports.ts'
 import type { Counting } from './counting.ts'
 
 export interface HandOverParts {
   readonly mesh: Pick<Mesh, 'membership'>
-  readonly replica: Replica
+  readonly rules: Collection
   readonly counting: Pick<Counting, 'handOver'>
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
   readonly now: () => Now
@@ -19,13 +19,13 @@ export interface HandOverParts {
  * open, because peers fetch large changes over it.
  */
 export async function handOver(parts: HandOverParts): Promise<void> {
-  const { mesh, replica, counting, onEvent, now, logger, limitMs } = parts
+  const { mesh, rules, counting, onEvent, now, logger, limitMs } = parts
   const startedMs = performance.now()
   const { promise, resolve } = Promise.withResolvers<Extract<ReplicaEvent, { type: 'handed-over' }>>()
   onEvent((event) => {
     if (event.type === 'handed-over') resolve(event)
   })
-  replica.leave(now(), limitMs)
+  rules.leave(now(), limitMs)
   const { to, unshared } = await promise
   const tookMs = Math.round(performance.now() - startedMs)
   if (to !== null) {

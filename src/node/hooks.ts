@@ -100,7 +100,7 @@ export function deliverHooks(parts: HookParts) {
     deliveriesOf: (hook: string) => marks.recent(hook),
     sendAgain: (hook: StoredHook, id: string) => deliveries.sendAgain(hook, id),
 
-    /** Takes every event of the ruleset's replica. */
+    /** Takes every event of the ruleset's collection. */
     onEvent(event: ReplicaEvent): void {
       if (event.type !== 'changed' || hooks.list().length === 0) return
       for (const registerKey of event.keys) changed.add(registerKey)

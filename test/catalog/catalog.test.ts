@@ -24,7 +24,7 @@ test('a kill switch at one node and a rule edit at another both get their way', 
   mesh.heal()
   await mesh.converged()
   for (const { catalog } of mesh.nodes) expect(catalog.flags.get(ns, 'f')).toMatchObject({ enabled: false, rules })
-  expect(a!.replica.counters().conflicts ?? 0).toBe(0)
+  expect(a!.rules.counters().conflicts ?? 0).toBe(0)
 })
 
 test('a flag that is deleted and created again does not get a rule that was edited concurrently on another node', async () => {

@@ -5,7 +5,7 @@ import { seededRandom } from '../../src/base/random.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
-import { type CollectionEffects, noNotes, type Replica } from '../../src/replica/ports.ts'
+import { type Collection, type CollectionEffects, noNotes, type Replica } from '../../src/replica/ports.ts'
 import { createReplica } from '../../src/replica/replica.ts'
 import { context, documents, environmentNames } from '../evaluation/arbitraries.ts'
 import { created, createdSegment } from '../evaluation/testbed.ts'
@@ -16,6 +16,7 @@ const now: Now = { monotonicMs: 0, wallMs: Date.UTC(2026, 3, 1) }
 
 interface Node {
   readonly replica: Replica
+  readonly rules: Collection
   readonly ruleset: Ruleset
 }
 
@@ -33,10 +34,10 @@ function createHeap(size: number): Heap {
     const self = `node-${index}`
     const peer = (to: string) => nodes[Number(to.slice('node-'.length))]?.replica
     const kept: CollectionEffects = {
-      append: () => void waiting.push(() => replica.onAppended(now, 1)),
+      append: () => void waiting.push(() => rules.onAppended(now, 1)),
       forget: () => {},
       emit: (event) => {
-        if (event.type === 'changed') ruleset.apply(event.keys.flatMap((key) => replica.get(key) ?? []))
+        if (event.type === 'changed') ruleset.apply(event.keys.flatMap((key) => rules.get(key) ?? []))
       },
     }
     const replica: Replica = createReplica({
@@ -57,11 +58,12 @@ function createHeap(size: number): Heap {
         },
       },
     })
+    const rules = replica.collection('rules')
     replica.start(now, { records: [], notes: noNotes })
     for (let other = 0; other < size; other++) {
       if (other !== index) replica.onMember(now, { type: 'up', address: `node-${other}`, id: `id-${other}` })
     }
-    return { replica, ruleset }
+    return { replica, rules, ruleset }
   })
   return {
     nodes,
@@ -94,12 +96,12 @@ test('nodes that received flags by gossip evaluate alike, for every order of the
     fc.property(documents, documents, context, draws, (one, other, asked, order) => {
       const heap = createHeap(3)
       const [author, rival, reader] = heap.nodes as [Node, Node, Node]
-      author.replica.write(now, registersOf(one))
-      rival.replica.write(now, registersOf(other))
+      author.rules.write(now, registersOf(one))
+      rival.rules.write(now, registersOf(other))
       heap.deliver(order)
       const expected = answers(author, asked)
       expect(expected.length).toBeGreaterThan(0)
-      expect([rival, reader].map((node) => node.replica.root())).toEqual(Array(2).fill(author.replica.root()))
+      expect([rival, reader].map((node) => node.rules.root())).toEqual(Array(2).fill(author.rules.root()))
       expect(answers(rival, asked)).toEqual(expected)
       expect(answers(reader, asked)).toEqual(expected)
     }),

@@ -41,7 +41,7 @@ test.each([
     const editions = Array.from({ length: last + 1 }, (_, edition) => edition)
     for (const edition of editions) await author.catalog.importDocument(document(edition, flags), 'merge', ns, author)
     await mesh.converged()
-    for (const { catalog, replica } of mesh.nodes) await expect.poll(() => catalog.root()).toBe(replica.root())
+    for (const { catalog, rules } of mesh.nodes) await expect.poll(() => catalog.root()).toBe(rules.root())
     const allowed = ['', ...editions.map((edition) => `edition ${edition}`)]
     for (const values of seen) {
       expect([...values].filter((value) => !allowed.includes(value))).toEqual([])
@@ -60,7 +60,7 @@ test.each([
   await author.catalog.importDocument(document(0, 400), 'merge', ns, author)
   await mesh.converged()
   const seen = [b, c].map(observe)
-  const received = ({ replica }: TestNode) => replica.counters().sync_records_received ?? 0
+  const received = ({ rules }: TestNode) => rules.counters().sync_records_received ?? 0
   const before = received(b)
   mesh.links.cut(1, 2)
   await author.catalog.importDocument(document(1, 400), 'merge', ns, author)
@@ -73,9 +73,9 @@ test.each([
   // Changes of single flags do not wait.
   await b.catalog.flags.patch(ns, 'v3', { enabled: false }, b)
   await expect.poll(() => c.catalog.ruleset.flag(ns, 'v3')?.enabled, { interval: 1 }).toBe(false)
-  await expect.poll(() => b.replica.root(), { timeout: 40_000 }).toBe(c.replica.root())
+  await expect.poll(() => b.rules.root(), { timeout: 40_000 }).toBe(c.rules.root())
   const allowed = ['edition 0', 'edition 0, a', 'edition 1', 'edition 1, a']
   for (const values of seen) expect([...values].filter((value) => !allowed.includes(value))).toEqual([])
-  for (const { catalog, replica } of [b, c]) await expect.poll(() => catalog.root()).toBe(replica.root())
+  for (const { catalog, rules } of [b, c]) await expect.poll(() => catalog.root()).toBe(rules.root())
   expect([b, c].map(offVariation)).toEqual(hasOne ? ['a1', 'a1'] : ['a0', 'a0'])
 })

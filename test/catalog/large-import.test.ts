@@ -47,8 +47,8 @@ test('a large import takes effect atomically, while other requests and writes pr
   expect(catalog.ruleset.find('default', 'default', 'urgent')).toBeDefined()
 })
 
-test('a change during the preparation of a large import is not lost, and the final root equals that of the replica', async () => {
-  const [{ catalog, replica, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
+test('a change during the preparation of a large import is not lost, and the final root equals that of the rules', async () => {
+  const [{ catalog, rules, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
   await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
   const roots = new Set<string>()
   const stop = catalog.onChange(({ root }) => roots.add(root))
@@ -64,5 +64,5 @@ test('a change during the preparation of a large import is not lost, and the fin
   expect(catalog.flags.get('default', 'flag-0')?.description).toBe('edit 19')
   expect(catalog.ruleset.flags('default')).toHaveLength(2 * flagsImported)
   expect(roots.size).toBe(21)
-  expect(catalog.root()).toBe(replica.root())
+  expect(catalog.root()).toBe(rules.root())
 })

@@ -21,7 +21,7 @@ await convergence(nodes)
 async function startPeer(): Promise<RawPeer> {
   const peer = await startRawPeer(cluster)
   onTestFinished(() => peer.stop())
-  await until('the peer has met all', async () => (peer.replica.peers().length >= nodes.length ? true : null))
+  await until('the peer has met all', async () => (peer.rules.peers().length >= nodes.length ? true : null))
   await agreement(peer)
   return peer
 }
@@ -34,7 +34,7 @@ function node(index: number): NodeProcess {
 function agreement(peer: RawPeer): Promise<true> {
   return until('all have what the peer wrote', async () => {
     const roots = new Set(await Promise.all(nodes.map(rootOf)))
-    return roots.size === 1 && roots.has(peer.replica.root()) ? true : null
+    return roots.size === 1 && roots.has(peer.rules.root()) ? true : null
   })
 }
 
@@ -122,7 +122,7 @@ test('a register of a newer schema is passed on as it is, and nodes answer from 
   const late = await startRawPeer(cluster)
   onTestFinished(() => late.stop())
   await until('the later peer has it', async () =>
-    Buffer.from(late.replica.get('flag|default|upgraded|definition')?.value ?? []).equals(newer) ? true : null,
+    Buffer.from(late.rules.get('flag|default|upgraded|definition')?.value ?? []).equals(newer) ? true : null,
   )
 })
 

@@ -5,7 +5,7 @@ import type { RegisterChange } from '../../src/base/register.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { Counting } from '../../src/node/counting.ts'
-import type { Replica } from '../../src/replica/ports.ts'
+import type { Collection } from '../../src/replica/ports.ts'
 import { type CounterSource, parseCounterKey, type RunId } from '../../src/usage/counter-register.ts'
 
 /** Counts of a node whose collection is a map. */
@@ -33,7 +33,7 @@ async function startCounting() {
     nodeId: '0123456789abcdef',
     now: () => ({ monotonicMs: Date.now(), wallMs: Date.now() }),
     logger: pino({ level: 'silent' }),
-    replica: () => ({ collection: () => usage }) as unknown as Replica,
+    usage: () => usage as unknown as Collection,
   })
   const runs: RunId[] = [counting.newRun()]
   const source: CounterSource = {

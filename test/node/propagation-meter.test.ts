@@ -11,7 +11,7 @@ function observed(nowWallMs: number, writtenMs: Record<string, number>, local = 
   }
   const took: number[] = []
   const now = () => ({ monotonicMs: 0, wallMs: nowWallMs })
-  const propagation = createPropagationMeter({ replica: { get }, now, sinceWallMs: 1_000 })
+  const propagation = createPropagationMeter({ rules: { get }, now, sinceWallMs: 1_000 })
   propagation.onPropagated((tookMs) => took.push(tookMs))
   propagation.onEvent({ type: 'changed', keys: [...Object.keys(writtenMs), 'gone'], local })
   return took

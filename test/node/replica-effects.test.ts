@@ -35,7 +35,7 @@ test('a timer comes back to the replica as it was set', () => {
   const heard: unknown[] = []
   const onTimer = (...timers: unknown[]) => void heard.push(timers)
   const mesh = { sendPacket: () => undefined, sendBulk: () => undefined, isSending: () => false }
-  meshEffects(mesh, now, () => ({ ...createMemoryReplica(() => undefined), onTimer })).setTimer(timer, 50)
+  meshEffects(mesh, now, () => ({ onTimer })).setTimer(timer, 50)
   vi.advanceTimersByTime(49)
   expect(heard).toEqual([])
   vi.advanceTimersByTime(1)

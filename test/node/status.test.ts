@@ -12,8 +12,8 @@ test('the status lists the node first, then its peers with their replication sta
   context.onTestFinished(() => network.stop())
   const [self, peer, silent] = await network.startJoined(3)
   if (!self || !peer || !silent) throw new Error('Three nodes were started.')
-  const replica = createMemoryReplica(() => undefined)
-  replica.pretendPeers([peer.mesh.address])
+  const rules = createMemoryReplica(() => undefined)
+  rules.pretendPeers([peer.mesh.address])
   const { store, counters } = meterStore(new MemoryStore(), () => 0)
   let failure: string | null = null
   const settings = { 'log-days': '365' }
@@ -24,7 +24,8 @@ test('the status lists the node first, then its peers with their replication sta
     mesh: self.mesh,
     store: { ...store, failure: () => failure },
     storeCounters: counters,
-    replica,
+    rules,
+    usage: rules,
     propagation: { onPropagated: () => undefined },
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     notReady: () => null,
@@ -51,12 +52,12 @@ test('the status lists the node first, then its peers with their replication sta
   expect(node.hints()[0]).toContain('the clock is 89.0 s ahead of the peers, so this node rejects writes')
 
   const [first, ...others] = node.members()
-  expect(first).toMatchObject({ address: self.mesh.address, state: 'alive', root: replica.root(), behindMs: 0 })
+  expect(first).toMatchObject({ address: self.mesh.address, state: 'alive', root: rules.root(), behindMs: 0 })
   expect(first).toMatchObject({ version: '0.2.0', load, clockOffsetMs: 0 })
   const documented = meshAnswer.shape.members.element.strict()
   expect(documented.array().safeParse(node.members()).error).toBeUndefined()
   const byAddress = new Map(others.map((member) => [member.address, member]))
-  expect(byAddress.get(peer.mesh.address)).toMatchObject({ root: replica.root(), behindMs: 0 })
+  expect(byAddress.get(peer.mesh.address)).toMatchObject({ root: rules.root(), behindMs: 0 })
   expect(byAddress.get(peer.mesh.address)).toMatchObject({ version: '0.1.0', load })
   expect(byAddress.get(silent.mesh.address)).toMatchObject({ root: '', lastSeenMs: null, behindMs: null })
   expect(byAddress.get(silent.mesh.address)).toMatchObject({ version: null, load: null, clockOffsetMs: null })

@@ -33,7 +33,7 @@ test('a writer who does not ask costs nobody an answer', () => {
   simulation.node(0).write([{ key: 'a', value: bytes('1') }])
   simulation.run(5_000)
   expect(by.size).toBe(0)
-  for (const node of simulation.nodes) expect(node.running.counters().acks_sent).toBe(0)
+  for (const node of simulation.nodes) expect(node.rules.counters().acks_sent).toBe(0)
 })
 
 test('a peer whose disk fails does not acknowledge before it has stored the write after all', () => {
@@ -44,7 +44,7 @@ test('a peer whose disk fails does not acknowledge before it has stored the writ
   failing.disk.faults.isFull = true
   const { stamp } = simulation.node(0).write([{ key: 'a', value: bytes('1') }], true)
   simulation.run(3_000)
-  expect(failing.running.get('a')?.stamp).toBe(stamp)
+  expect(failing.rules.get('a')?.stamp).toBe(stamp)
   expect(failing.disk.counters.syncErrors).toBeGreaterThan(0)
   expect(by.get(stamp)).toEqual([simulation.node(1).address])
   failing.disk.faults.isFull = false
@@ -62,7 +62,7 @@ test('a peer that holds a newer write of the register acknowledges the older one
   newer.write([{ key: 'a', value: bytes('newer') }])
   const { stamp } = older.write([{ key: 'a', value: bytes('older') }], true)
   simulation.run(2_000)
-  expect(older.running.get('a')?.value).toEqual(bytes('newer'))
+  expect(older.rules.get('a')?.value).toEqual(bytes('newer'))
   expect(by.get(stamp)).toEqual([newer.address])
 })
 

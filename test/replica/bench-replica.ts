@@ -3,6 +3,7 @@ import type { RegisterChange } from '../../src/base/register.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import {
   type Address,
+  type Collection,
   type CollectionEffects,
   type MeshEffects,
   noNotes,
@@ -26,6 +27,7 @@ export interface Sent<T> {
 /** A replica under test. It records its effects, and the test controls its environment. */
 export class BenchReplica {
   readonly replica: Replica
+  readonly rules: Collection
   readonly packets: Sent<Packet>[] = []
   readonly frames: Sent<Frame>[] = []
   readonly appends: { readonly records: readonly RegisterRecord[]; readonly notes: ReplicaNotes }[] = []
@@ -49,6 +51,7 @@ export class BenchReplica {
     const retention = { ...keepAll(), isGenuine }
     const collections = [{ name: 'rules', effects, retention }] as const
     this.replica = createReplica({ self, id: '0'.repeat(16), random, effects, collections })
+    this.rules = this.replica.collection('rules')
     const notes = recovered?.notes ?? noNotes
     this.replica.start(this.now(), { records: recovered?.records ?? [], notes })
   }
@@ -58,12 +61,12 @@ export class BenchReplica {
   }
 
   write(...changes: RegisterChange[]): WriteTicket {
-    return this.replica.write(this.now(), changes)
+    return this.rules.write(this.now(), changes)
   }
 
   /** Completes the oldest pending appends. */
   appended(count: number, error?: string): void {
-    this.replica.onAppended(this.now(), count, error)
+    this.rules.onAppended(this.now(), count, error)
   }
 
   up(...addresses: readonly Address[]): void {

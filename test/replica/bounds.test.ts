@@ -39,7 +39,7 @@ test('members that come and go by the thousand leave nothing behind', () => {
   comeAndGo(0, 5_000)
   const before = heapBytes()
   comeAndGo(5_000, 5_000)
-  expect(bench.replica.peers()).toEqual([])
+  expect(bench.rules.peers()).toEqual([])
   expect(bench.timers.length).toBeLessThan(100)
   expect(heapBytes() - before).toBeLessThan(2 * 1024 * 1024)
 })
@@ -47,8 +47,8 @@ test('members that come and go by the thousand leave nothing behind', () => {
 test('no more members are kept track of than the limit', () => {
   const bench = new BenchReplica()
   for (let i = 0; i < membersMax + 100; i++) bench.up(address(i + 2))
-  expect(bench.replica.peers()).toHaveLength(membersMax)
-  expect(bench.replica.counters().members_ignored).toBe(100)
+  expect(bench.rules.peers()).toHaveLength(membersMax)
+  expect(bench.rules.counters().members_ignored).toBe(100)
 })
 
 test('a flood of rumors fills the queue to its limit, and the oldest drop', () => {
@@ -61,8 +61,8 @@ test('a flood of rumors fills the queue to its limit, and the oldest drop', () =
     // All arrive at the same time, so that the queue cannot drain.
     bench.replica.onPacket(bench.now(), address(2), packetOf(bench.now(), { rumors }))
   }
-  expect(bench.replica.counters().rumors_dropped).toBeGreaterThanOrEqual(rumorsMax)
-  expect(bench.replica.size().values).toBe(3 * rumorsMax)
+  expect(bench.rules.counters().rumors_dropped).toBeGreaterThanOrEqual(rumorsMax)
+  expect(bench.rules.size().values).toBe(3 * rumorsMax)
   bench.packets.length = 0
   bench.pass(100)
   // One tick sends at most one burst to each of three peers.
@@ -104,5 +104,5 @@ test('announcements of what never comes, and asks of origins nobody knows, take 
   const before = heapBytes()
   flood(3_000)
   expect(heapBytes() - before).toBeLessThan(4 * 1024 * 1024)
-  expect(bench.replica.counters().acks_sent).toBe(0)
+  expect(bench.rules.counters().acks_sent).toBe(0)
 })

@@ -22,13 +22,13 @@ test('a stamp beyond the year 2199 is dropped and counted, from a peer and from 
   bench.up(peer)
   receive(bench, 'k', stray.stamp)
   receive(bench, 'k', makeStamp(stampWallMsMax + 1, 0, stranger))
-  expect(bench.replica.size().values).toBe(0)
-  expect(bench.replica.counters().records_malformed).toBe(3)
+  expect(bench.rules.size().values).toBe(0)
+  expect(bench.rules.counters().records_malformed).toBe(3)
   // On disk, the record would override all later writes.
   expect(bench.forgotten).toEqual(['stored'])
   for (const key of ['k', 'stored', 'other']) bench.write({ key, value: bytes('ours') })
   bench.appended(3)
-  for (const key of ['k', 'stored', 'other']) expect(bench.replica.get(key)?.value).toEqual(bytes('ours'))
+  for (const key of ['k', 'stored', 'other']) expect(bench.rules.get(key)?.value).toEqual(bytes('ours'))
 })
 
 test('what is announced with such a stamp is not asked for', () => {
@@ -55,14 +55,14 @@ test('a register from a century ahead is merged, told once a minute, and written
   receive(bench, 'k', makeStamp(far, 7, stranger))
   receive(bench, 'l', makeStamp(far, 7, stranger))
   expect(bench.eventsOf('astray')).toEqual([{ type: 'astray', key: 'k', leadMs: 100 * yearMs, count: 1 }])
-  expect(bench.replica.stampLeadMs(bench.now())).toBe(100 * yearMs)
+  expect(bench.rules.stampLeadMs(bench.now())).toBe(100 * yearMs)
   const stamps = ['k', 'l', 'k'].map((key) => bench.write({ key, value: bytes('ours') }).stamp)
   // The first write takes the peer's change of `l` along.
   bench.appended(4)
   expect(stamps.map((stamp) => stamp.slice(0, 16))).toEqual([8, 8, 9].map((counter) => makeStamp(far, counter, '')))
   // The two writes have different stamps at the same clock time, so that each gets its own acknowledgements.
   expect(new Set(stamps).size).toBe(3)
-  expect(bench.replica.get('k')?.stamp).toBe(stamps[2])
+  expect(bench.rules.get('k')?.stamp).toBe(stamps[2])
   const other = bench.write({ key: 'other', value: bytes('ours') })
   expect(wallMsOf(other.stamp)).toBe(bench.now().wallMs)
   bench.pass(61_000)
@@ -88,7 +88,7 @@ test('after a node whose clock was a year ahead, healthy nodes date their writes
   for (const { stamp } of concurrent) expect(stamp > over.stamp).toBe(true)
   simulation.run(1_000)
   simulation.converge(30_000)
-  const winners = new Set(simulation.running.map((node) => node.running.get('theirs')?.stamp))
+  const winners = new Set(simulation.running.map((node) => node.rules.get('theirs')?.stamp))
   expect([...winners]).toEqual([concurrent.map(({ stamp }) => stamp).sort()[1]])
   // The same holds after a restart with the stored state.
   simulation.crash(ahead)

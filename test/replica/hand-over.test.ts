@@ -10,7 +10,7 @@ function leaving(): BenchReplica {
   bench.up(peer)
   bench.write({ key: 'k', value: new Uint8Array(1) })
   bench.appended(1)
-  bench.replica.leave(bench.now(), 6_000)
+  bench.rules.leave(bench.now(), 6_000)
   return bench
 }
 
@@ -18,7 +18,7 @@ const ends = (bench: BenchReplica) => bench.eventsOf('handed-over').map(({ to })
 
 test('only a peer that confirms a request counts, because earlier packets of a peer that stops too can be on their way', () => {
   const bench = leaving()
-  const state = { root: bench.replica.root(), durable: true }
+  const state = { root: bench.rules.root(), durable: true }
   bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), state))
   bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), { ...state, leaving: true, farewell: 2 }))
   expect(ends(bench)).toEqual([])
@@ -30,7 +30,7 @@ test('only a peer that confirms a request counts, because earlier packets of a p
 
 test('a peer of an earlier release has everything if it reports an equal root on disk', () => {
   const bench = leaving()
-  const state = { root: bench.replica.root(), farewell: 0 }
+  const state = { root: bench.rules.root(), farewell: 0 }
   bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), { ...state, durable: false }))
   expect(ends(bench)).toEqual([])
   bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), { ...state, durable: true }))
@@ -40,7 +40,7 @@ test('a peer of an earlier release has everything if it reports an equal root on
 test('a node confirms a request when its disk has what it had at that time', () => {
   const bench = new BenchReplica()
   bench.up(peer)
-  bench.replica.publish(bench.now(), [{ key: 'k', value: new Uint8Array(1) }])
+  bench.rules.publish(bench.now(), [{ key: 'k', value: new Uint8Array(1) }])
   const request = packetOf(bench.now(), { leaving: true, answer: true, farewell: 7 })
   const confirmed = () => bench.packets.filter(({ message }) => message.farewell === 7)
   bench.replica.onPacket(bench.now(), peer, request)
@@ -52,6 +52,6 @@ test('a node confirms a request when its disk has what it had at that time', () 
 
 test('a node without peers leaves immediately', () => {
   const bench = new BenchReplica()
-  bench.replica.leave(bench.now(), 6_000)
+  bench.rules.leave(bench.now(), 6_000)
   expect(bench.eventsOf('handed-over')).toEqual([{ type: 'handed-over', to: null, unshared: 0 }])
 })

@@ -13,14 +13,14 @@ const peers = ['10.0.0.2:7946', '10.0.0.3:7946', '10.0.0.4:7946']
 test('a write is neither visible nor told to anyone before it is on the disk', () => {
   const bench = new BenchReplica()
   bench.up(...peers)
-  const root = bench.replica.root()
+  const root = bench.rules.root()
   const ticket = bench.write({ key: 'k', value: bytes('v') })
   bench.pass(500)
-  expect(bench.replica.get('k')).toBeUndefined()
-  expect(bench.replica.root()).toBe(root)
+  expect(bench.rules.get('k')).toBeUndefined()
+  expect(bench.rules.root()).toBe(root)
   expect(bench.packets.flatMap(({ message }) => message.rumors)).toEqual([])
   bench.appended(1)
-  expect(bench.replica.get('k')?.value).toEqual(bytes('v'))
+  expect(bench.rules.get('k')?.value).toEqual(bytes('v'))
   expect(bench.eventsOf('written')).toEqual([{ type: 'written', id: ticket.id, stamp: ticket.stamp }])
   expect(bench.packets.flatMap(({ message }) => message.rumors)).toHaveLength(peers.length)
 })
@@ -31,9 +31,9 @@ test('a write that the disk refuses leaves nothing behind, and the next one goes
   const second = bench.write({ key: 'k', value: bytes('kept') })
   bench.appended(1, 'disk full')
   expect(bench.eventsOf('refused')).toEqual([{ type: 'refused', id: first.id, reason: 'disk full' }])
-  expect(bench.replica.get('k')).toBeUndefined()
+  expect(bench.rules.get('k')).toBeUndefined()
   bench.appended(1)
-  expect(bench.replica.get('k')?.stamp).toBe(second.stamp)
+  expect(bench.rules.get('k')?.stamp).toBe(second.stamp)
 })
 
 test('a write over one that is still under way has seen it', () => {
@@ -60,7 +60,7 @@ test('a large write is merged in pieces, between which others have their turn, a
   const pieces = bench.eventsOf('changed').filter(({ write }) => write === large.id)
   expect(pieces.every(({ keys }) => keys.length <= registersAtOnceMax)).toBe(true)
   expect(new Set(pieces.flatMap(({ keys }) => keys))).toEqual(new Set(keys.slice(1)))
-  expect(bench.replica.get('k0')?.value).toEqual(bytes('later'))
+  expect(bench.rules.get('k0')?.value).toEqual(bytes('later'))
   expect(bench.eventsOf('conflict')).toEqual([])
 })
 
@@ -87,7 +87,7 @@ test('the disk gets the records of a register in the order of their stamps, whic
   const written = bench.appends.flatMap(({ records }) => records.map((record) => record.stamp))
   expect(written).toEqual([...written].sort())
   expect(written.length).toBeGreaterThanOrEqual(2)
-  expect(bench.replica.get('k')?.value).toEqual(bytes(`${wallMs + 50}`))
+  expect(bench.rules.get('k')?.value).toEqual(bytes(`${wallMs + 50}`))
 })
 
 test('stamps go on growing after a restart with the clock set back by a day', () => {
@@ -236,7 +236,7 @@ test("a peer's change that the disk refuses stays visible and is offered again",
   const bench = new BenchReplica()
   const record = { key: 'k', stamp: makeStamp(bench.now().wallMs, 0, 'f'.repeat(16)), seen: noStamp, value: bytes('v') }
   bench.replica.onPacket(bench.now(), peers[0] as string, packetOf(bench.now(), { rumors: [{ record, ask: null }] }))
-  expect(bench.replica.get('k')).toEqual(record)
+  expect(bench.rules.get('k')).toEqual(record)
   bench.pass(250)
   bench.appended(1, 'disk full')
   bench.pass(1_500)
@@ -288,6 +288,6 @@ test.each([
 
 test('what is published is visible before the disk has it', () => {
   const bench = new BenchReplica()
-  bench.replica.publish(bench.now(), [{ key: 'k', value: bytes('v') }])
-  expect(bench.replica.get('k')?.value).toEqual(bytes('v'))
+  bench.rules.publish(bench.now(), [{ key: 'k', value: bytes('v') }])
+  expect(bench.rules.get('k')?.value).toEqual(bytes('v'))
 })

@@ -43,7 +43,7 @@ test('an entry that was cut off does not come and go: nodes that agree give each
   log(simulation, simulation.nodes, 'entry', 3 * entriesMax)
   simulation.run(40_000)
   simulation.converge()
-  const received = () => simulation.nodes.map((node) => node.running.counters().sync_records_received)
+  const received = () => simulation.nodes.map((node) => node.rules.counters().sync_records_received)
   const before = received()
   simulation.run(120_000)
   expect(received()).toEqual(before)
@@ -74,6 +74,6 @@ function log(simulation: Simulation, nodes: readonly SimNode[], name: string, co
 }
 
 function logOf(node: SimNode): string[] {
-  const keys = Array.from(node.running.records(), ({ key }) => key)
+  const keys = Array.from(node.rules.records(), ({ key }) => key)
   return keys.filter((key) => key.startsWith('log|')).sort()
 }

@@ -18,7 +18,7 @@ function trio(seed: number): { simulation: Simulation; nodes: [SimNode, SimNode,
 }
 
 function text(node: SimNode, key: string): string | null | undefined {
-  const record = node.running.get(key)
+  const record = node.rules.get(key)
   return record?.value ? new TextDecoder().decode(record.value) : record?.value === null ? null : undefined
 }
 
@@ -30,11 +30,11 @@ test('tombstones are dropped everywhere after 30 days, from the disks too, and r
   put(nodes[1], 'gone', null)
   simulation.run(1_000)
   simulation.skip(29 * dayMs)
-  for (const node of nodes) expect(node.running.size()).toEqual({ values: 1, tombstones: 1 })
+  for (const node of nodes) expect(node.rules.size()).toEqual({ values: 1, tombstones: 1 })
   simulation.skip(2 * dayMs)
   simulation.converge()
   for (const node of nodes) {
-    expect(node.running.size()).toEqual({ values: 1, tombstones: 0 })
+    expect(node.rules.size()).toEqual({ values: 1, tombstones: 0 })
     expect([...node.disk.durable().keys()]).toEqual(['kept'])
   }
 })
@@ -56,7 +56,7 @@ test('a node that was away for longer than tombstones live brings nothing delete
   simulation.skip(35 * dayMs)
   put(a, 'recreated', 'new')
   simulation.run(1_000)
-  expect(a.running.get('deleted')).toBeUndefined()
+  expect(a.rules.get('deleted')).toBeUndefined()
   simulation.heal()
   simulation.start(absent)
   simulation.run(1_000)
@@ -103,7 +103,7 @@ test('when all were off for longer than tombstones live, nothing acknowledged is
   for (const node of nodes) {
     expect(text(node, 'k')).toBe('v')
     expect(text(node, 'last')).toBe('written at the end')
-    expect(node.running.get('deleted')?.value ?? null).toBeNull()
+    expect(node.rules.get('deleted')?.value ?? null).toBeNull()
   }
 })
 
@@ -150,11 +150,11 @@ test('a deletion by a node whose clock is years behind deletes', () => {
   simulation.run(1_000)
   simulation.heal()
   simulation.run(10_000)
-  for (const node of nodes) expect(node.running.get('k')?.value ?? null).toBeNull()
+  for (const node of nodes) expect(node.rules.get('k')?.value ?? null).toBeNull()
   behind.clock.step(1_000 * dayMs)
   simulation.skip(0)
   simulation.converge()
-  for (const node of nodes) expect(node.running.get('k')).toBeUndefined()
+  for (const node of nodes) expect(node.rules.get('k')).toBeUndefined()
 })
 
 test('entries of the log live for 90 days on all nodes, and then are gone from all', () => {
@@ -169,6 +169,6 @@ test('entries of the log live for 90 days on all nodes, and then are gone from a
   simulation.converge()
   for (const node of nodes) {
     expect(text(node, 'log|1')).toBeUndefined()
-    expect(node.running.get('log|2')?.value).toEqual(bytes('entry'))
+    expect(node.rules.get('log|2')?.value).toEqual(bytes('entry'))
   }
 })

@@ -33,7 +33,7 @@ test.each([2, 3])(
     simulation.run(20_000)
     simulation.converge()
     const values = simulation.nodes.map((node) =>
-      ['deleted', 'kept', 'written alone'].filter((key) => node.replica?.get(key)?.value),
+      ['deleted', 'kept', 'written alone'].filter((key) => node.replica?.collection('rules').get(key)?.value),
     )
     expect(values).toEqual(simulation.nodes.map(() => ['kept', 'written alone']))
   },

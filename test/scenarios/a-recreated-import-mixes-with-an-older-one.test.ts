@@ -29,6 +29,6 @@ test('an import of deleted flags gives way to the new flags as a whole', async (
   })
   mesh.heal()
   await mesh.converged()
-  await expect.poll(() => b.catalog.root()).toBe(b.replica.root())
+  await expect.poll(() => b.catalog.root()).toBe(b.rules.root())
   expect([...seen].filter((values) => values !== 'outdated')).toEqual(['new'])
 })

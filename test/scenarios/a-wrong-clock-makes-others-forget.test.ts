@@ -23,13 +23,13 @@ test('nodes that come back to a peer whose clock is a year ahead keep what it la
   const [first, ...rest] = others
   simulation.start(first as SimNode)
   simulation.run(10_000)
-  expect(first?.running.peers()).toHaveLength(1)
-  expect(first?.running.size().values).toBe(20)
+  expect(first?.rules.peers()).toHaveLength(1)
+  expect(first?.rules.size().values).toBe(20)
   for (const node of rest) simulation.start(node)
   simulation.run(5_000)
   simulation.converge()
   for (const node of simulation.nodes) {
-    expect(node.running.size().values).toBe(20)
-    expect(node.running.get('key-7')?.value).toEqual(bytes('value'))
+    expect(node.rules.size().values).toBe(20)
+    expect(node.rules.get('key-7')?.value).toEqual(bytes('value'))
   }
 })

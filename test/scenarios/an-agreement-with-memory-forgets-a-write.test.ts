@@ -14,7 +14,7 @@ test('a peer that has not saved what it holds yet is no witness that the mesh ha
     bench.up(peer)
     bench.write({ key: 'written here', value: new Uint8Array([1]) })
     bench.appended(bench.appends.length)
-    bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), { root: bench.replica.root(), durable }))
+    bench.replica.onPacket(bench.now(), peer, packetOf(bench.now(), { root: bench.rules.root(), durable }))
     return bench.appends.at(-1)?.notes.lastContactWallMs
   }
   expect(noteAfter(true)).toBeGreaterThan(0)

@@ -16,6 +16,6 @@ test('a network that flips bits changes no register, and costs only the packets 
   simulation.converge()
   expect(simulation.network.counters.corrupted).toBeGreaterThan(1_000)
   expect(simulation.network.counters.packets).toBeLessThan(100 * 20 * 20)
-  const keys = Array.from(simulation.node(0).running.records(), ({ key }) => key)
+  const keys = Array.from(simulation.node(0).rules.records(), ({ key }) => key)
   expect(keys.sort()).toEqual(Array.from({ length: 100 }, (_, i) => `key-${i}`).sort())
 })

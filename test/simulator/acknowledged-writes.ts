@@ -44,7 +44,7 @@ export class AcknowledgedWrites {
 
   /** Writes at the node and tracks the write until it is complete. */
   write(node: SimNode, changes: readonly RegisterChange[], wantAck = false): WriteTicket {
-    const seen = changes.map(({ key }) => node.running.get(key)?.stamp ?? noStamp)
+    const seen = changes.map(({ key }) => node.rules.get(key)?.stamp ?? noStamp)
     const ticket = node.write(changes, wantAck)
     this.#demand(
       seen.every((stamp) => stamp < ticket.stamp),
@@ -124,7 +124,7 @@ export class AcknowledgedWrites {
   checkVisible(expiredBeforeWallMs = 0): void {
     for (const node of this.#simulation.running) {
       for (const [key, { stamp, isDeletion }] of this.#acknowledged) {
-        const held = node.running.get(key)
+        const held = node.rules.get(key)
         const isExpired = isDeletion && wallMsOf(stamp) < expiredBeforeWallMs
         if (held === undefined) this.#demand(isExpired, `${node.address} lacks ${key} of ${stamp}`)
         else this.#demand(held.stamp >= stamp, `${node.address} holds ${held.stamp} of ${key}, older than ${stamp}`)
@@ -136,8 +136,8 @@ export class AcknowledgedWrites {
   /** Invariant 3: the incremental digest equals a newly calculated one. */
   checkDigest(node: SimNode): void {
     const rebuilt = new RegisterMap()
-    for (const record of node.running.records()) rebuilt.merge(record)
-    this.#demand(rebuilt.root() === node.running.root(), `the digest of ${node.address} is not that of its registers`)
+    for (const record of node.rules.records()) rebuilt.merge(record)
+    this.#demand(rebuilt.root() === node.rules.root(), `the digest of ${node.address} is not that of its registers`)
   }
 
   #onEvent(node: SimNode, event: ReplicaEvent): void {
@@ -160,7 +160,7 @@ export class AcknowledgedWrites {
     const shown = held?.life === node.life ? held : { life: node.life, records: new Map<string, RegisterRecord>() }
     this.#shown.set(node, shown)
     for (const key of keys) {
-      const record = node.running.get(key)
+      const record = node.rules.get(key)
       if (record === undefined) {
         shown.records.delete(key)
         continue
@@ -181,7 +181,7 @@ export class AcknowledgedWrites {
     this.counters.acknowledged++
     this.#issued.onAcknowledged(node, stamp)
     for (const { key, value } of pending.changes) {
-      const visible = node.running.get(key)?.stamp ?? noStamp
+      const visible = node.rules.get(key)?.stamp ?? noStamp
       this.#demand(visible >= stamp, `${node.address} does not show ${key} of ${stamp}, which it acknowledged`)
       const stored = node.disk.durable().get(key) ?? noStamp
       this.#demand(stored >= stamp, `${node.address} has ${key} of ${stamp} not on its disk, which it acknowledged`)

@@ -17,7 +17,7 @@ function fill(simulation: Simulation, node: SimNode, name: string, count: number
 }
 
 function counted(simulation: Simulation, name: string): number {
-  return simulation.running.reduce((sum, node) => sum + (node.running.counters()[name] ?? 0), 0)
+  return simulation.running.reduce((sum, node) => sum + (node.rules.counters()[name] ?? 0), 0)
 }
 
 test('repair of k differences costs O(k + 256) bytes, whatever the size of the maps', () => {
@@ -58,14 +58,14 @@ test('a cold node has 10,000 flags within 2 s of its first contact', () => {
   simulation.run(7_000)
   fill(simulation, a, 'flag', 30_000, 300)
   simulation.start(b)
-  simulation.runUntil(() => a.running.root() === b.running.root(), 20_000)
+  simulation.runUntil(() => a.rules.root() === b.rules.root(), 20_000)
   simulation.start(cold)
-  simulation.runUntil(() => cold.running.peers().length > 0, 2_000)
+  simulation.runUntil(() => cold.rules.peers().length > 0, 2_000)
   const tookMs = simulation.converge(10_000)
-  expect(cold.running.size().values).toBe(30_000)
+  expect(cold.rules.size().values).toBe(30_000)
   expect(tookMs).toBeLessThan(2_000)
   // One peer sends the records, not each of them.
-  expect(cold.running.counters().sync_records_received).toBeLessThan(33_000)
+  expect(cold.rules.counters().sync_records_received).toBeLessThan(33_000)
 })
 
 test('an import is everywhere soon, without a gossip of each of its registers', () => {
@@ -90,16 +90,16 @@ test('no node serves more than three sessions at once, and those turned away com
     simulation.network.mend(source.address, node.address)
   }
   simulation.membership.observe()
-  const startedBefore = source.running.counters().syncs_served as number
+  const startedBefore = source.rules.counters().syncs_served as number
   let servedMax = 0
   simulation.runUntil(() => {
-    const counters = source.running.counters()
+    const counters = source.rules.counters()
     const ended = (counters.syncs_completed as number) + (counters.syncs_timed_out as number)
     servedMax = Math.max(servedMax, (counters.syncs_served as number) + (counters.syncs_started as number) - ended)
     return simulation.isConverged()
   }, 60_000)
-  expect(source.running.counters().syncs_refused).toBeGreaterThan(0)
-  expect((source.running.counters().syncs_served as number) - startedBefore).toBeGreaterThan(syncsServedMax)
+  expect(source.rules.counters().syncs_refused).toBeGreaterThan(0)
+  expect((source.rules.counters().syncs_served as number) - startedBefore).toBeGreaterThan(syncsServedMax)
   // The source can open one more session.
   expect(servedMax).toBeLessThanOrEqual(syncsServedMax + 1)
 })
@@ -119,7 +119,7 @@ test('what does not fit a packet is announced and pulled', () => {
   simulation.run(2_000)
   simulation.node(0).write([{ key: 'large', value: bytes('x'.repeat(64 * 1024)) }])
   simulation.run(150)
-  for (const node of simulation.nodes) expect(node.running.get('large')?.value?.length).toBe(64 * 1024)
+  for (const node of simulation.nodes) expect(node.rules.get('large')?.value?.length).toBe(64 * 1024)
   expect(counted(simulation, 'pulls_served')).toBeGreaterThanOrEqual(19)
 })
 
@@ -131,11 +131,11 @@ test('a reader who knows of something newer has it fetched without waiting for t
   for (const node of simulation.nodes) simulation.network.cut(node.address, reader.address)
   writer.write([{ key: 'k', value: bytes('v') }])
   simulation.run(450)
-  expect(reader.running.get('k')).toBeUndefined()
+  expect(reader.rules.get('k')).toBeUndefined()
   simulation.network.mendAll()
-  reader.running.requestSync(reader.now())
+  reader.rules.requestSync(reader.now())
   simulation.run(100)
-  expect(reader.running.get('k')?.value).toEqual(bytes('v'))
+  expect(reader.rules.get('k')?.value).toEqual(bytes('v'))
 })
 
 test('peers that agree exchange next to nothing', () => {

@@ -10,7 +10,7 @@ import { describeChanges } from '../../src/evaluation/model/description/describe
 import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { compression } from '../../src/node/compression.ts'
-import type { Replica } from '../../src/replica/ports.ts'
+import type { Collection } from '../../src/replica/ports.ts'
 import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -214,21 +214,21 @@ export class ApprovedChanges {
     const held = this.#catalogs.get(node)
     if (held?.life === node.life) return held.catalog
     const { random, queue } = this.#simulation
-    const { life, running } = node
-    const replica = {
-      get: (key) => running.get(key),
-      records: () => running.records(),
-      root: () => running.root(),
-      peers: () => running.peers(),
+    const { life, rules } = node
+    const collection = {
+      get: (key) => rules.get(key),
+      records: () => rules.records(),
+      root: () => rules.root(),
+      peers: () => rules.peers(),
       write(...request) {
         // A crash ends all work of the catalog.
         if (node.life !== life) throw new FlagsError('NOT_READY', 'The machine is off.')
-        return running.write(...request)
+        return rules.write(...request)
       },
-    } as Replica
+    } as Collection
     const sha256 = (input: string | Uint8Array) => createHash('sha256').update(input).digest('hex')
     const catalog = createCatalog({
-      replica,
+      collection,
       nodeId: node.id,
       compression,
       logLimits: { entriesMax: 100_000, bytesMax: 1e8 },

@@ -8,15 +8,15 @@ test('a write at one node is visible at all others within 100 ms', () => {
   simulation.node(3).write([{ key: 'default|new-checkout|definition', value: bytes('one') }])
   simulation.run(100)
   for (const node of simulation.nodes)
-    expect(node.running.get('default|new-checkout|definition')?.value).toEqual(bytes('one'))
+    expect(node.rules.get('default|new-checkout|definition')?.value).toEqual(bytes('one'))
 })
 
 test('a write crosses the network once for each of 32 nodes, also if one of them misses it', () => {
   const simulation = new Simulation({ seed: 5, nodes: 32, hopMs: 1 })
   simulation.run(10_000)
   const bytesSent = () =>
-    simulation.nodes.reduce((sum, { running }) => {
-      const { packet_bytes_sent = 0, frame_bytes_sent = 0 } = running.counters()
+    simulation.nodes.reduce((sum, { rules }) => {
+      const { packet_bytes_sent = 0, frame_bytes_sent = 0 } = rules.counters()
       return sum + packet_bytes_sent + frame_bytes_sent
     }, 0)
   const sentBefore = bytesSent()
@@ -24,7 +24,7 @@ test('a write crosses the network once for each of 32 nodes, also if one of them
   simulation.partition([writer], [missing])
   writer.write([{ key: 'k', value: new Uint8Array(1_000) }])
   simulation.run(50)
-  for (const node of simulation.nodes) expect(node.running.get('k')?.value).toHaveLength(1_000)
+  for (const node of simulation.nodes) expect(node.rules.get('k')?.value).toHaveLength(1_000)
   expect(bytesSent() - sentBefore).toBeLessThan(2 * 32 * 1_000)
 })
 
@@ -43,7 +43,7 @@ test('writes on both sides of a partition are on both sides within 2 s of its en
   expect(simulation.network.counters.cut).toBeGreaterThan(0)
   simulation.heal()
   expect(simulation.converge()).toBeLessThan(2_500)
-  expect(simulation.node(0).running.size().values).toBe(1_000)
+  expect(simulation.node(0).rules.size().values).toBe(1_000)
 })
 
 test('all acknowledged writes converge though a third of all packets is lost and others come twice or late', () => {

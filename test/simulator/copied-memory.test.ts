@@ -19,8 +19,8 @@ function copiedNode(seed: number): { simulation: Simulation; twins: readonly [Si
 test('a copied process has the registers and the clock of its original', () => {
   const { twins } = copiedNode(1)
   const [original, copy] = twins
-  expect(copy.running.root()).toBe(original.running.root())
-  expect(copy.running.counters()).toEqual(original.running.counters())
+  expect(copy.rules.root()).toBe(original.rules.root())
+  expect(copy.rules.counters()).toEqual(original.rules.counters())
   expect(copy.now()).toEqual(original.now())
 })
 
@@ -31,7 +31,7 @@ test('two copies of a process write at the same moment, and all nodes agree on t
   expect(stamps[0]).not.toBe(stamps[1])
   simulation.run(2_000)
   simulation.converge()
-  const values = simulation.running.map((node) => Buffer.from(node.running.get('k')?.value ?? []).toString())
+  const values = simulation.running.map((node) => Buffer.from(node.rules.get('k')?.value ?? []).toString())
   expect(new Set(values).size).toBe(1)
 })
 

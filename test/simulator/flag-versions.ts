@@ -151,7 +151,7 @@ export class FlagVersions {
       this.counters[isClaimed ? 'claimed' : 'denied']++
       const isShown = view.ruleset.flag(namespace, key)?.version === version
       const isThere = registers.every((register) => {
-        const held = node.running.get(register.key)
+        const held = node.rules.get(register.key)
         // Equal versions mean equal flags, also if the node has only an earlier deletion of an environment.
         return (held?.stamp ?? '') >= version || (isShown && register.value === null && held?.value === null)
       })

@@ -52,7 +52,7 @@ function leaveAfterImport(prepare: (simulation: Simulation) => void) {
     if (event.type !== 'handed-over' || from !== node) return
     ends.push({ to: event.to, unshared: event.unshared, atMs: simulation.queue.nowMs - startedMs })
   })
-  node.running.leave(node.now(), 6_000)
+  node.rules.leave(node.now(), 6_000)
   expect(() => put(node, 'late', 'on')).toThrow('This node is stopping')
   simulation.run(6_100)
   expect(ends).toHaveLength(1)
@@ -72,7 +72,7 @@ test('a node whose only peer is silent leaves at the limit and counts the writes
 })
 
 test('nodes that stop together do not wait for each other', () => {
-  const end = leaveAfterImport(({ nodes: [, peer] }) => peer?.running.leave(peer.now(), 6_000))
+  const end = leaveAfterImport(({ nodes: [, peer] }) => peer?.rules.leave(peer.now(), 6_000))
   expect(end?.to).toBeNull()
   expect(end?.atMs).toBeLessThan(500)
 })

@@ -77,7 +77,7 @@ export function leaveAndLoseDisk(
     if (event.type === 'handed-over' && from === node && node.life === life)
       simulation.queue.after(0, () => replaceDisk(event.to !== null))
   })
-  node.running.leave(node.now(), 6_000)
+  node.rules.leave(node.now(), 6_000)
 }
 
 /** Replaces the disk with a backup from the start of the run. */

@@ -50,7 +50,7 @@ export class SimMembership {
 
   /** Corrects the members that a copied memory contains, and notifies the others. */
   recall(observer: SimNode): void {
-    const outdated = observer.running.peers().map(({ address }) => [address, Number.NaN] as const)
+    const outdated = observer.rules.peers().map(({ address }) => [address, Number.NaN] as const)
     this.#believed.set(observer.address, new Map(outdated))
     this.observeNode(observer)
   }

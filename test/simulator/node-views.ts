@@ -32,7 +32,7 @@ export class NodeViews {
     const held = this.#views.get(node)
     if (held?.life === node.life) return held
     const log = createChangeLog({
-      replica: { get: (key) => node.running.get(key) },
+      collection: { get: (key) => node.rules.get(key) },
       nodeId: node.id,
       newId: () => randomHex(this.#random, 8),
       sha256: (bytes) => createHash('sha256').update(bytes).digest('hex'),
@@ -45,7 +45,7 @@ export class NodeViews {
     this.#views.set(node, view)
     this.onChanged(
       node,
-      Array.from(node.running.records(), ({ key }) => key),
+      Array.from(node.rules.records(), ({ key }) => key),
     )
     return view
   }
@@ -54,7 +54,7 @@ export class NodeViews {
   onChanged(node: SimNode, registerKeys: readonly string[]): ReturnType<Ruleset['apply']> {
     const { ruleset, log } = this.of(node)
     log.onChanged(registerKeys)
-    return ruleset.apply(registerKeys.map((key) => node.running.get(key) ?? { key, stamp: '', value: null }))
+    return ruleset.apply(registerKeys.map((key) => node.rules.get(key) ?? { key, stamp: '', value: null }))
   }
   /** Creates and changes flags with one write. */
   write(node: SimNode, changes: readonly FlagChange[]): void {

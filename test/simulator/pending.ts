@@ -23,31 +23,31 @@ export function whyNotConverged(simulation: Simulation): string {
 }
 
 function groupsOfRoots(nodes: readonly SimNode[]): Map<string, SimNode[]> {
-  return Map.groupBy(nodes, (node) => node.running.root())
+  return Map.groupBy(nodes, (node) => node.rules.root())
 }
 
-function standing({ address, running }: SimNode): string {
-  const { values, tombstones } = running.size()
-  return `${address} (${values} values, ${tombstones} tombstones, ${running.peers().length} peers)`
+function standing({ address, rules }: SimNode): string {
+  const { values, tombstones } = rules.size()
+  return `${address} (${values} values, ${tombstones} tombstones, ${rules.peers().length} peers)`
 }
 
 /** Describes some registers that differ between two nodes. */
 function differences(a: SimNode, b: SimNode): string[] {
-  const keys = new Set([a, b].flatMap((node) => Array.from(node.running.records(), ({ key }) => key)))
+  const keys = new Set([a, b].flatMap((node) => Array.from(node.rules.records(), ({ key }) => key)))
   const differing = [...keys].filter((key) => held(a, key) !== held(b, key))
   const shown = differing.slice(0, namedMax)
   const lines = shown.map((key) => `${key}: ${a.address} has ${held(a, key)}, ${b.address} has ${held(b, key)}`)
   return [...lines, `${differing.length} registers differ between ${a.address} and ${b.address}`]
 }
 
-function held({ running }: SimNode, key: string): string {
-  const record = running.get(key)
+function held({ rules }: SimNode, key: string): string {
+  const record = rules.get(key)
   return record === undefined ? 'nothing' : `${record.stamp}${record.value === null ? ', deleted' : ''}`
 }
 
 function talk({ network }: Simulation, from: SimNode, to: SimNode): string[] {
   if (network.isCut(from.address, to.address)) return [`${from.address} is cut off from ${to.address}`]
-  const peer = from.running.peers().find(({ address }) => address === to.address)
+  const peer = from.rules.peers().find(({ address }) => address === to.address)
   return [peer === undefined ? `${from.address} does not know ${to.address}` : hearing(from, peer)]
 }
 

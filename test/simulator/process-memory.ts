@@ -2,10 +2,10 @@ import type { Now } from '../../src/base/clock.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import type { Random } from '../../src/base/random.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
-import type { CollectionEffects, MeshEffects, Recovered, Replica, Timer } from '../../src/replica/ports.ts'
+import type { Collection, CollectionEffects, MeshEffects, Recovered, Replica, Timer } from '../../src/replica/ports.ts'
 import { createReplica, type ReplicaOptions } from '../../src/replica/replica.ts'
 
-type Input = keyof Replica & ('start' | 'write' | 'publish' | 'leave' | 'requestSync' | `on${string}`)
+type Input = keyof (Replica & Collection) & ('start' | 'write' | 'publish' | 'leave' | 'requestSync' | `on${string}`)
 
 interface Call {
   /** The name of the collection, or undefined for the replica itself. */
@@ -105,10 +105,10 @@ export class ProcessMemory {
       )
   }
 
-  #recorded(replica: Replica, collection?: string): Replica {
-    return new Proxy(replica, {
+  #recorded<T extends Replica | Collection>(original: T, collection?: string): T {
+    return new Proxy(original as T & Replica, {
       get: (target, name: keyof Replica) => {
-        if (name === 'collection') return (of: string) => this.#recorded(target.collection(of) as Replica, of)
+        if (name === 'collection') return (of: string) => this.#recorded(target.collection(of), of)
         const run = target[name] as (...args: unknown[]) => unknown
         if (!inputs.includes(name) && !name.startsWith('on')) return run.bind(target)
         return (...args: unknown[]) => {

@@ -8,6 +8,7 @@ import type { GossipProfile } from '../../src/replica/gossip/gossip-profile.ts'
 import type { WriteFormat } from '../../src/replica/incomplete-writes.ts'
 import {
   type Address,
+  type Collection,
   type CollectionEffects,
   type MeshEffects,
   type NodeId,
@@ -100,6 +101,11 @@ export class SimNode {
     return this.replica
   }
 
+  /** Returns the collection of the ruleset. Throws if the machine is off. */
+  get rules(): Collection {
+    return this.running.collection('rules')
+  }
+
   get isPaused(): boolean {
     return this.#backlog !== null
   }
@@ -179,7 +185,7 @@ export class SimNode {
   }
 
   write(changes: readonly RegisterChange[], wantAck = false): WriteTicket {
-    return this.running.write(this.now(), changes, { wantAck })
+    return this.rules.write(this.now(), changes, { wantAck })
   }
 
   /** Runs an event of this life. Drops it after a power failure, and delays it while the machine is paused. */

@@ -150,7 +150,7 @@ export class Simulation {
 
   isConverged(): boolean {
     const [first, ...others] = this.running
-    return first === undefined || others.every((node) => node.running.root() === first.running.root())
+    return first === undefined || others.every((node) => node.rules.root() === first.rules.root())
   }
 
   /** Describes why the mesh has not converged. */
@@ -167,9 +167,9 @@ export class Simulation {
   #checkEqualMaps(): void {
     const [first, ...others] = this.running
     if (first === undefined) return
-    const expected = new Map(Array.from(first.running.records(), (record) => [record.key, record]))
+    const expected = new Map(Array.from(first.rules.records(), (record) => [record.key, record]))
     for (const node of others) {
-      const actual = [...node.running.records()]
+      const actual = [...node.rules.records()]
       if (actual.length !== expected.size || !actual.every((record) => isSame(record, expected.get(record.key))))
         throw new Error(`Equal roots, different maps at ${node.address}.\n${this.replay()}`)
     }

@@ -127,7 +127,7 @@ export function createApiKeys({ secrets, listeners, ...parts }: ApiKeysParts): A
         .sort(byCreation),
 
     async revoke(id, options) {
-      if (!parts.replica.get(`apikey|${id}`)?.value)
+      if (!parts.collection.get(`apikey|${id}`)?.value)
         throw new FlagsError('NOT_FOUND', `There is no API key with the id "${id}". GET /keys lists them.`)
       await keys.write(id, null, null, options)
     },

@@ -17,7 +17,7 @@ export interface EndedSessions {
   onChanged(keys: readonly string[]): boolean
 }
 
-export function createEndedSessions({ replica, writes, log }: RegisterTableParts): EndedSessions {
+export function createEndedSessions({ collection, writes, log }: RegisterTableParts): EndedSessions {
   const ended = new Map<string, number>()
 
   return {
@@ -36,7 +36,7 @@ export function createEndedSessions({ replica, writes, log }: RegisterTableParts
       for (const registerKey of changed) {
         const who = endedIn(registerKey)
         // The log can forget an entry early under load. The session stays ended.
-        const record = who === undefined ? undefined : replica.get(registerKey)
+        const record = who === undefined ? undefined : collection.get(registerKey)
         if (who === undefined || !record) continue
         ended.set(who, Math.max(ended.get(who) ?? 0, writtenAtMs(record)))
         isChanged = true

@@ -3,7 +3,7 @@ import { proposalCharactersMax, proposalKeptMs } from '../../base/limits.ts'
 import { type RegisterChange, wallMsOf } from '../../base/register.ts'
 import { opinionRegisterKey, parseProposalKey, proposalRegisterKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import type { Claims } from '../access/grants.ts'
 import { type Compression, openEntry, packEntry } from '../audit-log/entry-form.ts'
 import type { Actor } from '../audit-log/log-entry.ts'
@@ -39,7 +39,7 @@ export interface Opinion {
 }
 
 export interface ProposalRecordsParts {
-  readonly replica: Pick<Replica, 'get'>
+  readonly collection: Pick<Collection, 'get'>
   readonly compression: Compression
   readonly sha256: (text: string) => string
 }
@@ -124,7 +124,7 @@ export class ProposalRecords {
     for (const registerKey of registerKeys) {
       const name = parseProposalKey(registerKey)
       if (!name) continue
-      const record = this.#parts.replica.get(registerKey)
+      const record = this.#parts.collection.get(registerKey)
       if (name.person === undefined) this.#takeProposal(name.proposal, record)
       else this.#takeOpinion(name.proposal, name.person, record)
     }

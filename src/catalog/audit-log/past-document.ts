@@ -66,10 +66,10 @@ async function changedSince(
 /** Returns the registers of all flags or segments without later changes. */
 function unchanged<D extends { readonly namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { ruleset, replica }: Pick<PastDocumentParts<never, never>, 'ruleset' | 'replica'>,
+  { ruleset, collection }: Pick<PastDocumentParts<never, never>, 'ruleset' | 'collection'>,
   changed: Changed,
 ): readonly RegisterValue[] {
   const all = ruleset.namespaces().flatMap((namespace) => model.all(namespace))
   const staying = all.filter(({ namespace, key }) => !changed.has(nameOf({ kind: model.kind, namespace, key })))
-  return staying.flatMap((one) => model.registerKeys(one)).flatMap((registerKey) => replica.get(registerKey) ?? [])
+  return staying.flatMap((one) => model.registerKeys(one)).flatMap((registerKey) => collection.get(registerKey) ?? [])
 }

@@ -7,7 +7,7 @@ import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/m
 import { flagReferences, type References, segmentReferences } from '../../evaluation/model/references.ts'
 import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
@@ -16,7 +16,7 @@ export interface PastParts<F extends FlagDefinition & Stored, S extends SegmentD
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
   readonly log: Pick<ChangeLog, 'history' | 'oldest'>
-  readonly replica: Pick<Replica, 'get'>
+  readonly collection: Pick<Collection, 'get'>
   /** Yields to other work. */
   readonly pause: () => Promise<void>
 }
@@ -80,7 +80,7 @@ function namedBySegment(segment: SegmentDefinition | undefined): References[] {
  */
 export function registersAt<D, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { log, replica }: Pick<PastParts<never, never>, 'log' | 'replica'>,
+  { log, collection }: Pick<PastParts<never, never>, 'log' | 'collection'>,
   { namespace, key, atMs }: PastQuestion,
 ): Iterable<RegisterValue> {
   const prefix = resourceKey(model.kind, namespace, key)
@@ -105,7 +105,7 @@ export function registersAt<D, T extends D & Stored>(
   }
   const changed = new Set(since.flatMap((entry) => entry.registers))
   for (const name of new Set([...registers.keys(), ...(held ? model.registerKeys(held) : [])])) {
-    const record = replica.get(name)
+    const record = collection.get(name)
     if (record && !changed.has(name.slice(prefix.length + 1) || model.kind)) registers.set(name, record)
   }
   return registers.values()

@@ -4,7 +4,7 @@ import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts
 import { splitFlag, splitSegment } from '../../evaluation/ruleset/registers.ts'
 import type { RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { schemaVersion } from '../../evaluation/ruleset/schema-version.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 
 /** A flag or segment whose newest version this node cannot read, because a newer release wrote it. */
 export interface OutdatedResource {
@@ -21,13 +21,13 @@ const noAuthor = { birth: '', ended: '' }
 
 /** The flags and segments that require a newer release, and the versions that this node serves instead. */
 export class OutdatedResources {
-  readonly #replica: Pick<Replica, 'get'>
+  readonly #collection: Pick<Collection, 'get'>
   readonly #ruleset: Ruleset
   /** Registers whose schema this node cannot read. */
   readonly #registers = new Set<string>()
 
-  constructor({ replica, ruleset }: { readonly replica: Pick<Replica, 'get'>; readonly ruleset: Ruleset }) {
-    this.#replica = replica
+  constructor({ collection, ruleset }: { readonly collection: Pick<Collection, 'get'>; readonly ruleset: Ruleset }) {
+    this.#collection = collection
     this.#ruleset = ruleset
   }
 
@@ -35,7 +35,7 @@ export class OutdatedResources {
   onChanged(registerKeys: Iterable<string>): OutdatedResource[] {
     const added = new Set<string>()
     for (const key of registerKeys) {
-      const value = this.#replica.get(key)?.value
+      const value = this.#collection.get(key)?.value
       const isNewer = value ? registerSchemaOf(value) > schemaVersion && parseRegisterKey(key) !== undefined : false
       if (!isNewer) this.#registers.delete(key)
       else if (!this.#registers.has(key)) added.add(key)

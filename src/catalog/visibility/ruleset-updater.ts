@@ -3,7 +3,7 @@ import { wallMsOf } from '../../base/register.ts'
 import { isLogKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleParts } from '../model/schedule.ts'
 import type { CatalogChange } from '../ports.ts'
 import { type Pause, runWithPauses } from '../run-with-pauses.ts'
@@ -16,7 +16,7 @@ import { resourceOf } from '../writes/write-format.ts'
 const compiledAheadMin = 300
 
 export interface RulesetUpdaterParts extends Pick<ScheduleParts, 'now' | 'delay'> {
-  readonly replica: Pick<Replica, 'get' | 'root'>
+  readonly collection: Pick<Collection, 'get' | 'root'>
   readonly ruleset: Ruleset
   readonly pause: Pause
 }
@@ -51,7 +51,7 @@ export class RulesetUpdater {
 
   constructor(parts: RulesetUpdaterParts) {
     this.#parts = parts
-    this.#root = parts.replica.root()
+    this.#root = parts.collection.root()
     this.#schedule = createSchedule({
       ...parts,
       onElapsed: (elapsed) => this.#tellScheduled(elapsed),
@@ -78,7 +78,7 @@ export class RulesetUpdater {
     }
     const come = this.#staged.get(write) ?? new Map<string, RegisterValue>()
     this.#staged.set(write, come)
-    for (const value of values(this.#parts.replica, registerKeys)) come.set(value.key, value)
+    for (const value of values(this.#parts.collection, registerKeys)) come.set(value.key, value)
   }
 
   /** Does the same for changes of peers. Prepares a large change first. */
@@ -117,7 +117,7 @@ export class RulesetUpdater {
   }
 
   #tell({ namespaces }: AppliedChange, wasPrepared: boolean): void {
-    const root = this.#parts.replica.root()
+    const root = this.#parts.collection.root()
     this.#root = this.#staged.size > 0 ? interimRoot(root, ++this.#passed) : root
     // Also for changes without a namespace, such as API keys, because listeners identify the ruleset by its root.
     this.changes.tell({ root: this.#root, namespaces, wasPrepared })
@@ -143,10 +143,10 @@ export class RulesetUpdater {
   }
 
   #apply(registerKeys: readonly string[]): AppliedChange {
-    const { ruleset, replica } = this.#parts
+    const { ruleset, collection } = this.#parts
     this.#schedule.elapse()
     const all = this.#withPrepared(registerKeys)
-    const applied = [...values(replica, all)]
+    const applied = [...values(collection, all)]
     const change = ruleset.apply(applied)
     this.#noteNewest(applied)
     this.#replaceComing(applied)
@@ -239,6 +239,6 @@ function interimRoot(root: string, passed: number): string {
   return head.toString(16).padStart(4, '0') + root.slice(4)
 }
 
-function* values(replica: Pick<Replica, 'get'>, registerKeys: readonly string[]): Iterable<RegisterValue> {
-  for (const key of registerKeys) yield replica.get(key) ?? { key, stamp: '', value: null }
+function* values(collection: Pick<Collection, 'get'>, registerKeys: readonly string[]): Iterable<RegisterValue> {
+  for (const key of registerKeys) yield collection.get(key) ?? { key, stamp: '', value: null }
 }

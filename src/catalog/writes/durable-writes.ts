@@ -1,7 +1,7 @@
 import type { Now } from '../../base/clock.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
-import type { Replica, ReplicaEvent } from '../../replica/ports.ts'
+import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
 import type { AckRequest, Spread } from './write-options.ts'
 
@@ -33,7 +33,7 @@ export interface DurableWrites {
 }
 
 export interface DurableWritesParts {
-  readonly replica: Replica
+  readonly collection: Collection
   readonly now: () => Now
   /** Resolves after the given number of milliseconds. */
   readonly delay: (ms: number) => Promise<void>
@@ -49,7 +49,7 @@ interface Awaited {
   readonly reached: () => void
 }
 
-export function createDurableWrites({ replica, now, delay }: DurableWritesParts): DurableWrites {
+export function createDurableWrites({ collection, now, delay }: DurableWritesParts): DurableWrites {
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
 
@@ -66,8 +66,8 @@ export function createDurableWrites({ replica, now, delay }: DurableWritesParts)
 
     writeNothing() {
       disk.check()
-      const peers = replica.peers()
-      const root = replica.root()
+      const peers = collection.peers()
+      const root = collection.root()
       // Peers with an equal root have all earlier writes, also a write that this request repeats.
       const equal = peers.filter((peer) => peer.root === root).length
       return Promise.resolve({ replicated: { nodes: 1 + equal, of: 1 + peers.length } })
@@ -75,10 +75,10 @@ export function createDurableWrites({ replica, now, delay }: DurableWritesParts)
 
     async write(changes, ack) {
       disk.check()
-      const alive = replica.peers().length + 1
+      const alive = collection.peers().length + 1
       const begun = now()
       const since = (monotonicMs: number) => Math.round(monotonicMs - begun.monotonicMs)
-      const ticket = replica.write(begun, changes, { wantAck: ack !== undefined })
+      const ticket = collection.write(begun, changes, { wantAck: ack !== undefined })
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       const stored = disk.wait(ticket.id, bytes)
       // Starts before the disk confirms, because a fast peer can be first.

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { wallMsOf } from '../../base/register.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import { checkPreconditions } from './preconditions.ts'
@@ -14,7 +14,7 @@ export interface Origin {
 }
 
 export interface RegisterTableParts {
-  readonly replica: Pick<Replica, 'get'>
+  readonly collection: Pick<Collection, 'get'>
   readonly writes: DurableWrites
   readonly log: ChangeLog
 }
@@ -62,11 +62,11 @@ export class RegisterTable<Row, Content extends object> {
    * version is in no answer, so clients can require only that the row exists or is new.
    */
   async write(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<Origin> {
-    const { replica, writes, log } = this.#parts
+    const { collection, writes, log } = this.#parts
     const { actor, reason, requestId, ack } = options
     const { kind } = this.#options
     const registerKey = `${this.#options.prefix}|${id}`
-    const held = replica.get(registerKey)
+    const held = collection.get(registerKey)
     const before = held?.value ? held.stamp : null
     const change = after === null ? 'deleted' : before === null ? 'created' : 'updated'
     const [key = '', namespace = ''] = id.split('|').reverse()
@@ -87,7 +87,7 @@ export class RegisterTable<Row, Content extends object> {
     const own = registerKeys.filter((registerKey) => registerKey.startsWith(start))
     for (const registerKey of own) {
       const id = registerKey.slice(start.length)
-      const record = this.#parts.replica.get(registerKey)
+      const record = this.#parts.collection.get(registerKey)
       const { by = '', ...content } = record?.value ? parse(record.value) : {}
       const row = record?.value && this.#options.read(id, content as Partial<Content>, originOf(record.stamp, by))
       if (row) this.#rows.set(id, row)

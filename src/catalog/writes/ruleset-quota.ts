@@ -2,7 +2,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { parseRegisterKey } from '../../base/register-keys.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import type { DurableWrites } from './durable-writes.ts'
 
 /**
@@ -13,7 +13,7 @@ const shareForNew = 0.9
 
 export interface QuotaOptions {
   readonly ruleset: Pick<Ruleset, 'bytes'>
-  readonly replica: Pick<Replica, 'get'>
+  readonly collection: Pick<Collection, 'get'>
   /** Maximum bytes of all stored flags and segments. */
   readonly bytesMax: number
 }
@@ -33,14 +33,14 @@ export function withQuota(writes: DurableWrites, parts: QuotaOptions): DurableWr
  * Limits the size of the ruleset, because every node holds it in memory. Checks only new local writes: changes of peers
  * are always merged, because nodes would otherwise diverge. Always accepts switches and writes that reduce the size.
  */
-function checkRoom({ ruleset, replica, bytesMax }: QuotaOptions, changes: readonly RegisterChange[]): void {
+function checkRoom({ ruleset, collection, bytesMax }: QuotaOptions, changes: readonly RegisterChange[]): void {
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
   if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return
   let [more, hasNew] = [0, false]
   for (const { key, value } of changes) {
     const name = parseRegisterKey(key)
     if (!name || (name.kind === 'flag' && name.part === 'switch')) continue
-    const held = replica.get(key)?.value ?? null
+    const held = collection.get(key)?.value ?? null
     more += (value?.length ?? 0) - (held?.length ?? 0)
     if (value && !held) hasNew = true
   }

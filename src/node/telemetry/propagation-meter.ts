@@ -1,6 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { wallMsOf } from '../../base/register.ts'
-import type { Replica, ReplicaEvent } from '../../replica/ports.ts'
+import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 
 /** Measures how long changes need to reach this node. */
 export interface PropagationMeter {
@@ -11,7 +11,7 @@ export interface PropagationMeter {
 }
 
 export interface PropagationParts {
-  readonly replica: Pick<Replica, 'get'>
+  readonly rules: Pick<Collection, 'get'>
   readonly now: () => Now
   /** Earlier writes do not count, because they were stored before this process started. */
   readonly sinceWallMs: number
@@ -21,13 +21,13 @@ export interface PropagationParts {
  * Compares the time in the stamp of a change with the local clock, so the result includes the difference between the
  * clocks. Negative values count as 0. All registers of a write count once.
  */
-export function createPropagationMeter({ replica, now, sinceWallMs }: PropagationParts): PropagationMeter {
+export function createPropagationMeter({ rules, now, sinceWallMs }: PropagationParts): PropagationMeter {
   const listeners: ((tookMs: number) => void)[] = []
   return {
     onEvent(event) {
       if (event.type !== 'changed' || event.local || listeners.length === 0) return
       const { wallMs } = now()
-      const stamps = new Set(event.keys.map((key) => replica.get(key)?.stamp))
+      const stamps = new Set(event.keys.map((key) => rules.get(key)?.stamp))
       for (const stamp of stamps) {
         const writtenMs = stamp === undefined ? 0 : wallMsOf(stamp)
         if (writtenMs < sinceWallMs) continue

@@ -10,7 +10,7 @@ import type { OutdatedResources } from '../../catalog/visibility/outdated-resour
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { WorkerApi } from '../../http/fast-path/worker-api.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
-import type { Replica } from '../../replica/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
 import { type FromWorker, isolated, newest, type ToWorker, type WorkerTask } from './protocol.ts'
 
 /** Interval to check changes without an event: isolation, and a new root after registers expired. */
@@ -19,7 +19,7 @@ const lookEveryMs = 250
 const replaceAfterMs = 200
 
 export interface EvaluationWorkersParts {
-  readonly replica: Replica
+  readonly rules: Collection
   readonly catalog: Pick<CatalogCore, 'root' | 'keys' | 'onChange' | 'onRegisters'>
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
   readonly workerApi: WorkerApi
@@ -46,7 +46,7 @@ export class EvaluationWorkers {
       parts.catalog.onChange(({ wasPrepared }) => wasPrepared && this.#change([], true)),
       parts.catalog.onRegisters((registerKeys, isInForce) => {
         if (isInForce) this.#change(registerKeys)
-        else this.#tell({ type: 'coming', registers: registersOf(this.#parts.replica, registerKeys) })
+        else this.#tell({ type: 'coming', registers: registersOf(this.#parts.rules, registerKeys) })
       }),
     ]
     this.#look()
@@ -84,7 +84,7 @@ export class EvaluationWorkers {
       workerData: this.#task,
     })
     this.#workers.add(worker)
-    const { workerApi, replica, outdated, logger } = this.#parts
+    const { workerApi, rules, outdated, logger } = this.#parts
     const listening = new Promise<void>((resolve, reject) => {
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'listening') resolve()
@@ -101,8 +101,8 @@ export class EvaluationWorkers {
       this.#workers.delete(worker)
       if (!this.#closing) setTimeout(() => this.#replace(), replaceAfterMs).unref()
     })
-    const registerKeys = [...replica.records()].map(({ key }) => key)
-    const registers = [...outdated.fallbacks(), ...registersOf(replica, registerKeys)]
+    const registerKeys = [...rules.records()].map(({ key }) => key)
+    const registers = [...outdated.fallbacks(), ...registersOf(rules, registerKeys)]
     const number = Atomics.load(this.#task.shared, newest)
     send(worker, { type: 'changed', number, root: this.#root, registers, isWhole: false })
     await listening
@@ -126,7 +126,7 @@ export class EvaluationWorkers {
 
   #change(registerKeys: readonly string[], isWhole = false): void {
     this.#root = this.#parts.catalog.root()
-    const registers = registersOf(this.#parts.replica, registerKeys)
+    const registers = registersOf(this.#parts.rules, registerKeys)
     this.#tell({ type: 'changed', number: this.#next(), root: this.#root, registers, isWhole })
   }
 
@@ -145,10 +145,10 @@ function send(worker: Worker, message: ToWorker): void {
 }
 
 /** Copies the values, because a view would transfer its whole buffer. */
-function registersOf(replica: Replica, registerKeys: readonly string[]): RegisterValue[] {
+function registersOf(rules: Collection, registerKeys: readonly string[]): RegisterValue[] {
   return registerKeys.flatMap((key) => {
     if (!parseRulesetKey(key)) return []
-    const { stamp = '', value = null } = replica.get(key) ?? {}
+    const { stamp = '', value = null } = rules.get(key) ?? {}
     return [{ key, stamp, value: value && new Uint8Array(value) }]
   })
 }

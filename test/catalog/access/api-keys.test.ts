@@ -18,10 +18,10 @@ test('a key made at one node opens every other, until it is revoked anywhere', a
 
 test('no register contains the secret of a key', async () => {
   const mesh = createTestMesh(1)
-  const { catalog, replica, actor } = mesh.nodes[0]!
+  const { catalog, rules, actor } = mesh.nodes[0]!
   const { secret } = await catalog.keys.create({ name: 'ci', role: 'read' }, { actor })
   const random = secret.slice(`flags_${'0'.repeat(16)}_`.length)
-  for (const { value } of replica.records()) expect(new TextDecoder().decode(value ?? undefined)).not.toContain(random)
+  for (const { value } of rules.records()) expect(new TextDecoder().decode(value ?? undefined)).not.toContain(random)
 })
 
 test('expired keys and guessed secrets are rejected', async () => {

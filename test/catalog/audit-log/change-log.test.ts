@@ -132,10 +132,10 @@ test('an entry contains the previous state', async () => {
 
 test('a log entry that is changed or removed in the file of one node is detected', async () => {
   const mesh = createTestMesh(2)
-  const [{ catalog, replica, actor }] = mesh.nodes as [TestNode, TestNode]
+  const [{ catalog, rules, actor }] = mesh.nodes as [TestNode, TestNode]
   for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, { actor })
   await mesh.converged()
-  const entries = [...replica.records()]
+  const entries = [...rules.records()]
     .filter(({ key }) => key.startsWith('log|'))
     .sort((a, b) => (a.stamp < b.stamp ? -1 : 1))
   const tampered = (change: (text: string) => string) =>
@@ -156,9 +156,9 @@ test('a log entry that is changed or removed in the file of one node is detected
 
 test('entries that have outlived their retention are not missed', async () => {
   const mesh = createTestMesh(1)
-  const { catalog, replica, actor } = mesh.nodes[0]!
+  const { catalog, rules, actor } = mesh.nodes[0]!
   for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, { actor })
-  const entries = [...replica.records()]
+  const entries = [...rules.records()]
     .filter(({ key }) => key.startsWith('log|'))
     .sort((a, b) => (a.stamp < b.stamp ? -1 : 1))
   const log = openLog(entries)
@@ -169,10 +169,10 @@ test('entries that have outlived their retention are not missed', async () => {
 
 test('an entry that does not match its key is rejected', async () => {
   const mesh = createTestMesh(1)
-  const { catalog, replica, actor } = mesh.nodes[0]!
+  const { catalog, rules, actor } = mesh.nodes[0]!
   await catalog.flags.create(ns, { key: 'f' }, { actor })
   await catalog.flags.create('shop', { key: 'f' }, { actor })
-  const [record, other] = [...replica.records()].filter(({ key }) => key.startsWith('log|'))
+  const [record, other] = [...rules.records()].filter(({ key }) => key.startsWith('log|'))
   const genuine = (one: Partial<RegisterRecord>) => isGenuine({ ...record!, ...one }, sha256)
   expect(genuine({})).toBe(true)
   expect(genuine({ key: 'default|flag|f|switch|default', value: null })).toBe(true)
@@ -184,10 +184,10 @@ test('an entry that does not match its key is rejected', async () => {
 
 test('a full log that keeps a part of an import does not miss the other part', async () => {
   const mesh = createTestMesh(1)
-  const { catalog, replica, actor } = mesh.nodes[0]!
+  const { catalog, rules, actor } = mesh.nodes[0]!
   await catalog.importDocument({ flags: [{ key: 'f' }, { key: 'g' }] }, 'merge', ns, { actor })
   await catalog.flags.put(ns, 'f', { description: 'after it' }, { actor })
-  const entries = [...replica.records()].filter(({ key }) => key.startsWith('log|'))
+  const entries = [...rules.records()].filter(({ key }) => key.startsWith('log|'))
   const imported = entries.filter(({ key }) => catalog.log.entry(key)?.change === 'imported')
   expect(imported.map(({ stamp }) => stamp)).toEqual([imported[0]!.stamp, imported[0]!.stamp])
   const broken = async (without: RegisterRecord, entriesMax: number) => {
@@ -203,10 +203,10 @@ test('a full log that keeps a part of an import does not miss the other part', a
 
 test('entries that go and come back are there once, in the order of time', async () => {
   const mesh = createTestMesh(1)
-  const { catalog, replica, actor } = mesh.nodes[0]!
+  const { catalog, rules, actor } = mesh.nodes[0]!
   for (let i = 0; i < 40; i++) await catalog.flags.create(ns, { key: `f${i}` }, { actor })
-  const keys = [...replica.records()].map(({ key }) => key).filter((key) => key.startsWith('log|'))
-  const log = openLog([...replica.records()])
+  const keys = [...rules.records()].map(({ key }) => key).filter((key) => key.startsWith('log|'))
+  const log = openLog([...rules.records()])
   const whole = log.query({ limit: 100 }).entries.map(({ key }) => key)
   expect(whole).toHaveLength(40)
   const some = keys.slice(0, 3)
@@ -258,7 +258,7 @@ function sha256(input: string | Uint8Array): string {
 function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): ChangeLog {
   const held = new Map(records.map((record) => [record.key, record]))
   const log = createChangeLog({
-    replica: { get: (key) => held.get(key) },
+    collection: { get: (key) => held.get(key) },
     nodeId: '00',
     newId: () => '00',
     sha256,

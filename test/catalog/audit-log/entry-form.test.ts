@@ -54,12 +54,12 @@ test('an entry is rejected if its uncompressed size exceeds the limit of a regis
 
 test('a change of a flag of 1 KB and its entry fit one datagram', async () => {
   const [node] = createTestMesh(1).nodes
-  const { catalog, replica, actor } = node!
+  const { catalog, rules, actor } = node!
   const description = 'Shows the new checkout to those who are asked to try it, by country and plan. '.repeat(9)
   await catalog.flags.create('default', { key: 'new-checkout', description, rolloutPercentage: 5 }, { actor })
   const { value } = await catalog.flags.patch('default', 'new-checkout', { rolloutPercentage: 10 }, { actor })
   expect(JSON.stringify(value).length).toBeGreaterThan(1_000)
-  const written = [...replica.records()].filter(({ stamp }) => stamp === value.version)
+  const written = [...rules.records()].filter(({ stamp }) => stamp === value.version)
   expect(written).toHaveLength(2)
   const bytes = written.reduce((sum, record) => sum + packedBytesMax(record), 0)
   expect(bytes).toBeLessThan(packetBytesMax - 100)

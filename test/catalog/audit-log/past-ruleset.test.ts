@@ -86,12 +86,12 @@ test('the error names the oldest known change, and flags created later do not ex
 })
 
 /** Returns the log as version 0.1.0 wrote it: its entries do not name the life of the flag. */
-function withoutLives({ catalog, replica }: TestNode): PastParts<Flag, Segment> {
+function withoutLives({ catalog, rules }: TestNode): PastParts<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
   const log = { history, oldest: () => history().at(-1) }
   const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
-  return { ...models, log, replica, pause: async () => undefined }
+  return { ...models, log, collection: rules, pause: async () => undefined }
 }
 
 test('a flag that was created again has nothing of its earlier life, also in the past', async () => {

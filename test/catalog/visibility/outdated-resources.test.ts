@@ -19,7 +19,7 @@ function createNode() {
   const registers = new Map<string, RegisterValue>()
   const outdated = new OutdatedResources({
     ruleset,
-    replica: {
+    collection: {
       get(key) {
         const register = registers.get(key)
         return register && { ...register, stamp: register.stamp as Stamp, seen: noStamp }

@@ -30,7 +30,7 @@ test('a large change is prepared with its own values, also if the next one arriv
     feed.takeRemote(values.map(({ key }) => key))
   }
   const feed = new RulesetUpdater({
-    replica: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
+    collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset,
     pause: async () => {
       if (++pauses === nextAt) merge(edition(2))

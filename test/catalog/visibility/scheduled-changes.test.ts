@@ -24,7 +24,7 @@ function createNode(stored: readonly RegisterValue[] = []) {
   const registers = new Map(stored.map((value) => [value.key, value]))
   let nowMs = startMs
   const feed = new RulesetUpdater({
-    replica: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
+    collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset: createRuleset(),
     pause: async () => undefined,
     now: () => ({ monotonicMs: nowMs - startMs, wallMs: nowMs }),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { createDurableWrites } from '../../../src/catalog/writes/durable-writes.ts'
 import type { Stamp } from '../../../src/crdt/stamp.ts'
-import type { Replica, ReplicaEvent } from '../../../src/replica/ports.ts'
+import type { Collection, ReplicaEvent } from '../../../src/replica/ports.ts'
 
 const stamp = '0'.repeat(32) as Stamp
 const mebibyte = new Uint8Array(2 ** 20)
@@ -12,9 +12,13 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   let id = 0
   const timers: { readonly atMs: number; readonly ring: () => void }[] = []
   const peers = rootsOfPeers.map((root) => ({ root }))
-  const replica = { peers: () => peers, root: () => 'own', write: () => ({ id: ++id, stamp }) } as unknown as Replica
+  const collection = {
+    peers: () => peers,
+    root: () => 'own',
+    write: () => ({ id: ++id, stamp }),
+  } as unknown as Collection
   const writes = createDurableWrites({
-    replica,
+    collection,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
     delay: (ms) => new Promise((ring) => timers.push({ atMs: nowMs + ms, ring })),
   })

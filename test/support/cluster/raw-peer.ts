@@ -10,13 +10,14 @@ import { Mesh } from '../../../src/mesh/mesh.ts'
 import type { Keyring } from '../../../src/mesh/transport/keyring.ts'
 import { openUdpSocket, type UdpSocket } from '../../../src/mesh/transport/udp-socket.ts'
 import { collectionEffects, meshEffects } from '../../../src/node/replica-effects.ts'
-import { type Address, noNotes, type Replica } from '../../../src/replica/ports.ts'
+import { type Address, type Collection, noNotes, type Replica } from '../../../src/replica/ports.ts'
 import { createReplica } from '../../../src/replica/replica.ts'
 import { MemoryStore } from '../../../src/storage/memory-store.ts'
 
 /** A mesh member that writes registers without validation, as a faulty, newer or hostile node could. */
 export interface RawPeer {
   readonly replica: Replica
+  readonly rules: Collection
   readonly mesh: Mesh
   /** Writes registers without validation. */
   write(changes: readonly RegisterChange[]): void
@@ -67,7 +68,7 @@ export async function startRawPeer(cluster: string, options: RawPeerOptions = {}
   const kept = collectionEffects({
     store: () => store,
     now,
-    collection: () => replica,
+    collection: () => rules,
     onEvent: () => undefined,
     onForgotten: () => undefined,
     onFailure: () => undefined,
@@ -79,6 +80,7 @@ export async function startRawPeer(cluster: string, options: RawPeerOptions = {}
     effects,
     collections: [{ name: 'rules', effects: kept }],
   })
+  const rules = replica.collection('rules')
   replica.start(now(), { records: [], notes: noNotes })
   const server = createServer(async (request, response) => {
     // null if the connection breaks, for example when this peer stops.
@@ -99,8 +101,9 @@ export async function startRawPeer(cluster: string, options: RawPeerOptions = {}
   }
   return {
     replica,
+    rules,
     mesh,
-    write: (changes) => void replica.write(now(), changes),
+    write: (changes) => void rules.write(now(), changes),
     stop: () => (stopped ??= stop()),
   }
 }

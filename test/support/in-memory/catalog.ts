@@ -9,7 +9,7 @@ import { createMemoryReplica, type MemoryReplica } from './replica.ts'
 export function createMemoryCatalog(): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
   const replica = createMemoryReplica((event) => catalog.onReplicaEvent(event))
   const catalog = createCatalog({
-    replica,
+    collection: replica,
     nodeId: '00000000000000bb',
     compression,
     logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
