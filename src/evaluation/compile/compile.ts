@@ -15,7 +15,7 @@ import {
   serveVariation,
 } from './serve/serve.ts'
 import { answering, type ServeTable, servedToAll } from './serve/serve-table.ts'
-import { compileSwitch, type Switch } from './time/switch.ts'
+import { compileSwitch, type Switch } from './time/schedule.ts'
 
 /**
  * A flag as data: conditions, and a variation or plain rollout for each. Bulk evaluations use it to share work between

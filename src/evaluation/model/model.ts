@@ -49,7 +49,7 @@ export type Condition =
   | { readonly any: readonly Condition[] }
   | { readonly not: Condition }
   /**
-   * Matches if one item of a list, or every item of a non-empty list, satisfies the condition. See `compile/items.ts`.
+   * Matches if one item of a list, or every item of a non-empty list, satisfies the condition. See `items.ts`.
    */
   | { readonly some: string; readonly if: Condition }
   | { readonly every: string; readonly if: Condition }
@@ -267,7 +267,7 @@ export interface FlagDefinition extends Targeting {
   /** In chronological order. Every node evaluates it with its own clock. */
   readonly switchSchedule?: readonly SwitchStep[]
   readonly environments?: Readonly<Record<string, EnvironmentSettings>>
-  /** Only in private rulesets: the salt of the hashes in `overrides`. See `compile/hidden-ids.ts`. */
+  /** Only in private rulesets: the salt of the hashes in `overrides`. See `hidden-ids.ts`. */
   readonly idSalt?: string
 }
 

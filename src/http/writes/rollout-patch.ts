@@ -1,6 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { isOnAt } from '../../evaluation/compile/time/switch.ts'
+import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/edits/existing-users.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'

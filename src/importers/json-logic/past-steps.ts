@@ -1,5 +1,5 @@
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { isOnAt } from '../../evaluation/compile/time/switch.ts'
+import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import type { EffectiveSettings } from '../../evaluation/model/effective-settings.ts'
 import type { Serve } from '../../evaluation/model/model.ts'
 

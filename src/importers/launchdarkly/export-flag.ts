@@ -1,6 +1,5 @@
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { isOnAt } from '../../evaluation/compile/time/switch.ts'
+import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { isCompared } from '../../evaluation/model/is-compared.ts'

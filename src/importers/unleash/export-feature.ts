@@ -1,5 +1,4 @@
-import { weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { isOnAt } from '../../evaluation/compile/time/switch.ts'
+import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type {
   BucketCondition,

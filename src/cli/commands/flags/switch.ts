@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { isProduction } from '../../../base/production.ts'
-import { isOnAt } from '../../../evaluation/compile/time/switch.ts'
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'

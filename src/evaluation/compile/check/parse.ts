@@ -14,7 +14,7 @@ import { comparingFaults } from '../../model/warnings/comparing-faults.ts'
 import { provideAllLibraries } from '../all-libraries.ts'
 import { newCompilation, permissiveResolver } from '../compilation.ts'
 import { compileDecision } from '../compile.ts'
-import { compileSegment, noFlagsInSegments } from '../conditions/segments.ts'
+import { compileSegment, noFlagsInSegments } from '../conditions/segment-tests.ts'
 import { withFinerBuckets } from '../serve/finer-buckets.ts'
 import { isSwitchingOnly, newFaults } from './edited-flag.ts'
 

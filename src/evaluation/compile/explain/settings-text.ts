@@ -2,8 +2,7 @@ import type { EffectiveSettings } from '../../model/effective-settings.ts'
 import type { Serve, Weight } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { toPercent } from '../../model/values/percentage.ts'
-import { weightsInForce } from '../time/schedule.ts'
-import { isOnAt } from '../time/switch.ts'
+import { isOnAt, weightsInForce } from '../time/schedule.ts'
 
 type Settings = Pick<EffectiveSettings, 'enabled' | 'targeting'> & Partial<Pick<EffectiveSettings, 'switchSchedule'>>
 

@@ -1,6 +1,7 @@
-import type { Rollout, Weight } from '../../model/model.ts'
+import type { EffectiveSettings } from '../../model/effective-settings.ts'
+import type { Rollout, SwitchStep, Weight } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
-import { CompileError } from '../compilation.ts'
+import { type Compilation, CompileError, compilePart } from '../compilation.ts'
 import { parseInstant } from './instant.ts'
 
 /** The weights as bucket ranges, valid from one instant. */
@@ -13,7 +14,7 @@ export interface Division<Share> {
 }
 
 /** Returns the instant of a step in a schedule. Throws CompileError if it is invalid or not after the previous one. */
-export function instantAfter(previousMs: number, at: string, path: string): number {
+function instantAfter(previousMs: number, at: string, path: string): number {
   const atMs = parseInstant(at)
   if (atMs === undefined) throw new CompileError('must be a valid RFC 3339 date-time', path)
   if (atMs <= previousMs) throw new CompileError('must be later than the previous step', path)
@@ -112,4 +113,35 @@ export function weightsInForce(rollout: Rollout, nowMs: number): Weight[] {
     variation,
     weight: toTenths((ends[place] as number) - (ends[place - 1] ?? 0)),
   }))
+}
+
+/** Returns whether a flag is on at a time. */
+export type Switch = (nowMs: number) => boolean
+
+/** Compiles a switch with a schedule. Ignores an invalid schedule. */
+export function compileSwitch(
+  enabled: boolean,
+  schedule: readonly SwitchStep[],
+  path: string,
+  compilation: Compilation,
+): Switch {
+  const steps = compilePart(compilation, path, () => {
+    let lastMs = Number.NEGATIVE_INFINITY
+    return schedule.map((step, index) => {
+      lastMs = instantAfter(lastMs, step.at, `[${index}].at`)
+      return { atMs: lastMs, enabled: step.enabled }
+    })
+  })
+  if (typeof steps === 'function') return () => enabled
+  compilation.changesOnSchedule = true
+  return (nowMs) => steps.findLast(({ atMs }) => atMs <= nowMs)?.enabled ?? enabled
+}
+
+/** Returns whether a flag with these settings is on. */
+export function isOnAt(
+  { enabled, switchSchedule }: Pick<EffectiveSettings, 'enabled' | 'switchSchedule'>,
+  nowMs: number,
+) {
+  const step = switchSchedule.findLast(({ at }) => (parseInstant(at) ?? Number.POSITIVE_INFINITY) <= nowMs)
+  return step?.enabled ?? enabled
 }
