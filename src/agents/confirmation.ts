@@ -7,7 +7,7 @@ import {
 } from '@modelcontextprotocol/server'
 import { z } from 'zod'
 import { printable } from '../base/printable.ts'
-import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, patchIn } from '../evaluation/model/effective-settings.ts'
 import type { Flag } from '../evaluation/model/model.ts'
 import { type AgentApi, type AgentRequest, ApiRefusal, flagPath } from './api.ts'
 
@@ -86,11 +86,6 @@ export async function warningsOf({ flag, request }: PlannedWrite, api: AgentApi)
   const path = '/whatif'
   const answer = await api.request({ method: 'POST', path, query: { namespace }, body: { ...draft, contexts: [] } })
   return (answer.warnings ?? []) as readonly Warning[]
-}
-
-/** Converts a merge patch of the settings in an environment to a patch of the flag. */
-export function patchIn(environment: string | undefined, patch: unknown): unknown {
-  return environment === undefined || environment === 'default' ? patch : { environments: { [environment]: patch } }
 }
 
 /** Properties that never affect an evaluation. */

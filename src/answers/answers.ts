@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import { documentFormats } from '../base/document-formats.ts'
 import { errorCatalogue } from '../base/errors.ts'
-import { alertActions, keyRoles, roles } from '../catalog/access/api-keys.ts'
+import { roles } from '../base/roles.ts'
+import { alertActions, keyRoles } from '../catalog/access/api-keys.ts'
 import { rolloutAlgorithms } from '../evaluation/model/names.ts'
 import { flagDocumentSchema, namedFlagSchema, segmentDocumentSchema } from '../evaluation/model/schema.ts'
 import { plannedChange, proposal, proposals, protection, protections, storedProtection } from './approvals.ts'
@@ -103,7 +105,7 @@ const exported = z.union([
 const counts = z.object({ created: z.int(), updated: z.int(), unchanged: z.int(), deleted: z.int() })
 const fault = z.object({ path: z.string(), message: z.string() })
 const importReport = z.looseObject({
-  format: z.enum(['flags', 'flagd', 'unleash', 'goff', 'launchdarkly']).describe('The format of the imported document'),
+  format: z.enum(documentFormats).describe('The format of the imported document'),
   flags: counts,
   segments: counts,
   dryRun: z.boolean().optional().describe('True for a dry run, which writes nothing'),

@@ -11,7 +11,7 @@ import { proposalsTexts } from './texts/proposals.ts'
 import { rulesTexts } from './texts/rules.ts'
 import { userTexts } from './texts/user.ts'
 
-/** All texts of the page, for translation. Add a text to the file of its area. Texts with variables are functions. */
+/** Texts of the page, for translation. Add a text to the file of its area. Texts with variables are functions. */
 export const texts = {
   ...accessTexts,
   ...changesTexts,

@@ -1,7 +1,5 @@
+import type { DocumentFormat } from '../base/document-formats.ts'
 import { isObject } from '../base/is-object.ts'
-
-/** Supported import formats: our own, and those of other servers. */
-export type DocumentFormat = 'flags' | 'flagd' | 'unleash' | 'goff' | 'launchdarkly'
 
 /**
  * Detects the format of a document by unique properties. Returns `flags` for unknown formats, because the errors of

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest'
-import { roles } from '../../src/catalog/access/api-keys.ts'
+import { roles } from '../../src/base/roles.ts'
 import type { Access } from '../../src/http/access/access.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createNewTestbed } from './testbed.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { patchIn } from '../confirmation.ts'
+import { patchIn } from '../../evaluation/model/effective-settings.ts'
 import { environment, key, namespace, patch, readingTool } from '../tool.ts'
 
 interface Preview {

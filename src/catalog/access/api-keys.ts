@@ -1,10 +1,8 @@
 import { FlagsError } from '../../base/errors.ts'
+import { type Role, roles } from '../../base/roles.ts'
 import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../writes/register-table.ts'
 import type { Confinement, WriteOptions } from '../writes/write-options.ts'
 
-/** Ordered: each role includes the permissions of the roles before it. */
-export const roles = ['evaluate', 'read', 'write', 'admin'] as const
-export type Role = (typeof roles)[number]
 /** `alert` only permits the change in `AlertAction`. Nodes that do not know this role reject the key. */
 export const keyRoles = ['alert', ...roles] as const
 

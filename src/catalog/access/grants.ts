@@ -1,9 +1,9 @@
 import { FlagsError } from '../../base/errors.ts'
 import { grantsMax } from '../../base/limits.ts'
+import { type Role, roles } from '../../base/roles.ts'
 import { isSameIssuer } from '../../base/same-issuer.ts'
 import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../writes/register-table.ts'
 import type { Confinement, WriteOptions } from '../writes/write-options.ts'
-import { type Role, roles } from './api-keys.ts'
 
 /** Gives a role to everyone whose claim has a value. The identity provider states the claims of a user. */
 export interface NewGrant extends Confinement {

@@ -1,6 +1,6 @@
 import type { InputFault } from '../../base/errors.ts'
 import { count } from '../parts/format.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 
 const t = taskTexts.faults

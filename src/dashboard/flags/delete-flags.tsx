@@ -3,7 +3,7 @@ import { protections } from '../state/approvals.ts'
 import { deleteFlags } from '../state/several.ts'
 import { showProblem } from '../state/toast.ts'
 import { useDay } from '../state/use-answer.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 
 const t = taskTexts.remove

@@ -7,7 +7,7 @@ import { Empty, Fault } from '../parts/states.tsx'
 import { may } from '../state/scope.ts'
 import { undoWrite } from '../state/undo.ts'
 import type { Entries } from '../state/use-answer.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { Entry, Moment, Who } from './entry.tsx'
 

@@ -2,7 +2,7 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { parseJson, parseTyped } from '../../evaluation/model/values/typed-values.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import type { FlagType, Json } from '../api/types.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 
 const t = taskTexts.variations

@@ -1,7 +1,7 @@
 import type { FlagType } from '../api/types.ts'
 import { Button, RemoveButton } from '../parts/button.tsx'
 import { SelectField, TextField } from '../parts/fields.tsx'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { faultOf, type TypedVariation } from './typed-variations.ts'
 
 const t = taskTexts.variations

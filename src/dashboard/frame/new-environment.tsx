@@ -10,7 +10,7 @@ import { chooseEnvironment, environments, flags } from '../state/scope.ts'
 import { changeFlags } from '../state/several.ts'
 import { show } from '../state/toast.ts'
 import { write } from '../state/writes.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 
 const t = taskTexts.environment

@@ -1,5 +1,5 @@
 import { useLocation } from 'preact-iso/router'
-import type { Role } from '../api/types.ts'
+import type { Role } from '../../base/roles.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Icon, type IconName } from '../parts/icon.tsx'
 import { paths } from '../screens/paths.ts'

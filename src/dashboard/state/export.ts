@@ -1,6 +1,6 @@
 import { ask, warningsOf } from '../api/client.ts'
 import { withWarnings } from '../changes/fault-words.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { namespace } from './scope.ts'
 import { show, showProblem } from './toast.ts'
 

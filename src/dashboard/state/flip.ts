@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import { withPart } from '../../evaluation/model/edits/merge-edits.ts'
 import { pathIn } from '../../evaluation/model/edits/parts.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { pathOf } from '../api/client.ts'
 import type { Flag, Serve } from '../api/types.ts'
 import { environmentsAffected } from '../changes/affected.ts'
@@ -10,7 +10,7 @@ import { texts } from '../texts.ts'
 import { environments } from './scope.ts'
 import { show, showProblem } from './toast.ts'
 import { showWritten } from './undo.ts'
-import { environmentPatch, lastWrite, patchFlag, write } from './writes.ts'
+import { lastWrite, patchFlag, write } from './writes.ts'
 
 /**
  * Returns the environments in which turning the flag on or off has an effect. Those without a switch of their own use
@@ -38,7 +38,7 @@ export async function flip(flag: Flag, environment: string, enabled: boolean, re
   const name = `${flag.key}|${environment}`
   flipping.value = new Map(flipping.peek()).set(name, enabled)
   try {
-    await patchFlag(flag.key, environmentPatch(environment, { enabled }), { query: { reason } })
+    await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason } })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
     const names = environmentsSwitched(flag, environment, enabled)
     const version = lastWrite.peek()?.version

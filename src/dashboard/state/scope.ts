@@ -1,5 +1,6 @@
 import { computed, effect, signal } from '@preact/signals'
-import type { Flag, Role, Self } from '../api/types.ts'
+import { type Role, roles } from '../../base/roles.ts'
+import type { Flag, Self } from '../api/types.ts'
 import { isProduction, startEnvironment } from './environment-names.ts'
 import { stored } from './stored.ts'
 
@@ -58,8 +59,6 @@ export function chooseEnvironment(name: string): void {
   chosenEnvironment.value = name
   lastEnvironment.value = name
 }
-
-const roles: readonly Role[] = ['evaluate', 'read', 'write', 'admin']
 
 /** Returns whether the key has this role or a higher one. */
 export function may(role: Role): boolean {

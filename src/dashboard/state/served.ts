@@ -37,7 +37,10 @@ export function weightsOf(serve: Serve | undefined, nowMs: number): readonly Wei
   return 'variation' in serve ? [{ variation: serve.variation, weight: 10_000 }] : scheduled(serve.rollout, nowMs)
 }
 
-/** Applies the schedule with the local clock, like the nodes. */
+/**
+ * Applies the schedule with the local clock. Unlike `weightsInForce`, it accepts drafts whose weights or steps are not
+ * valid yet, and rounds each weight instead of the ends of the ranges.
+ */
 function scheduled({ weights, schedule = [], curve }: Rollout, nowMs: number): readonly Weight[] {
   const index = schedule.findLastIndex(({ at }) => Date.parse(at) <= nowMs)
   const [step, next] = [schedule[index], schedule[index + 1]]

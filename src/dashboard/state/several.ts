@@ -1,4 +1,4 @@
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import { showWritten } from './undo.ts'
 import { write } from './writes.ts'
 

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import { awaitsApproval, Problem } from '../api/client.ts'
 import { faultWords } from '../changes/fault-words.ts'
-import { taskTexts } from '../task-texts.ts'
+import { taskTexts } from '../texts/tasks.ts'
 import type { Travel } from './travel.ts'
 
 /** A short message at the bottom of the page. Only one is visible. */

@@ -37,6 +37,12 @@ export function settingsIn(definition: FlagDefinition, environment: string): Eff
   }
 }
 
+/** Converts a merge patch of the settings in an environment to a patch of the flag. */
+export function patchIn<Patch>(environment: string | undefined, patch: Patch): Patch | object {
+  if (environment === undefined || environment === defaultEnvironment) return patch
+  return { environments: { [environment]: patch } }
+}
+
 /** Returns the environments with a value of their own for one of these settings, which changes of `default` keep. */
 export function environmentsWith(
   { environments = {} }: Pick<FlagDefinition, 'environments'>,

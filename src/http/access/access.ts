@@ -1,4 +1,4 @@
-import type { Role } from '../../catalog/access/api-keys.ts'
+import type { Role } from '../../base/roles.ts'
 import type { Level } from '../../catalog/audit-log/key-view.ts'
 
 /** The role that a route requires. Each role includes those before it; `open` requires no key. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { authenticatedKeysMax } from '../../base/limits.ts'
-import { type CallerKey, type Role, roles } from '../../catalog/access/api-keys.ts'
+import { type Role, roles } from '../../base/roles.ts'
+import type { CallerKey } from '../../catalog/access/api-keys.ts'
 import type { Rights } from '../../catalog/access/grants.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import type { Confinement } from '../../catalog/ports.ts'

@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import { ownSettings } from '../views/environment-view.ts'
@@ -92,7 +92,7 @@ export function environmentPatch(environment: string | undefined, body: unknown)
   if (!isObject(body)) throw malformed('', 'must be an object with the settings to change')
   const strange = Object.keys(body).find((name) => shared.has(name))
   if (strange !== undefined) throw sharedByAll(strange)
-  return { environments: { [environment]: body } }
+  return patchIn(environment, body)
 }
 
 function checkShared(held: Flag, body: Record<string, unknown>): void {

@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/edits/existing-users.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import {
@@ -56,7 +56,7 @@ export function rolloutPatch(flag: Flag, request: RolloutRequest, nowMs: number)
     if (keepExisting === assignedAttribute || (isOn && loseVariation(former, weightsOf(serve, nowMs))))
       patch.rules = rulesForExisting(former, keepExisting, new Date(nowMs).toISOString())
   }
-  return environment === 'default' ? patch : { environments: { [environment]: patch } }
+  return patchIn(environment, patch)
 }
 
 /** Returns the merge patch that adds a step to the schedule of a fallthrough, or replaces the one at the same time. */

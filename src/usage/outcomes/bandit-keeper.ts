@@ -1,5 +1,5 @@
 import { formatInstant, parseInstant } from '../../evaluation/compile/time/instant.ts'
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { patchIn } from '../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../evaluation/model/model.ts'
 import type { Outcomes } from '../statistics/difference.ts'
 import { thompsonWeights } from '../statistics/thompson.ts'
@@ -42,7 +42,7 @@ export class BanditKeeper {
     if (!weights || weights.every(({ weight }, index) => weight === rollout.weights[index]?.weight)) return undefined
     const bandit = { ...rollout.bandit, decidedAt: formatInstant(endMs) }
     const settings = { fallthrough: { rollout: { ...rollout, weights, bandit } } }
-    const patch = environment === defaultEnvironment ? settings : { environments: { [environment]: settings } }
+    const patch = patchIn(environment, settings)
     return {
       namespace: flag.namespace,
       key: flag.key,

@@ -1,6 +1,6 @@
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Outcomes } from '../statistics/difference.ts'
 import type { GuardReport } from './guard-report.ts'
@@ -21,7 +21,7 @@ export interface FlagChange {
 export function stopFor(flag: Flag, environment: string, report: GuardReport, nowMs: number): FlagChange | undefined {
   const settings = report.then === 'off' ? { enabled: false } : pausedAt(flag, environment, nowMs)
   if (!settings) return undefined
-  const patch = environment === defaultEnvironment ? settings : { environments: { [environment]: settings } }
+  const patch = patchIn(environment, settings)
   const { namespace, key, version } = flag
   return { namespace, key, version, patch, reason: sentenceOf(report) }
 }

@@ -2,7 +2,7 @@ import fastify, { type InjectOptions } from 'fastify'
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import { expect, test } from 'vitest'
 import { FlagsError } from '../../../src/base/errors.ts'
-import { type Role, roles } from '../../../src/catalog/access/api-keys.ts'
+import { type Role, roles } from '../../../src/base/roles.ts'
 import {
   type Access,
   administering,

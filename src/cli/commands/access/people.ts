@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { roles } from '../../../catalog/access/api-keys.ts'
+import { roles } from '../../../base/roles.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
 import type { ApiClient } from '../../connection/api-client.ts'

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { documentFormats } from '../../../base/document-formats.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -69,15 +70,7 @@ export function addImportCommand(program: Command, start: Start, env: NodeJS.Pro
         'replace also deletes flags and segments that are not in the document (default: merge)',
       ).choices(['merge', 'replace']),
     )
-    .addOption(
-      new Option('--format <format>', 'format of the document, detected by default').choices([
-        'flags',
-        'flagd',
-        'unleash',
-        'goff',
-        'launchdarkly',
-      ]),
-    )
+    .addOption(new Option('--format <format>', 'format of the document, detected by default').choices(documentFormats))
     .option('--from <url>', 'instead of a file: the URL of an Unleash or Unleash Edge server, or launchdarkly')
     .option(
       '--token <token>',

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
 import { patchFrom } from '../../input/patch-from.ts'
@@ -34,8 +35,7 @@ export function addWhatIfCommand(program: Command, start: Start): void {
     start(async (session, key: string, settings: readonly string[], { contexts: file }: { contexts: string }) => {
       const { api, namespace, environment, print } = session
       const settled = patchFrom(settings, await typeOfChanged(session, key, settings), session.warn)
-      const isWhole = environment === undefined || environment === 'default' || isSharedByAll(settled)
-      const patch = isWhole ? settled : { environments: { [environment]: settled } }
+      const patch = isSharedByAll(settled) ? settled : patchIn(environment, settled)
       const body = JSON.stringify({ key, patch, contexts: await readContexts(file) })
       const answer = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
       await print(answer, () => describe(answer as WhatIfAnswer))

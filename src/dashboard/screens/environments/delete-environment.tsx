@@ -6,7 +6,7 @@ import { ReasonDialog } from '../../parts/reason-dialog.tsx'
 import { chooseEnvironment, flags } from '../../state/scope.ts'
 import { show, showProblem } from '../../state/toast.ts'
 import { write } from '../../state/writes.ts'
-import { taskTexts } from '../../task-texts.ts'
+import { taskTexts } from '../../texts/tasks.ts'
 
 const t = taskTexts.environment
 

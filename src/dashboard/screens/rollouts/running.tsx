@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout, ScheduleStep, Weight } from '../../api/types.ts'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { Button } from '../../parts/button.tsx'
@@ -10,7 +10,7 @@ import { environment, isProduction, may } from '../../state/scope.ts'
 import { rolledOut, servedIn, weightsOf } from '../../state/served.ts'
 import { showProblem } from '../../state/toast.ts'
 import { showWritten } from '../../state/undo.ts'
-import { environmentPatch, patchFlag } from '../../state/writes.ts'
+import { patchFlag } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 
 /** A flag that serves several variations in an environment, or has a scheduled step. */
@@ -50,7 +50,7 @@ export async function holdAt(
   reason: string,
 ): Promise<void> {
   const left = schedule.length > 0 ? { schedule } : { schedule: null, curve: null }
-  const patch = environmentPatch(environment, { fallthrough: { rollout: { ...rollout, weights, ...left } } })
+  const patch = patchIn(environment, { fallthrough: { rollout: { ...rollout, weights, ...left } } })
   const headers = { 'if-match': `"${flag.version}"` }
   await patchFlag(flag.key, patch, { query: { reason }, headers })
 }

@@ -1,18 +1,17 @@
 import { z } from 'zod'
+import { foreignFormats } from '../../../base/document-formats.ts'
 import { explaining } from '../../access/access.ts'
 import { key, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
-const formatNames = ['flagd', 'goff', 'launchdarkly', 'unleash'] as const
-
 const query = scopeQuery.extend({
-  format: z.enum(formatNames).optional().describe('Only this format; all of them when left out'),
+  format: z.enum(foreignFormats).optional().describe('Only this format; all of them when left out'),
   key: key.optional().describe('Only this flag'),
 })
 const omittedFlags = () =>
   z.object({
-    omitted: z.array(z.object({ key: z.string(), format: z.enum(formatNames), reason: z.string() })),
+    omitted: z.array(z.object({ key: z.string(), format: z.enum(foreignFormats), reason: z.string() })),
   })
 
 /**
@@ -35,7 +34,7 @@ export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'tr
     async handler(request) {
       const { namespace, environment, format, key: wanted } = request.query
       const omitted: { key: string; format: string; reason: string }[] = []
-      for (const name of format ? [format] : formatNames) {
+      for (const name of format ? [format] : foreignFormats) {
         const { missing } = await translations[name].of({ namespace, environment })
         for (const [flag, reason] of missing)
           if (wanted === undefined || flag === wanted) omitted.push({ key: flag, format: name, reason })

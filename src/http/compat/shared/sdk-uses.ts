@@ -1,3 +1,4 @@
+import type { DocumentFormat } from '../../../base/document-formats.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../../../evaluation/model/model.ts'
@@ -7,7 +8,7 @@ import type { Scope } from '../../schemas.ts'
 import type { WarnOfClients } from '../../writes/change-warnings.ts'
 import type { TranslationCache } from './translation-cache.ts'
 
-type Format = 'flagd' | 'goff' | 'launchdarkly' | 'unleash'
+type Format = Exclude<DocumentFormat, 'flags'>
 type Translations = Readonly<Record<Format, Pick<TranslationCache<unknown>, 'server' | 'reasonAgainst'>>>
 
 /** The algorithms of each format, the first of which is the more common one. */

@@ -1,11 +1,12 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
 import { refusalOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
 import { isCollection, wholeDocument, withoutEmpty } from '../../../importers/combine-documents.ts'
-import { type DocumentFormat, detectFormat } from '../../../importers/detect-format.ts'
+import { detectFormat } from '../../../importers/detect-format.ts'
 import { overviewing, writing } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -20,11 +21,9 @@ import { answerChanges, writeOptions } from '../../writes/writing.ts'
 import { checkReady } from '../health.ts'
 import { warnOfExport } from './export-warnings.ts'
 
-const formats = ['flags', 'flagd', 'unleash', 'goff', 'launchdarkly'] as const satisfies readonly DocumentFormat[]
-
 const importQuery = writeQuery.extend({
   mode: z.enum(['merge', 'replace']).default('merge').describe('replace also deletes what the document leaves out'),
-  format: z.enum(formats).optional().describe('Default: recognized by the content'),
+  format: z.enum(documentFormats).optional().describe('Default: recognized by the content'),
   dryRun: trueOrFalse.describe('Write nothing, and tell what would change'),
   keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
   skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),

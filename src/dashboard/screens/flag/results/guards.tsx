@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { defaultControl } from '../../../../evaluation/model/edits/default-control.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { pathOf } from '../../../api/client.ts'
 import type { Flag, Guard, Rollout } from '../../../api/types.ts'
 import { Button, RemoveButton } from '../../../parts/button.tsx'
@@ -12,7 +12,7 @@ import { environment, may, namespace } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
 import { useAnswer } from '../../../state/use-answer.ts'
-import { environmentPatch, patchFlag } from '../../../state/writes.ts'
+import { patchFlag } from '../../../state/writes.ts'
 import { texts } from '../../../texts.ts'
 import { EventField } from './events.tsx'
 import { type Evidence, guardState } from './guard-state.ts'
@@ -140,7 +140,7 @@ async function save(flag: Flag, rollout: Rollout, guards: readonly Guard[], reas
   const fallthrough = { rollout: { ...rollout, guards: guards.length > 0 ? guards : null } }
   const headers = { 'if-match': `"${flag.version}"` }
   try {
-    await patchFlag(flag.key, environmentPatch(environment.peek(), { fallthrough }), { query: { reason }, headers })
+    await patchFlag(flag.key, patchIn(environment.peek(), { fallthrough }), { query: { reason }, headers })
     showWritten(t.saved(flag.key))
   } catch (error) {
     showProblem(error)

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { patchIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { inheritedText } from '../../../flags/turn-on-dialog.tsx'
 import { Button } from '../../../parts/button.tsx'
@@ -8,7 +9,7 @@ import { environmentsServed } from '../../../state/flip.ts'
 import { environment, isProduction } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
-import { environmentPatch, patchFlag } from '../../../state/writes.ts'
+import { patchFlag } from '../../../state/writes.ts'
 import { texts } from '../../../texts.ts'
 
 const t = texts.experiment
@@ -21,7 +22,7 @@ export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly
   const affected = environmentsServed(flag, name, { variation })
   const production = affected.filter(isProduction)
   async function serve(reason: string): Promise<void> {
-    const patch = { ...environmentPatch(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
+    const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
     try {
       await patchFlag(flag.key, patch, { query: { reason }, headers: { 'if-match': `"${flag.version}"` } })
       showWritten(t.served(variation, name))

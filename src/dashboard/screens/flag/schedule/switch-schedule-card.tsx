@@ -5,7 +5,7 @@ import { Button } from '../../../parts/button.tsx'
 import { SelectField, TextField } from '../../../parts/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 import { StepList } from './schedule-card.tsx'
 
 const t = taskTexts.switchSchedule

@@ -5,7 +5,7 @@ import { hoursWords } from '../../../changes/sentences.ts'
 import { Button } from '../../../parts/button.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
 import { environment } from '../../../state/scope.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 import { Line } from '../targeting/line.tsx'
 import { WindowFields } from './window-fields.tsx'
 

@@ -10,7 +10,7 @@ import { PercentField } from '../../../parts/percent-field.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { servedIn } from '../../../state/served.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
 import { StepList } from './schedule-card.tsx'
 

@@ -11,7 +11,7 @@ import { SelectField, TextField } from '../../../parts/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { servedIn } from '../../../state/served.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 
 const t = taskTexts.existingUsers
 

@@ -6,7 +6,7 @@ import type { Flag, Json } from '../../../api/types.ts'
 import { fieldFault } from '../../../changes/fault-words.ts'
 import { TextInput } from '../../../parts/text-input.tsx'
 import { verdict } from '../../../state/drafts.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 
 const t = taskTexts.variations
 

@@ -7,7 +7,7 @@ import { VariationFields } from '../../../flags/variation-fields.tsx'
 import { SelectField } from '../../../parts/fields.tsx'
 import { revise, setAbout, setPart, shown } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
-import { taskTexts } from '../../../task-texts.ts'
+import { taskTexts } from '../../../texts/tasks.ts'
 import { JsonField } from '../json-tab.tsx'
 import { hasFields, ValueForms } from './schema-fields.tsx'
 

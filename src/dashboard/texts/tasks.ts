@@ -1,4 +1,4 @@
-import { counted } from './texts/words.ts'
+import { counted } from './words.ts'
 
 /** `1 flag`, `12 flags` */
 const flagCount = (count: number) => `${count.toLocaleString('en')} flag${count === 1 ? '' : 's'}`
@@ -8,7 +8,7 @@ const countedKeys = (keys: readonly string[]) => (keys.length > 5 ? flagCount(ke
 
 const round = (percent: number) => Math.round(percent * 100) / 100
 
-/** Texts of the forms and dialogs that create, change and delete flags. All other texts are in `texts/`. */
+/** Texts of the forms and dialogs that create, change and delete flags. They are not part of `texts`. */
 export const taskTexts = {
   /** `of` is a number with its noun: `402 flags`. */
   shown: (count: number, of: string) => `${count.toLocaleString('en')} of ${of}`,
