@@ -3,6 +3,7 @@ import { InvalidArgumentError } from 'commander'
 import type { Answer } from '../answers/answers.ts'
 import { printable } from '../base/printable.ts'
 import { CommandError, RefusedError } from './command-error.ts'
+import { pathOf } from './connection/api-client.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
 
@@ -94,7 +95,7 @@ async function read(
   { api, namespace }: Session,
   { key, version, environment, sinceMs, timeoutMs }: Awaited,
 ): Promise<Reach> {
-  const path = `/flags/${encodeURIComponent(key)}/reach`
+  const path = pathOf('flags', key, 'reach')
   for (;;) {
     try {
       return (await api.request({ method: 'GET', path, query: { namespace, version, environment } })) as Reach

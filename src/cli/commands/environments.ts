@@ -5,8 +5,9 @@ import { effectOfRemoval } from '../../evaluation/model/edits/removed-environmen
 import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
+import { pathOf } from '../connection/api-client.ts'
 import { readPages } from '../connection/read-pages.ts'
-import { type Session, type Start, talking } from '../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../connection/session.ts'
 import { confirmed } from '../input/confirm.ts'
 import { change, copySettings, hasEnvironment } from './flags/several.ts'
 
@@ -36,7 +37,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
     .argument('<to>', 'the environment that changes; it can be new')
     .description('copy the settings of all flags to another environment, in one write')
     .option('--dry-run', 'show the changes without writing them')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(copy, 'namespace').action(
     start(async (session, from: string, to: string, options: Reasoned & { readonly dryRun?: boolean }) =>
       copySettings(session, [], { ...options, from, to }),
@@ -48,7 +49,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
     .argument('<name>', 'name of the environment')
     .description('delete an environment with its settings; its programs then get those of default')
     .option('--yes', 'skip the confirmation')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(remove, 'namespace').action(
     start(async (session, name: string, { yes, reason }: Reasoned & { readonly yes?: boolean }) => {
       const { api, namespace, print, terminal } = session
@@ -65,7 +66,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
       await confirmed(`Delete the environment ${name}?${effect('turns', 'changes')}`, terminal, yes)
       await api.request({
         method: 'DELETE',
-        path: `/environments/${encodeURIComponent(name)}`,
+        path: pathOf('environments', name),
         query: { namespace, reason },
       })
       await print({ deleted: name }, () => `Deleted the environment ${name}.${effect('turned', 'changed')}\n`)
@@ -82,7 +83,7 @@ function addCreateCommand(command: Command, start: Start): void {
     .argument('<name>', 'name of the new environment')
     .description('create an environment, in which all flags are off, also later ones, until you turn them on there')
     .option('--from <environment>', 'start with the settings of this environment')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async (session, name: string, { from, reason }: CreateOptions) => {
       const { api, namespace, print } = session
@@ -92,7 +93,7 @@ function addCreateCommand(command: Command, start: Start): void {
       const existing = (await readEnvironments(session)).find((one) => one.name === name)
       if (existing && (existing.startsOff || name === defaultEnvironment || from !== undefined))
         throw new CommandError(`The environment ${name} already exists.`)
-      const path = `/environments/${encodeURIComponent(name)}`
+      const path = pathOf('environments', name)
       const created = await api.request({ method: 'PUT', path, query: { namespace, reason } })
       const patches = Object.fromEntries(flags.map((flag) => [flag.key, firstSettings(flag, from)]))
       if (flags.length > 0) await change(session, patches, { environment: name, reason })

@@ -4,7 +4,8 @@ import { UsageError } from '../../config/option-parser.ts'
 import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
 import type { Experiment, Flag } from '../../evaluation/model/model.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
-import { parseCount, type Session, type Start, scopeOptions, talking } from '../connection/session.ts'
+import { pathOf } from '../connection/api-client.ts'
+import { parseCount, reasonOption, type Session, type Start, scopeOptions, talking } from '../connection/session.ts'
 import { ago } from '../output/ago.ts'
 import { formatTable } from '../output/table.ts'
 
@@ -70,7 +71,7 @@ export function addResultCommands(program: Command, start: Start): void {
     .option('--event <names...>', 'start with the events that should become more frequent')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
     .option('--end', 'end the experiment')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(experiment, 'namespace', 'environment').action(
     start(async (session, key: string, options: ExperimentOptions) => {
       const { event, control, end } = options
@@ -78,7 +79,7 @@ export function addResultCommands(program: Command, start: Start): void {
         throw new UsageError('--end cannot be combined with --event or --control.')
       if (end || event || control !== undefined) return changeExperiment(session, key, options)
       const { api, namespace, environment, print } = session
-      const path = `/flags/${encodeURIComponent(key)}/experiment`
+      const path = pathOf('flags', key, 'experiment')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } }).catch((error) => {
         if (!(error instanceof RefusedError && error.code === 'NOT_FOUND')) throw error
         throw new CommandError(
@@ -95,7 +96,7 @@ export function addResultCommands(program: Command, start: Start): void {
     .argument('<key>', 'key of the flag')
   talking(guards, 'namespace', 'environment').action(
     start(async ({ api, namespace, environment, print }, key: string) => {
-      const path = `/flags/${encodeURIComponent(key)}/guards`
+      const path = pathOf('flags', key, 'guards')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
       await print(report, () => describeGuards(key, report as GuardReport))
     }),
@@ -108,7 +109,7 @@ export function addResultCommands(program: Command, start: Start): void {
     .option('--days <number>', 'length of the period', parseCount, 7)
   talking(usage, 'namespace', 'environment').action(
     start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
-      const path = `/flags/${encodeURIComponent(key)}/usage`
+      const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
       const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
       const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
@@ -120,7 +121,7 @@ export function addResultCommands(program: Command, start: Start): void {
 async function changeExperiment(session: Session, key: string, options: ExperimentOptions): Promise<void> {
   const { api, namespace, print } = session
   const { event, control, end, reason } = options
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const flag = (await api.request({ method: 'GET', path, query: { namespace } })) as Flag
   const held = flag.experiment
   if (end && !held) throw new CommandError(`${key} has no experiment.`)

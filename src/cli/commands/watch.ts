@@ -4,6 +4,7 @@ import { EventParser } from '../../base/event-stream.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { printable } from '../../base/printable.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
+import { pathOf } from '../connection/api-client.ts'
 import { type Session, type Start, talking } from '../connection/session.ts'
 
 /** A frame of `/stream`: maps keys to versions, or to null after a deletion. */
@@ -88,7 +89,7 @@ function named(kind: 'flag' | 'segment', versions: Change['flags']) {
 
 /** Returns the author of the newest change, or undefined if the history is not available. */
 async function newest({ api, namespace }: Session, kind: string, key: string): Promise<Version | undefined> {
-  const path = `/${kind}s/${encodeURIComponent(key)}/history`
+  const path = pathOf(`${kind}s`, key, 'history')
   try {
     const answer = await api.request({ method: 'GET', path, query: { namespace, limit: '1' } })
     return (answer as { versions: readonly Version[] }).versions[0]

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { type Hook, type HookTest, hookEvents, withoutSecrets } from '../../catalog/access/webhooks.ts'
 import { CommandError } from '../command-error.ts'
+import { pathOf } from '../connection/api-client.ts'
 import { type Session, type Start, talking } from '../connection/session.ts'
 import { formatTable } from '../output/table.ts'
 
@@ -45,18 +46,18 @@ export function addWebhookCommands(program: Command, start: Start): void {
 
   byId('remove', 'delete a webhook').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: `/hooks/${encodeURIComponent(id)}` })
+      await api.request({ method: 'DELETE', path: pathOf('hooks', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
     }),
   )
 
   byId('test', 'send a test message, and show the response of the receiver').action(
-    start((session, id: string) => sendTo(session, `/hooks/${encodeURIComponent(id)}/test`)),
+    start((session, id: string) => sendTo(session, pathOf('hooks', id, 'test'))),
   )
 
   byId('deliveries', 'list the last 20 messages with the responses of the receiver').action(
     start(async ({ api, print }, id: string) => {
-      const path = `/hooks/${encodeURIComponent(id)}/deliveries`
+      const path = pathOf('hooks', id, 'deliveries')
       const answer = (await api.request({ method: 'GET', path })) as { readonly deliveries: readonly Delivery[] }
       const rows = answer.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
@@ -69,7 +70,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .argument('<message>', 'id from flags-mesh webhooks deliveries')
     .action(
       start((session, id: string, message: string) =>
-        sendTo(session, `/hooks/${encodeURIComponent(id)}/deliveries/${encodeURIComponent(message)}/again`),
+        sendTo(session, pathOf('hooks', id, 'deliveries', message, 'again')),
       ),
     )
 }

@@ -23,6 +23,11 @@ export interface ApiRequest {
   readonly onSent?: (bytes: number) => void
 }
 
+/** Returns a path below `/api/v1` with escaped segments: `pathOf('flags', key, 'history')`. */
+export function pathOf(...segments: readonly string[]): string {
+  return `/${segments.map(encodeURIComponent).join('/')}`
+}
+
 /** How to reach a mesh. */
 export interface Access {
   /** URLs of nodes, separated by commas. */

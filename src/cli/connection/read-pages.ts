@@ -1,6 +1,6 @@
 import type { Flag } from '../../evaluation/model/model.ts'
 import { RefusedError } from '../command-error.ts'
-import type { ApiClient } from './api-client.ts'
+import { type ApiClient, pathOf } from './api-client.ts'
 import type { Session } from './session.ts'
 
 /** Returns all flags or segments that match the query. */
@@ -25,7 +25,7 @@ export async function flagsNamed(
   { api, namespace }: Pick<Session, 'api' | 'namespace'>,
   keys: readonly string[],
 ): Promise<readonly Flag[]> {
-  const path = `/flags/${encodeURIComponent(keys[0] ?? '')}`
+  const path = pathOf('flags', keys[0] ?? '')
   try {
     if (keys.length === 1) return [(await api.request({ method: 'GET', path, query: { namespace } })) as Flag]
     return (await readPages<Flag>(api, 'flags', { namespace })).filter(({ key }) => keys.includes(key))

@@ -56,6 +56,11 @@ export function talking(
     .addHelpText('after', precedence)
 }
 
+/** Returns the option `--reason` of a command that writes. */
+export function reasonOption(description = 'reason, stored in the history'): Option {
+  return new Option('--reason <text>', description)
+}
+
 /** Returns the options with which a recommended command changes the same flags, such as ` -n shop -e production`. */
 export function scopeOptions({ namespace, environment }: Partial<Pick<Session, 'namespace' | 'environment'>>): string {
   return `${namespace ? ` -n ${namespace}` : ''}${environment ? ` -e ${environment}` : ''}`

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
-import { type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'
 
 interface KeyPatternOptions {
@@ -18,10 +19,10 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
     .description('require a pattern for the keys of new flags and segments; without one, list the patterns')
     .argument('[pattern]', "such as '^[a-z]+(-[a-z0-9]+)*$'")
     .option('--remove', 'accept all keys again')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async ({ api, print, namespace }, pattern: string | undefined, { remove, reason }: KeyPatternOptions) => {
-      const target = { path: `/key-patterns/${encodeURIComponent(namespace ?? 'default')}`, query: { reason } }
+      const target = { path: pathOf('key-patterns', namespace ?? 'default'), query: { reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: namespace ?? 'default' }, () => 'New flags and segments can have any key.\n')

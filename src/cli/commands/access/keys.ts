@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander'
 import type { Answer } from '../../../answers/answers.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { parseCount, type Start, talking } from '../../connection/session.ts'
 import { ago } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
@@ -87,7 +88,7 @@ export function addKeyCommands(program: Command, start: Start): void {
     .argument('<id>', 'id from flags-mesh keys list')
   talking(revoke).action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: `/keys/${encodeURIComponent(id)}` })
+      await api.request({ method: 'DELETE', path: pathOf('keys', id) })
       await print({ revoked: id }, () => `Revoked ${id} on all nodes.\n`)
     }),
   )

@@ -2,8 +2,8 @@ import { type Command, Option } from 'commander'
 import { roles } from '../../../base/roles.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
-import type { ApiClient } from '../../connection/api-client.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { type ApiClient, pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { formatTable } from '../../output/table.ts'
 import { roleText } from './keys.ts'
@@ -48,7 +48,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .option('--environment <names...>', 'the only environments')
     .option('--issuer <url>', 'for CI jobs: the issuer of their tokens')
     .option('--reviewed', 'for CI jobs: their changes need no approval, because pull requests are the review')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(allow).action(
     start(async ({ api, print }, text: string, options: AllowOptions) => {
       const { role, namespace, environment, issuer, reviewed, reason } = options
@@ -78,7 +78,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
       const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as Grants
       if (grants.some((grant) => grant.id === id && grant.own))
         await confirmed('You are no administrator without these rights. Remove them?', terminal, yes)
-      await api.request({ method: 'DELETE', path: `/grants/${encodeURIComponent(id)}` })
+      await api.request({ method: 'DELETE', path: pathOf('grants', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
     }),
   )
@@ -87,10 +87,10 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .command('end')
     .description('end all sessions of a person, who must then enter their password again')
     .argument('<name>', 'name or id, as the history shows it')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(end).action(
     start(async ({ api, print }, name: string, { reason }: { readonly reason?: string }) => {
-      await api.request({ method: 'DELETE', path: `/sessions/${encodeURIComponent(name)}`, query: { reason } })
+      await api.request({ method: 'DELETE', path: pathOf('sessions', name), query: { reason } })
       await checkKnown(api, name)
       await print({ ended: name }, () => `Ended the sessions of ${name}.\n`)
     }),

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { isObject } from '../../../base/is-object.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../../evaluation/model/model.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { formatTable } from '../../output/table.ts'
 
@@ -35,7 +35,7 @@ export function addUserCommand(program: Command, start: Start): void {
     .argument('<id>', 'id, email address or any other value that identifies the user')
     .option('--remove', 'remove the user')
     .option('--yes', 'skip the confirmation')
-    .option('--reason <text>', 'reason, stored in the history', 'Remove a user')
+    .addOption(reasonOption().default('Remove a user'))
   talking(command, 'namespace').action(
     start(async (session, id: string, options: UserOptions) => {
       const { api, namespace, print, terminal } = session

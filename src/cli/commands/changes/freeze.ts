@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { UsageError } from '../../../config/option-parser.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'
 
 interface FreezeOptions {
@@ -27,7 +28,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
     .option('--until <time>', 'end, such as 2027-12-01T00:00:00Z')
     .option('--from <time>', 'start (default: now)')
     .option('--remove', 'allow changes again')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: FreezeOptions) => {
       const { from, until, remove, reason } = options
@@ -36,7 +37,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
         const answer = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
         return print(answer, () => tableOf((answer as { freezes: readonly Freeze[] }).freezes))
       }
-      const target = { path: `/freezes/${encodeURIComponent(environment)}`, query: { namespace, reason } }
+      const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `${environment} accepts changes.\n`)

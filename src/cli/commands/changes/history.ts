@@ -3,7 +3,8 @@ import type { Answer } from '../../../answers/answers.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
 import { RefusedError } from '../../command-error.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { remarksOf } from '../../output/remarks.ts'
 import { formatTable } from '../../output/table.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -48,10 +49,10 @@ export function addHistoryCommands(program: Command, start: Start): void {
     .argument('<key>', 'key of the flag')
     .argument('<version>', 'a version from flags-mesh history')
     .description('restore an earlier version of a flag')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(rollback, 'namespace').action(
     start(async ({ api, namespace, print }, key: string, version: string, { reason }: { reason?: string }) => {
-      const path = `/flags/${encodeURIComponent(key)}/rollback`
+      const path = pathOf('flags', key, 'rollback')
       const body = JSON.stringify({ version, reason })
       const answer = await api.request({ method: 'POST', path, query: { namespace }, body })
       const now = (answer as { readonly version: string }).version
@@ -63,7 +64,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
 
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
 async function historyOf({ api, namespace }: Session, key: string, before?: string) {
-  const path = `/flags/${encodeURIComponent(key)}/history`
+  const path = pathOf('flags', key, 'history')
   const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as {
     readonly versions: readonly Version[]
   }

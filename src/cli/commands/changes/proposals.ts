@@ -2,7 +2,8 @@ import { type Command, Option } from 'commander'
 import type { Answer } from '../../../answers/answers.ts'
 import { printable } from '../../../base/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { parseCount, type Session, type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { parseCount, reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { ago } from '../../output/ago.ts'
 import { describeReport } from '../../output/import-report.ts'
 import { formatTable } from '../../output/table.ts'
@@ -25,7 +26,7 @@ export function addProtectCommand(program: Command, start: Start): void {
     .argument('[environment]', 'such as production')
     .option('--approvals <number>', 'people who must approve, in addition to the author (default: 1)', parseCount)
     .addOption(new Option('--remove', 'allow changes without approval').conflicts('approvals'))
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(protect, 'namespace').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: ProtectOptions) => {
       const { approvals, remove, reason } = options
@@ -34,7 +35,7 @@ export function addProtectCommand(program: Command, start: Start): void {
         const answer = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
         return print(answer, () => protectionsTable((answer as { protections: readonly Protection[] }).protections))
       }
-      const target = { path: `/protections/${encodeURIComponent(environment)}`, query: { namespace, reason } }
+      const target = { path: pathOf('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Changes of ${environment} need no approval.\n`)
@@ -63,7 +64,7 @@ export function addProposalCommands(program: Command, start: Start): void {
 
   withId('show', 'show the changes and opinions').action(
     start(async ({ api, print }, id: string) => {
-      const proposal = (await api.request({ method: 'GET', path: pathOf(id) })) as Proposal
+      const proposal = (await api.request({ method: 'GET', path: pathOf('proposals', id) })) as Proposal
       await print(proposal, () => describeProposal(proposal))
     }),
   )
@@ -76,7 +77,7 @@ export function addProposalCommands(program: Command, start: Start): void {
       .option('--comment <text>', 'comment for the author')
       .action(
         start(async (session, id: string, { comment }: { readonly comment?: string }) => {
-          await decide(session, `${pathOf(id)}/${verb}`, { body: JSON.stringify({ comment }) })
+          await decide(session, pathOf('proposals', id, verb), { body: JSON.stringify({ comment }) })
           if (verb === 'decline' && !comment?.trim())
             session.warn('the author does not learn what to change. Repeat the command with --comment')
         }),
@@ -84,24 +85,20 @@ export function addProposalCommands(program: Command, start: Start): void {
 
   withId('apply', 'apply an approved proposal')
     .option('--emergency', 'apply it without approval; requires the role admin and a reason')
-    .option('--reason <text>', 'reason of the emergency, stored in the history')
+    .addOption(reasonOption('reason of the emergency, stored in the history'))
     .action(
       start((session, id: string, options: { readonly emergency?: boolean; readonly reason?: string }) => {
         const emergency = options.emergency ? 'true' : undefined
-        return decide(session, `${pathOf(id)}/apply`, { query: { emergency, reason: options.reason } })
+        return decide(session, pathOf('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
       }),
     )
 
   withId('withdraw', 'delete a proposal').action(
     start(async ({ api, print }, id: string) => {
-      await api.request({ method: 'DELETE', path: pathOf(id) })
+      await api.request({ method: 'DELETE', path: pathOf('proposals', id) })
       await print({ withdrawn: id }, () => `Withdrew ${id}.\n`)
     }),
   )
-}
-
-function pathOf(id: string): string {
-  return `/proposals/${encodeURIComponent(id)}`
 }
 
 async function decide(

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import type { Answer } from '../../../answers/answers.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { ago, clockOffset } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
@@ -27,7 +28,7 @@ export function addMemberCommands(program: Command, start: Start): void {
       const dead = named.filter(({ state }) => state === 'dead')
       const ids = (dead.length > 0 ? dead : named).map(({ id }) => id)
       for (const id of ids.length > 0 ? ids : [node])
-        await api.request({ method: 'DELETE', path: `/mesh/members/${encodeURIComponent(id)}` })
+        await api.request({ method: 'DELETE', path: pathOf('mesh', 'members', id) })
       await print({ forgotten: node }, () => `Removed ${node} from the mesh.\n`)
     }),
   )

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { CommandError, RefusedError } from '../../command-error.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { changedBy, describeReport, type ImportReport } from '../../output/import-report.ts'
@@ -33,7 +33,7 @@ export function addApplyCommands(program: Command, start: Start): void {
 
   reading('apply', 'change the mesh to match the files; writes all changes or none')
     .option('--dry-run', 'show the changes without writing them')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')
     .action(
       start(async (session, options: ApplyOptions) => {

@@ -7,7 +7,7 @@ import { withoutUndefined } from '../../../evaluation/model/values/well-formed.t
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { findCut } from '../../../importers/export-marks.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
 import { type ImportDocument, type ImportPart, importParts } from '../../input/import-parts.ts'
@@ -85,7 +85,7 @@ export function addImportCommand(program: Command, start: Start, env: NodeJS.Pro
     .option('--dry-run', 'show the changes without writing them')
     .option('--skip-invalid', 'skip invalid flags and segments, and list them')
     .option('--yes', 'skip the confirmation before deleting flags')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async (session, file: string | undefined, given: ImportOptions) => {
       const document = await documentOf(file, given, env, session)

@@ -15,8 +15,9 @@ import {
 } from '../../../evaluation/model/values/percentage.ts'
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
-import { parseLater, type Start, talking } from '../../connection/session.ts'
+import { parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
 import { severalValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { inheritedText, inheriting, unchangedText } from '../environments.ts'
@@ -65,7 +66,7 @@ export function addEditCommands(program: Command, start: Start): void {
     .option('--by <attribute>', 'split by this attribute, such as company; default: by user', parseList)
     .option('--algorithm <name>', 'hash for SDKs of flagd, goff, launchdarkly or unleash; flags by default')
     .option('--keep-existing [attribute]', 'existing users keep theirs: by a date, or by default "assigned"')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(rollout, 'namespace', 'environment').action(
     start(async (session, key: string, parts: readonly string[], options: RolloutOptions) => {
       const { variation, algorithm, by, at, reason } = options
@@ -73,7 +74,7 @@ export function addEditCommands(program: Command, start: Start): void {
       const shares = sharesOf(parts)
       if ('weights' in shares.body && variation !== undefined)
         throw new UsageError('--variation needs a single percentage, such as 25.')
-      const path = `/flags/${encodeURIComponent(key)}/rollout`
+      const path = pathOf('flags', key, 'rollout')
       const keepExisting = options.keepExisting === true ? assignedAttribute : options.keepExisting
       const bucketBy = by?.length === 1 ? by[0] : by
       const rollout = { ...shares.body, variation, at, environment, keepExisting, algorithm, bucketBy, reason }
@@ -169,7 +170,7 @@ function addCreateCommand(program: Command, start: Start): void {
     .option('--server-only', 'hide the flag from web pages')
     .option('--on', 'enable the flag')
     .option('--yes', 'skip the confirmation')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(create, 'namespace').action(
     start(async (session, key: string, { on, yes, reason, tag, variation, ...rest }: CreateOptions) => {
       const { api, namespace, print, warn } = session

@@ -3,8 +3,9 @@ import { columnsOf } from '../../../base/printable.ts'
 import { describeSettings } from '../../../evaluation/compile/explain/settings-text.ts'
 import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { ago } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
@@ -54,7 +55,7 @@ export function addFlagCommands(program: Command, start: Start): void {
   const get = program.command('get').argument('<key>', 'key of the flag').description('show a flag with all properties')
   talking(get, 'namespace', 'environment').action(
     start(async ({ api, namespace, environment, print }, key: string) => {
-      const path = `/flags/${encodeURIComponent(key)}`
+      const path = pathOf('flags', key)
       const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
       const yaml = await yamlOf(flag)
       await print(flag, () => yaml)
@@ -65,7 +66,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     .command('delete')
     .argument('<keys...>', 'keys of the flags')
     .description('delete flags; restore brings them back')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
     .option('--yes', 'skip the confirmation')
   talking(remove, 'namespace').action(
     start(async (session, keys: readonly string[], { reason, yes }: { reason?: string; yes?: boolean }) => {
@@ -73,8 +74,7 @@ export function addFlagCommands(program: Command, start: Start): void {
       const [key = '', ...others] = keys
       await confirmed(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
       if (others.length > 0) await change(session, Object.fromEntries(keys.map((one) => [one, null])), { reason })
-      else
-        await api.request({ method: 'DELETE', path: `/flags/${encodeURIComponent(key)}`, query: { namespace, reason } })
+      else await api.request({ method: 'DELETE', path: pathOf('flags', key), query: { namespace, reason } })
       await print({ deleted: others.length > 0 ? keys : key }, () => `Deleted ${keys.join(', ')}.\n`)
     }),
   )

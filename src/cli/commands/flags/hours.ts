@@ -5,7 +5,8 @@ import { withWeeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { unchangedText } from '../environments.ts'
 import { offText } from './off-text.ts'
@@ -27,7 +28,7 @@ export function addHoursCommand(program: Command, start: Start): void {
     .option('--days <names>', 'such as mon-fri or sat,sun (default: every day)')
     .option('--time-zone <name>', 'such as Europe/Berlin (default: UTC)')
     .option('--always', 'remove the hours')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(hours, 'namespace', 'environment').action(
     start(async (session, key: string, time: string | undefined, options: HoursOptions) => {
       const { api, namespace, environment, print } = session
@@ -37,7 +38,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       const ends = /^(\d{1,2}:\d\d) ?[-\u2013] ?(\d{1,2}:\d\d)$/.exec(time?.trim() ?? '') ?? []
       const [from, to] = ends.slice(1).map((end) => end.padStart(5, '0'))
       if (time && !to) throw new UsageError(`Hours are like 09:00-17:00, not ${time}.`)
-      const path = `/flags/${encodeURIComponent(key)}`
+      const path = pathOf('flags', key)
       const flag = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as Flag
       const { rules, offVariation, version } = flag
       if (offVariation === undefined) throw new CommandError(`${key} has no off variation: set offVariation first.`)

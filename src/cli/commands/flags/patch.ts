@@ -4,8 +4,9 @@ import { UsageError } from '../../../config/option-parser.ts'
 import type { EnvironmentSettings, Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
 import { parseTimeout, printReach } from '../../await-reach.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed, readPages } from '../../connection/read-pages.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { patchFrom } from '../../input/patch-from.ts'
 import { renamedDependents } from '../../output/renamed-dependents.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -32,7 +33,7 @@ export function editing(program: Command, name: string, description: string): Co
   return program
     .command(name)
     .description(description)
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
     .addOption(
       new Option('--wait', 'wait until the change is in effect on all nodes and in all clients').conflicts('at'),
     )
@@ -105,7 +106,7 @@ interface Edit extends WaitOptions {
 export async function patch(session: Session, patches: ReadonlyMap<string, object>, edit: Edit): Promise<void> {
   const { environment, at, reason, message, details = '' } = edit
   const [[key = '', only] = []] = patches
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const query = { namespace: session.namespace, environment, reason }
   const sinceMs = performance.now()
   const answer = await (patches.size > 1
@@ -126,7 +127,7 @@ export function isSharedByAll(patch: object): boolean {
 /** Returns the type of a flag if settings change its variations, which have this type. */
 export async function typeOfChanged(session: Session, key: string, settings: readonly string[]): Promise<FlagType> {
   if (!settings.some((setting) => setting.startsWith('variations.'))) return 'json'
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const flag = await session.api.request({ method: 'GET', path, query: { namespace: session.namespace } })
   return (flag as { readonly type: FlagType }).type
 }

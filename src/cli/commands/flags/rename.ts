@@ -4,7 +4,7 @@ import { isObject } from '../../../base/is-object.ts'
 import { assignedAttribute, assignedText } from '../../../evaluation/model/edits/existing-users.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
-import { type Session, type Start, scopeOptions, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { writeUnlessChanged } from '../access/user.ts'
 import { renamedFrom } from '../changes/history.ts'
 
@@ -20,7 +20,7 @@ export function addRenameCommand(program: Command, start: Start): void {
     .argument('<old>', 'key of the flag')
     .argument('<new>', 'new key')
     .description('rename a flag. All users keep their variation, and the old key serves the same until you delete it')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async (session, old: string, next: string, { reason }: { readonly reason?: string }) => {
       const { api, print, namespace = 'default' } = session

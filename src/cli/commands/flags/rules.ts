@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
-import { type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../output/condition-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { unchangedText } from '../environments.ts'
@@ -43,7 +44,7 @@ export function addRuleCommands(program: Command, start: Start): void {
     .requiredOption('--serve <variation>', 'what the rule serves')
     .option('--id <name>', 'id in evaluations and for rule remove')
     .option('--first', 'insert before the other rules')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
     .action(
       start(async (session, key: string, options: AddOptions) => {
         const { rules, version } = await read(session, key)
@@ -65,7 +66,7 @@ export function addRuleCommands(program: Command, start: Start): void {
 
   about('remove', 'remove a rule')
     .argument('<rule>', 'number or id from flags-mesh rule list')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
     .action(
       start(async (session, key: string, id: string, { reason }: { reason?: string }) => {
         const { rules, version } = await read(session, key)
@@ -82,7 +83,7 @@ export function addRuleCommands(program: Command, start: Start): void {
 
 async function read(session: Session, key: string): Promise<{ rules: readonly Rule[]; version: string }> {
   const { api, namespace, environment } = session
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
   const { rules = [], version } = flag as { rules?: readonly Rule[]; version: string }
   return { rules, version }
@@ -98,7 +99,7 @@ interface Writing {
 
 async function write(session: Session, key: string, { rules, version, reason, message }: Writing): Promise<void> {
   const { api, namespace, environment, print } = session
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const query = { namespace, environment, reason }
   const request = { method: 'PATCH', path, query, ifMatch: version, body: JSON.stringify({ rules }) } as const
   const flag = (await api.request(request)) as Flag

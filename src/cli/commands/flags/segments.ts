@@ -4,9 +4,9 @@ import { parseList } from '../../../base/list-text.ts'
 import { findRoundedId } from '../../../base/rounded-id.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { RefusedError } from '../../command-error.ts'
-import type { ApiClient } from '../../connection/api-client.ts'
+import { type ApiClient, pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { type FoundUsers, usersIn } from '../../input/users-in.ts'
 import { conditionOf } from '../../output/condition-text.ts'
@@ -43,7 +43,7 @@ export function addSegmentCommands(program: Command, start: Start): void {
   talking(list, 'namespace').action(
     start(async ({ api, namespace, print }, key: string | undefined) => {
       if (key !== undefined) {
-        const path = `/segments/${encodeURIComponent(key)}`
+        const path = pathOf('segments', key)
         const segment = await api.request({ method: 'GET', path, query: { namespace } })
         const yaml = await yamlOf(segment)
         return print(segment, () => yaml)
@@ -67,7 +67,7 @@ function addSetCommand(command: Command, start: Start): void {
     .option('--add <users...>', 'add users')
     .option('--remove <users...>', 'remove users')
     .option('--delete', 'delete the segment; undo brings it back')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async ({ api, namespace, print, warn }, key: string, options: SegmentOptions) => {
       const { users: file, add, remove, by, reason, column } = options
@@ -78,7 +78,7 @@ function addSetCommand(command: Command, start: Start): void {
           `Set --users to a file, or --add and --remove to users, or --if to a condition, or --delete. To show the segment, run flags-mesh segments ${key}.`,
         )
       const query = { namespace, reason }
-      const path = `/segments/${encodeURIComponent(key)}`
+      const path = pathOf('segments', key)
       if (options.delete) {
         await api.request({ method: 'DELETE', path, query })
         return print({ deleted: key }, () => `Deleted ${key}.\n`)

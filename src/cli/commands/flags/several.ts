@@ -3,8 +3,9 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { type Session, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { describeReport } from '../../output/import-report.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
@@ -34,7 +35,7 @@ function addCopyCommand(program: Command, start: Start): void {
     .description('copy the settings of flags to another environment')
     .requiredOption('--to <environment>', 'the environment that changes')
     .option('--dry-run', 'show the changes without writing them')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(copy, 'namespace', 'environment').action(
     start(async (session, keys: readonly string[], options: CopyOptions & { readonly to: string }) =>
       copySettings(session, keys, { ...options, from: session.environment ?? defaultEnvironment }),
@@ -50,7 +51,7 @@ export function addSeveralCommands(program: Command, start: Start): void {
     .command('restore')
     .argument('<key>', 'key of the flag')
     .description('restore a deleted flag')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(restore, 'namespace').action(
     start(async (session, key: string, { reason }: Reasoned) => {
       const query = { namespace: session.namespace ?? 'default', key, limit: '1' }
@@ -67,7 +68,7 @@ export function addSeveralCommands(program: Command, start: Start): void {
     .argument('<version>', 'a version from flags-mesh history or audit')
     .description('undo a change, or a whole import, and keep later changes')
     .option('--dry-run', 'show the effect without changing anything')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(undone, 'namespace').action(
     start(async (session, version: string, { dryRun, reason }: Reasoned & { readonly dryRun?: boolean }) => {
       const report = await undo(session, { version, dryRun, reason }).catch((error) =>
@@ -117,7 +118,7 @@ async function explainKey(error: unknown, { api, namespace }: Session, key: stri
   const isFlag =
     error instanceof RefusedError &&
     error.status === 404 &&
-    (await api.request({ method: 'GET', path: `/flags/${encodeURIComponent(key)}`, query: { namespace } }).then(
+    (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } }).then(
       () => true,
       () => false,
     ))

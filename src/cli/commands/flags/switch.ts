@@ -4,6 +4,7 @@ import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
+import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
@@ -108,7 +109,7 @@ function stillText(
 
 /** Returns the patch that adds a step to the schedule of a switch, or replaces the one at the same time. */
 async function withStep({ api, namespace, environment }: Session, key: string, step: SwitchStep): Promise<object> {
-  const path = `/flags/${encodeURIComponent(key)}`
+  const path = pathOf('flags', key)
   const { switchSchedule = [] } = (await api.request({
     method: 'GET',
     path,

@@ -4,7 +4,8 @@ import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
-import { type Start, talking } from '../../connection/session.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { unchangedText } from '../environments.ts'
 import { offText } from './off-text.ts'
@@ -27,14 +28,14 @@ export function addTargetCommand(program: Command, start: Start): void {
     .option('--serve <variation>', 'variation that they receive')
     .option('--remove', 'remove them from the targets, so that the rules decide')
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
-    .option('--reason <text>', 'reason, stored in the history')
+    .addOption(reasonOption())
   talking(command, 'namespace', 'environment').action(
     start(async (session, key: string, named: readonly string[], { serve, remove, by, reason }: TargetOptions) => {
       if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')
       const users = named.flatMap(parseList)
       if (users.length === 0) throw new UsageError('Name at least one user.')
       const { api, namespace, environment, print } = session
-      const path = `/flags/${encodeURIComponent(key)}`
+      const path = pathOf('flags', key)
       const flag = (await api.request({ method: 'GET', path, query: { namespace } })) as Flag
       const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
       const held = overrides[by] ?? {}
