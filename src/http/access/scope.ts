@@ -19,13 +19,18 @@ interface ScopeSources {
  */
 export function scopeOf(query: Query, { headers = {}, key = {} }: ScopeSources = {}): Scope {
   const part = (name: keyof Scope, allowed: readonly string[] | undefined) => {
-    const value = single(query, name) ?? scopeHeader(headers, name) ?? (allowed?.length === 1 ? allowed[0] : 'default')
+    const value = single(query, name) ?? scopeHeader(headers, name) ?? impliedName(allowed)
     if (value) return value
     throw new FlagsError('MALFORMED', `The ${name} is empty. Set it, or omit it for "default".`, {
       faults: [{ path: `query.${name}`, message: 'is empty' }],
     })
   }
   return { namespace: part('namespace', key.namespaces), environment: part('environment', key.environments) }
+}
+
+/** Returns the namespace or environment of a request that names none. `allowed` has those of its key. */
+export function impliedName(allowed: readonly string[] | undefined): string {
+  return allowed?.length === 1 ? (allowed[0] as string) : 'default'
 }
 
 /** Returns the scope of a request to a route that also reads the headers. */
@@ -69,7 +74,7 @@ function limit(
   if (reach === 'default' && allowed[0] === 'default' && query[name] === undefined) return
   const named = single(query, name) ?? (reach === 'header' ? scopeHeader(request.headers, name) : undefined)
   if (named === undefined && reach === 'all' && allowed.length > 1) return
-  const meant = named ?? (allowed.length === 1 ? (allowed[0] as string) : 'default')
+  const meant = named ?? impliedName(allowed)
   const next = named === undefined ? ` Set \`${name}\` to one of them.` : ''
   if (!allowed.includes(meant)) throw outside(`The request is for the ${name} ${meant}`, name, allowed, next)
   // The route then uses the value that was checked, not a default of its own.

@@ -4,6 +4,7 @@ import { validatedTokensMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { open } from '../../access/access.ts'
 import type { Caller, Callers } from '../../access/callers.ts'
+import { impliedName } from '../../access/scope.ts'
 import { checkReady } from '../../routes/health.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
@@ -94,7 +95,5 @@ function holderOf(callers: Callers, token: string, nowMs: number, from: { readon
 
 function tokenOf(token: string, { role, browser, environments, namespaces }: Caller): z.infer<typeof edgeToken> {
   const type = browser ? 'frontend' : role === 'admin' ? 'admin' : 'backend'
-  // The default for requests without an environment (access/scope.ts).
-  const environment = environments?.length === 1 ? (environments[0] as string) : 'default'
-  return { token, type, environment, projects: [...(namespaces ?? ['*'])] }
+  return { token, type, environment: impliedName(environments), projects: [...(namespaces ?? ['*'])] }
 }
