@@ -1,4 +1,6 @@
 import type { Command } from 'commander'
+import type { Answer } from '../../answers/answers.ts'
+import type { ExperimentAnswer, GuardsAnswer } from '../../answers/experiment.ts'
 import { parseList } from '../../base/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
@@ -14,50 +16,6 @@ interface ExperimentOptions {
   readonly control?: string
   readonly end?: boolean
   readonly reason?: string
-}
-
-interface Report {
-  readonly control: string
-  readonly verdict: string
-  /** Missing in answers of earlier releases. */
-  readonly warnings?: readonly string[]
-  readonly events: readonly {
-    readonly name: string
-    readonly kind: 'conversion' | 'count' | 'value'
-    readonly variations: readonly {
-      readonly variation: string
-      readonly subjects: number
-      readonly estimate: number
-      readonly difference?: { readonly low: number; readonly high: number }
-    }[]
-  }[]
-}
-
-interface GuardReport {
-  readonly guards: readonly {
-    readonly event: string
-    readonly against: string
-    readonly variation: string
-    readonly served: Counted
-    readonly control: Counted
-    readonly evidence: number
-    readonly needed: number
-    readonly fires: boolean
-  }[]
-  readonly warnings?: readonly string[]
-}
-
-/** Users, and those with the event. */
-interface Counted {
-  readonly n: number
-  readonly x: number
-}
-
-interface FlagUsage {
-  readonly evaluations: number
-  readonly lastEvaluatedAt: string | null
-  readonly counts: readonly { readonly variation?: string; readonly count: number }[]
-  readonly clients: readonly string[]
 }
 
 const dayMs = 86_400_000
@@ -86,7 +44,7 @@ export function addResultCommands(program: Command, start: Start): void {
           `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
         )
       })
-      await print(report, () => describeReport(report as Report))
+      await print(report, () => describeReport(report as ExperimentAnswer))
     }),
   )
 
@@ -98,7 +56,7 @@ export function addResultCommands(program: Command, start: Start): void {
     start(async ({ api, namespace, environment, print }, key: string) => {
       const path = pathOf('flags', key, 'guards')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
-      await print(report, () => describeGuards(key, report as GuardReport))
+      await print(report, () => describeGuards(key, report as GuardsAnswer))
     }),
   )
 
@@ -113,7 +71,7 @@ export function addResultCommands(program: Command, start: Start): void {
       if (days === 0) throw new UsageError('--days must be at least 1.')
       const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
       const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
-      await print(answer, () => describeUsage(answer as FlagUsage, days))
+      await print(answer, () => describeUsage(answer as Answer<'flagUsage'>, days))
     }),
   )
 }
@@ -140,14 +98,14 @@ async function changeExperiment(session: Session, key: string, options: Experime
   await print(answer, () => `${done}.\n`)
 }
 
-/** One paragraph for each warning, below a table. */
+/** One paragraph for each warning, below a table. Answers of earlier releases have no `warnings`. */
 function describeWarnings(warnings: readonly string[] = []): string {
   return warnings.map((warning) => `\nWarning: ${warning}\n`).join('')
 }
 
-function describeGuards(key: string, { guards, warnings }: GuardReport): string {
+function describeGuards(key: string, { guards, warnings }: GuardsAnswer): string {
   if (guards.length === 0) return `The rollout of ${key} has no guards.\n`
-  const share = ({ n, x }: Counted) => `${x} of ${n}`
+  const share = ({ n, x }: { readonly n: number; readonly x: number }) => `${x} of ${n}`
   const rows = guards.map(({ event, variation, against, served, control, evidence, needed, fires }) => {
     const state = fires ? 'triggered' : `${Number(evidence.toPrecision(2))} of ${Number(needed.toPrecision(3))}`
     return [event, variation, share(served), `${share(control)} (${against})`, state]
@@ -156,7 +114,7 @@ function describeGuards(key: string, { guards, warnings }: GuardReport): string 
   return `${table}${describeWarnings(warnings)}`
 }
 
-function describeReport({ control, verdict, events, warnings }: Report): string {
+function describeReport({ control, verdict, events, warnings }: ExperimentAnswer): string {
   const rows = events.flatMap(({ name, kind, variations }) => {
     const formatted = (value: number) =>
       kind === 'conversion' ? `${Number((value * 100).toPrecision(3))} %` : String(Number(value.toPrecision(3)))
@@ -172,7 +130,7 @@ function describeReport({ control, verdict, events, warnings }: Report): string 
   return `${verdict}\n\n${table}${describeWarnings(warnings)}`
 }
 
-function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: FlagUsage, days: number): string {
+function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: Answer<'flagUsage'>, days: number): string {
   if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
   const rows = counts.map(({ variation, count }) => [
     variation || '(none)',

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
-import { type Hook, type HookTest, hookEvents, withoutSecrets } from '../../catalog/access/webhooks.ts'
+import type { DeliveriesAnswer, ListedHook, MadeHook, SendAnswer } from '../../answers/hooks.ts'
+import { hookEvents, withoutSecrets } from '../../catalog/access/webhooks.ts'
 import { CommandError } from '../command-error.ts'
 import { pathOf } from '../connection/api-client.ts'
 import { type Session, type Start, talking } from '../connection/session.ts'
@@ -35,7 +36,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
   talking(add).action(
     start(async ({ api, print, terminal }, url: string, { event }: { readonly event: readonly string[] }) => {
       const answer = await api.request({ method: 'POST', path: '/hooks', body: JSON.stringify({ url, events: event }) })
-      const { id, secret } = answer as Hook & { readonly secret: string }
+      const { id, secret } = answer as MadeHook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(answer, () => {
         terminal.err(`Webhook ${id} receives ${event.join(', ')}; its secret, which is shown only once:\n`)
@@ -58,7 +59,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
   byId('deliveries', 'list the last 20 messages with the responses of the receiver').action(
     start(async ({ api, print }, id: string) => {
       const path = pathOf('hooks', id, 'deliveries')
-      const answer = (await api.request({ method: 'GET', path })) as { readonly deliveries: readonly Delivery[] }
+      const answer = (await api.request({ method: 'GET', path })) as DeliveriesAnswer
       const rows = answer.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
       ])
@@ -75,26 +76,13 @@ export function addWebhookCommands(program: Command, start: Start): void {
     )
 }
 
-interface Delivery {
-  readonly id: string
-  readonly at: string
-  readonly type: string
-  readonly key?: string
-  readonly answer: string
-  readonly nextAt?: string
-}
-
 /** Sends a message to a receiver, and prints its response. Throws CommandError without success. */
 async function sendTo({ api, print }: Session, path: string): Promise<void> {
-  const result = (await api.request({ method: 'POST', path })) as HookTest
+  const result = (await api.request({ method: 'POST', path })) as SendAnswer
   const { delivered, status, reason } = result
   const answer = `The receiver ${status === undefined ? `did not respond: ${reason}` : `responded with ${status}`}.`
   await print(result, () => (delivered ? `${answer}\n` : ''))
   if (!delivered) throw new CommandError(answer)
-}
-
-interface ListedHook extends Hook {
-  readonly lastDelivery?: { readonly delivered: boolean; readonly answer: string }
 }
 
 function stateOf(last: ListedHook['lastDelivery']): string {

@@ -11,13 +11,6 @@ import { warningsOf } from '../../output/warnings-of.ts'
 
 type Version = Answer<'history'>['versions'][number]
 
-/** An entry of the audit log, with the flag before and after the change. */
-interface Entry {
-  readonly version: string
-  readonly before: object | null
-  readonly after: object | null
-}
-
 /** `history KEY` and `rollback KEY VERSION`. */
 export function addHistoryCommands(program: Command, start: Start): void {
   const history = program
@@ -65,12 +58,10 @@ export function addHistoryCommands(program: Command, start: Start): void {
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
 async function historyOf({ api, namespace }: Session, key: string, before?: string) {
   const path = pathOf('flags', key, 'history')
-  const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as {
-    readonly versions: readonly Version[]
-  }
+  const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as Answer<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
-  const log = (await api.request({ method: 'GET', path: '/audit', query })) as { readonly entries: readonly Entry[] }
+  const log = (await api.request({ method: 'GET', path: '/audit', query })) as Answer<'audit'>
   const changes = new Map(log.entries.map(({ version, before, after }) => [version, changeOf(before, after)]))
   return { answer, versions, table: tableOf(versions, changes) }
 }

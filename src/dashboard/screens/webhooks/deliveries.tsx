@@ -1,3 +1,4 @@
+import type { DeliveriesAnswer, SendAnswer } from '../../../answers/hooks.ts'
 import { ask } from '../../api/client.ts'
 import { Button } from '../../parts/button.tsx'
 import { Dialog } from '../../parts/dialog.tsx'
@@ -10,25 +11,10 @@ import { texts } from '../../texts.ts'
 
 const t = texts.webhooks
 
-interface Delivery {
-  readonly id: string
-  readonly type: string
-  readonly key?: string
-  readonly at: string
-  readonly delivered: boolean
-  readonly answer: string
-}
-
-interface SendResult {
-  readonly delivered: boolean
-  readonly status?: number
-  readonly reason?: string
-}
-
 /** Sends a message to the receiver, and shows its response. */
 export async function send(path: string): Promise<void> {
   try {
-    const { body } = await ask<SendResult>(path, { method: 'POST' })
+    const { body } = await ask<SendAnswer>(path, { method: 'POST' })
     show({ text: t.tested(body), isBad: !body.delivered })
   } catch (error) {
     showProblem(error)
@@ -43,7 +29,7 @@ interface DeliveriesProps {
 /** Lists the last messages of a webhook, and sends one again. */
 export function Deliveries({ hook: { id, url }, onClose }: DeliveriesProps) {
   const path = `/hooks/${encodeURIComponent(id)}/deliveries`
-  const { body, problem, again } = useAnswer<{ readonly deliveries: readonly Delivery[] }>(path)
+  const { body, problem, again } = useAnswer<DeliveriesAnswer>(path)
   const resend = (message: string) => send(`${path}/${encodeURIComponent(message)}/again`).then(again)
   return (
     <Dialog heading={t.deliveriesOf(url)} isWide onClose={onClose}>

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { deliveriesAnswer, hooksAnswer, madeHook, sendAnswer } from '../../../answers/hooks.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { reasonCharactersMax } from '../../../base/limits.ts'
 import { type Hook, hookEvents, noHook } from '../../../catalog/access/webhooks.ts'
@@ -23,47 +24,6 @@ const newHookBody = z.strictObject({
     .describe('Signs the messages. The node generates it if it is absent'),
 })
 const hooksQuery = z.strictObject(ackFields)
-
-const attemptShape = {
-  at: z.string(),
-  delivered: z.boolean(),
-  answer: z.string().describe('The status of the response, or the reason why there was none'),
-  nextAt: z.string().optional().describe('The time of the next attempt'),
-}
-const hookShape = {
-  id: z.string(),
-  url: z.string(),
-  events: z.array(z.enum(hookEvents)),
-  createdAt: z.string(),
-  createdBy: z.string(),
-  disabledAt: z
-    .string()
-    .optional()
-    .describe('The time at which the receiver returned 410. It gets no further messages'),
-  lastDelivery: z.object(attemptShape).optional(),
-}
-const hooksAnswer = () => z.object({ hooks: z.array(z.object(hookShape)) })
-const madeHook = () =>
-  z.object({ ...hookShape, secret: z.string().describe('Signs the messages. No other response contains it') })
-
-const testAnswer = () =>
-  z.object({
-    delivered: z.boolean().describe('True if the receiver responded with 2xx'),
-    status: z.int().optional().describe('The status of the response'),
-    reason: z.string().optional().describe('The reason for a missing response'),
-  })
-
-const deliveriesAnswer = () =>
-  z.object({
-    deliveries: z.array(
-      z.object({
-        id: z.string().describe('The header `webhook-id` is `msg_` and this id'),
-        type: z.string(),
-        key: z.string().optional().describe('The changed flag, segment or other resource'),
-        ...attemptShape,
-      }),
-    ),
-  })
 
 /** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
 export function hookRoutes(
@@ -116,7 +76,7 @@ export function hookRoutes(
         tag: 'Webhooks',
         summary: 'Send a test message to a webhook',
         refusals: missing,
-        answers: { 200: testAnswer },
+        answers: { 200: sendAnswer },
       },
     },
     schema: { params: z.object({ id: z.string() }) },
@@ -185,7 +145,7 @@ function deliveryRoutes(
         tag: 'Webhooks',
         summary: 'Send a message again',
         refusals: { 404: 'The webhook does not exist, or the audit log does not have the change' },
-        answers: { 200: testAnswer },
+        answers: { 200: sendAnswer },
       },
     },
     schema: { params: z.object({ id: z.string(), message: z.string() }) },

@@ -1,26 +1,11 @@
+import type { GuardsAnswer } from '../../../../answers/experiment.ts'
 import { count } from '../../../parts/format.ts'
 import { texts } from '../../../texts.ts'
 
 const t = texts.guards
 
-interface Users {
-  readonly n: number
-  /** Those with the event. */
-  readonly x: number
-}
-
 /** The evidence that a variation is worse than the control of a guard. */
-export interface Evidence {
-  readonly event: string
-  readonly against: string
-  readonly variation: string
-  readonly evidence: number
-  /** The evidence that triggers the guard. */
-  readonly needed: number
-  readonly fires: boolean
-  readonly served: Users
-  readonly control: Users
-}
+export type Evidence = GuardsAnswer['guards'][number]
 
 /** Returns the state of a guard as text, with the class of its badge. */
 export function guardState({
@@ -30,7 +15,7 @@ export function guardState({
   fires,
   served,
   control,
-}: Evidence): [text: string, tone: string] {
+}: Pick<Evidence, 'event' | 'evidence' | 'needed' | 'fires' | 'served' | 'control'>): [text: string, tone: string] {
   if (fires) return [t.fired, 'bad']
   // Each subject multiplies the evidence, so its logarithm grows linearly.
   const part = Math.log(Math.max(1, evidence)) / Math.log(needed)

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import type { GuardsAnswer } from '../../../../answers/experiment.ts'
 import { defaultControl } from '../../../../evaluation/model/edits/default-control.ts'
 import { patchIn, settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { pathOf } from '../../../api/client.ts'
@@ -76,7 +77,7 @@ export function Guards({ flag }: { readonly flag: Flag }) {
   const { fallthrough } = settingsIn(flag, name).targeting
   const rollout = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
   const guards = rollout?.guards ?? []
-  const { body } = useAnswer<{ readonly guards: readonly Evidence[]; readonly warnings: readonly string[] }>(
+  const { body } = useAnswer<GuardsAnswer>(
     `${pathOf('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
     `${flag.version} ${Math.floor(now.value / minuteMs)}`,
