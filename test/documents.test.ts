@@ -84,3 +84,12 @@ test('the documented installation from git is the tested one', () => {
   const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/operations.md')) ?? []
   expect(read('test/packages/git.test.ts')).toContain(`const documented = '${documented}'`)
 })
+
+test('the source files that the pages for contributors name exist', () => {
+  const files = globSync('{src,test,bench,scripts}/**/*.{ts,tsx,mjs,sh}', { cwd: root }).map((path) => `/${path}`)
+  const named = ['CONTRIBUTING.md', 'docs/design.md'].flatMap((page) =>
+    [...read(page).matchAll(/`([\w-]+\/[\w./-]+\.(?:tsx?|mjs|sh))`/g)].map(([, path]) => path),
+  )
+  expect(named.length).toBeGreaterThan(20)
+  expect(named.filter((path) => !files.some((file) => file.endsWith(`/${path}`)))).toEqual([])
+})
