@@ -102,6 +102,11 @@ const clients: readonly Row[] = [
     '`streams`',
   ],
   [
+    '99 % of their clients have confirmed a change; the first change after a start; p99 of evaluations meanwhile, and without changes',
+    `p50 ${ms(streams.confirmedMs.p50)}; ${ms(streams.firstConfirmedMs)}; ${ms(streams.confirmingEvaluationMs.p99)}, ${ms(streams.idleEvaluationMs.p99)}`,
+    '`streams`',
+  ],
+  [
     `${count(failover.clients)} clients of ${failover.nodes} nodes: failed evaluations; longest time without a stream after a crash; during a rolling restart`,
     `${failover.failedEvaluations}; ${seconds(failover.killed.withoutStreamMs.max)}; ${seconds(failover.restarted.withoutStreamMs.max)}`,
     '`failover`',
