@@ -26,8 +26,8 @@ export interface OpenPage {
 /** What the page and Preact use of a browser, besides that of Node.js. */
 const browserGlobals = [
   ...['document', 'location', 'history', 'localStorage', 'sessionStorage', 'dispatchEvent'],
-  ...['addEventListener', 'removeEventListener', 'scrollTo', 'getComputedStyle', 'ResizeObserver'],
-  ...['Element', 'HTMLElement', 'Event', 'FormData', 'PopStateEvent'],
+  ...['addEventListener', 'removeEventListener', 'scrollTo', 'getComputedStyle', 'matchMedia', 'ResizeObserver'],
+  ...['Element', 'HTMLElement', 'Event', 'FormData', 'PopStateEvent', 'IntersectionObserver'],
 ] as const
 const clickable = 'button, a, summary, [role=switch], [type=checkbox], label:has([type=checkbox])'
 
