@@ -140,6 +140,7 @@ async function recordConfirmation(): Promise<string> {
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
   const client = await FlagsClient.connect({ urls: [`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`] })
   const asking = setInterval(() => void ask(node, 'GET', '/flags/f/reach'), 100)
+  setTimeout(() => recorded.reject(new Error('FlagsClient sent no confirmation within 10 s')), 10_000).unref()
   const head = await recorded.promise
   clearInterval(asking)
   await client.close()

@@ -1,4 +1,5 @@
-import type { FastifyReply } from 'fastify'
+import type { FastifyReply, onSendHookHandler } from 'fastify'
+import type { App } from './types.ts'
 
 const warningHeader = 'flags-warning'
 const separator = '; '
@@ -13,6 +14,14 @@ export function addWarning(reply: FastifyReply, ...warnings: readonly (string | 
     else if (!`${separator}${earlier}${separator}`.includes(`${separator}${text}${separator}`))
       reply.header(warningHeader, `${earlier}${separator}${text}`)
   }
+}
+
+/** Runs a hook before the responses of all later routes that can write. Evaluations do not pay for it. */
+export function warnAfterWrites(app: App, warn: onSendHookHandler): void {
+  app.addHook('onRoute', (route) => {
+    if (route.method !== 'GET' && route.config?.access?.role !== 'evaluate')
+      route.onSend = [...[route.onSend ?? []].flat(), warn]
+  })
 }
 
 /** Headers contain only ASCII. */

@@ -143,7 +143,7 @@ test('rules have numbers, with which they can be removed', async () => {
   expect((await run('rule', 'list', 'f', '--json')).out).toContain('"team"')
 })
 
-test('rollout says that its percentage applies to the users whom the coverage includes', async () => {
+test('rollout says that its percentage applies to the users within the coverage', async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')

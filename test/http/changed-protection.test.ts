@@ -3,7 +3,7 @@ import type { LogEntry } from '../../src/catalog/audit-log/log-entry.ts'
 import { adminKey } from './access-keys.ts'
 import { createNode, newest, proposed, served } from './protected-node.ts'
 
-test('a proposal that nobody approved stays open without the protection, and is applied without an approval', async () => {
+test('a proposal without approvals stays open when its protection ends, and is applied as an ordinary write', async () => {
   const node = await createNode()
   const id = await proposed(node, node.ada)
   const read = async () => (await node.as(node.bob, 'GET', `/proposals/${id}`)).json
@@ -16,7 +16,7 @@ test('a proposal that nobody approved stays open without the protection, and is 
   await node.as(adminKey, 'DELETE', '/protections/production')
   expect(await node.as(node.bob, 'POST', `/proposals/${id}/apply`)).toMatchObject({
     json: { state: 'applied' },
-    headers: { 'flags-warning': expect.stringContaining('nobody approved') },
+    headers: { 'flags-warning': expect.stringContaining('the proposal has no approvals') },
   })
   expect(await served(node)).toBe(false)
   const { entries } = (await node.as(adminKey, 'GET', '/audit')).json as { entries: readonly LogEntry[] }

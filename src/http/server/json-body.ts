@@ -6,7 +6,7 @@ import { jsonDepthMax } from '../../base/limits.ts'
 import { findIllFormed, repaired } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
-import { addWarning, asciiOf } from '../add-warning.ts'
+import { addWarning, asciiOf, warnAfterWrites } from '../add-warning.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
 import { accountWith, noteAnswers, readBody } from './read-body.ts'
@@ -18,10 +18,7 @@ const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
 export function acceptJson(app: App, budget: SharedBudget): void {
   app.removeAllContentTypeParsers()
   noteAnswers(app)
-  app.addHook('onRoute', (route) => {
-    if (route.method !== 'GET' && route.config?.access?.role !== 'evaluate')
-      route.onSend = [...[route.onSend ?? []].flat(), warnOfBody]
-  })
+  warnAfterWrites(app, warnOfBody)
   app.addContentTypeParser(jsonMediaType, (request, payload, done) => {
     // The answer does not depend on the body, so the node does not read it.
     if (request.is404) {

@@ -1,6 +1,6 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import type { Spread } from '../../catalog/writes/write-options.ts'
-import { addWarning } from '../add-warning.ts'
+import { addWarning, warnAfterWrites } from '../add-warning.ts'
 import { countUnreachable } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 import type { App } from '../types.ts'
@@ -29,10 +29,7 @@ export function warnOfReplication(app: App, node: Pick<NodeView, 'id' | 'isolate
     }
     done(null, payload)
   }
-  app.addHook('onRoute', (route) => {
-    if (route.method !== 'GET' && route.config?.access?.role !== 'evaluate')
-      route.onSend = [...[route.onSend ?? []].flat(), warn]
-  })
+  warnAfterWrites(app, warn)
 }
 
 const isolatedWarning = 'this node has lost its peers, which receive its changes when it reaches them again'

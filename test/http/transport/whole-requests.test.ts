@@ -165,7 +165,7 @@ function stopClock(): () => void {
   return start
 }
 
-test('a patient request is noticed at once, and answered when no more arrive', async () => {
+test('a patient request is noticed immediately, and answered when no more arrive', async () => {
   const { ways, noticed, open } = await startServer()
   const [first, second, other] = [open(), open(), open()]
   await Promise.all([first.ask(post('a')), other.ask(post('a'))])

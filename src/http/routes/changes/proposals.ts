@@ -129,7 +129,7 @@ function endingRoutes(app: App, parts: ProposalAnswerParts): void {
       const decided = await proposals.apply(id, optionsOf(request))
       const { state, required } = decided.status
       if (state === 'open' && required === 0)
-        addWarning(reply, 'nobody approved the proposal, which no longer affects a protected environment')
+        addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
       return answerOf(request, parts, decided)
     },
   })
