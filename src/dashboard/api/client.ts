@@ -94,7 +94,7 @@ export interface Options {
 /** The warnings of the last write, until the user closes them. */
 export const writeWarnings = signal<readonly Fault[]>([])
 /** Requests that change no data, or whose screens show the warnings themselves. */
-const withOwnWarnings = /^\/(?:whatif|evaluate|sign-in|proposals|protections|keys$)/
+const withOwnWarnings = /^\/(?:whatif|evaluate|sign-in|protections|keys$)/
 
 /**
  * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError

@@ -144,3 +144,12 @@ test('the preview of an import that requires approval proposes it', async () => 
   await page.click('Propose change')
   await page.text('Change proposed')
 })
+
+test('the page shows the warnings of the node for a proposal that the user applies', async () => {
+  const node = await createNode()
+  const path = await propose(node, { fallthrough: split(60) })
+  await node.as(adminKey, 'DELETE', '/protections/production')
+  const page = await openPage(node, path, node.session('bob'))
+  await page.click('Apply')
+  await page.text(/Saved with warnings\. The proposal has no approvals/)
+})
