@@ -22,14 +22,17 @@ function runCi(steps: Readonly<Record<string, string>>, ...options: string[]) {
   return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
 }
 
+const assertionResults = Array.from({ length: 21 }, (_, i) => ({ title: `test ${i}`, duration: 1_000 * i }))
+const report = { numPassedTests: 21, numFailedTests: 0, testResults: [{ name: 'a.test.ts', assertionResults }] }
+
 /** Writes the report of the unit tests, and fails in the tests of the page. */
 const npm = `for last; do :; done
 case "$*" in
-  'run test -- '*--outputFile.json=*) echo '{"numPassedTests": 7, "numFailedTests": 0, "testResults": []}' >"\${last#*=}" ;;
+  'run test -- '*--outputFile.json=*) echo '${JSON.stringify(report)}' >"\${last#*=}" ;;
   *test:browser*) echo 'the page is empty'; exit 1 ;;
 esac`
 
-test('CI lists failed steps with their output, and what was skipped with the reason', () => {
+test('CI lists failed steps with their output, what was skipped with the reason, and the slowest tests', () => {
   const steps = { 'programs/npm': npm, 'scripts/ci/model.sh': 'echo "Skipped the model of writes: spin is missing"' }
   const { status, stdout } = runCi(steps)
   expect(status).toBe(1)
@@ -37,7 +40,9 @@ test('CI lists failed steps with their output, and what was skipped with the rea
   expect(stdout).toMatch(/^passed +\d+ s {2}npm run test$/m)
   expect(stdout).toMatch(/^FAILED +\d+ s {2}npm run test:browser$/m)
   expect(stdout).toMatch(/^Skipped the model of writes: spin is missing$/m)
-  expect(stdout).toMatch(/\n7 passed, 1 failed\n$/)
+  const slow = stdout.match(/^slow .*/gm) ?? []
+  expect([slow.length, slow[0]]).toEqual([20, 'slow      20 s  a.test.ts: test 20'])
+  expect(stdout).toMatch(/\n21 passed, 1 failed\n$/)
 })
 
 test('CI compares existing paths to find out which steps to skip', () => {
