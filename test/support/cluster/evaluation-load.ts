@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 /** The results of an evaluation load. */
 export interface EvaluationReport {
   readonly asked: number
-  /** One sentence for each evaluation that failed or changesOnSchedule out. */
+  /** One sentence for each evaluation that failed or timed out. */
   readonly failures: readonly string[]
 }
 
