@@ -1,12 +1,14 @@
 import { once } from 'node:events'
-import type { IncomingHttpHeaders, IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage, RequestListener } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
+import { streamStalledMs } from '../../base/limits.ts'
 import { Agent, request as send } from '../../base/node-http.ts'
 import { hasMuchToCome } from '../server/errors.ts'
 import { problemMediaType } from '../server/problem.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
+import { EventRelay } from './event-relay.ts'
 
 /** Headers that apply to a single connection and are not forwarded. */
 const ofConnection = ['connection', 'keep-alive', 'transfer-encoding', 'upgrade', 'te', 'expect'] as const
@@ -21,7 +23,11 @@ export interface Onward {
  * Proxies requests to the thread that listens at a local socket. Adds the client address, which that thread trusts
  * because no other program can reach the socket. Calls `onAnswered` for each successful request.
  */
-export function proxyTo(socketPath: () => string, onAnswered: (request: IncomingMessage) => void): Onward {
+export function proxyTo(
+  socketPath: () => string,
+  onAnswered: (request: IncomingMessage) => void,
+  stalledMs = streamStalledMs,
+): Onward {
   const agent = new Agent({ keepAlive: true })
   agent.createConnection = (_options, onConnected) => {
     connectTo(socketPath).then(
@@ -30,7 +36,7 @@ export function proxyTo(socketPath: () => string, onAnswered: (request: Incoming
     )
     return undefined
   }
-  const streams = new Set<ServerResponse>()
+  const streams = new EventRelay()
   const listener: RequestListener = (request, response) => {
     const { method, url: path, socket } = request
     if (socket.destroyed) return
@@ -43,10 +49,12 @@ export function proxyTo(socketPath: () => string, onAnswered: (request: Incoming
       if (isRefused) lingerBeforeClose(socket)
       const isLast = isRefused || headers.connection === 'close' || response.getHeader('connection') === 'close'
       response.writeHead(statusCode, { ...without(headers), ...(isLast && { connection: 'close' }) })
+      // While the client does not read, this thread does not notice that the main thread has closed the response.
+      response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
       // Event streams start before their first event.
       if (headers['content-length'] === undefined) response.flushHeaders()
-      if (headers['content-type']?.startsWith('text/event-stream')) streams.add(response)
-      pipeline(answer, response, () => undefined)
+      if (headers['content-type']?.startsWith('text/event-stream')) streams.add(answer, response)
+      else pipeline(answer, response, () => undefined)
     })
     // The progress of a large frame. See `readFrame`.
     onward.on('information', ({ statusCode }) => {
@@ -58,18 +66,12 @@ export function proxyTo(socketPath: () => string, onAnswered: (request: Incoming
       response.writeHead(503, { 'content-type': problemMediaType, 'retry-after': '1' }).end(gone)
     })
     response.once('close', () => {
-      streams.delete(response)
       if (!response.writableFinished || !request.complete) onward.destroy()
     })
     if (request.readableEnded) onward.end()
     else request.pipe(onward)
   }
-  return {
-    listener,
-    endStreams() {
-      for (const stream of streams) stream.end()
-    },
-  }
+  return { listener, endStreams: () => streams.endAll() }
 }
 
 /** Connects to the other thread. If its socket was deleted, waits up to two seconds for the replacement. */

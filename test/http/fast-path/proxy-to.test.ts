@@ -1,31 +1,103 @@
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createServer } from 'node:http'
+import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { proxyTo } from '../../../src/http/fast-path/proxy-to.ts'
 
-test('a request waits while the deleted socket of the main thread is replaced', async () => {
+const events = 'text/event-stream'
+
+/** Starts a worker whose main thread listens after `listen`. */
+async function startWorker(stalledMs?: number) {
   const folder = await mkdtemp(join(tmpdir(), 'flags-proxy-'))
-  const main = createServer((request, response) => void request.pipe(response))
+  const main = createServer()
   let path = join(folder, 'deleted')
-  const worker = createServer(
-    proxyTo(
-      () => path,
-      () => {},
-    ).listener,
+  const { listener, endStreams } = proxyTo(
+    () => path,
+    () => {},
+    stalledMs,
   )
+  const worker = createServer(listener)
   onTestFinished(async () => {
     for (const server of [main, worker]) server.close().closeAllConnections()
     await rm(folder, { recursive: true })
   })
   await once(worker.listen(0, '127.0.0.1'), 'listening')
-  const url = `http://127.0.0.1:${(worker.address() as AddressInfo).port}`
+  async function listen() {
+    await once(main.listen(join(folder, 'new')), 'listening')
+    path = join(folder, 'new')
+  }
+  return { main, worker, listen, endStreams, url: `http://127.0.0.1:${(worker.address() as AddressInfo).port}` }
+}
+
+/** Returns one response as the main thread sends it, as the worker passes it on, and as the client receives it. */
+async function openResponse(type: string, stalledMs?: number) {
+  const { main, worker, listen, endStreams, url } = await startWorker(stalledMs)
+  await listen()
+  const request = get(url)
+  const [, passed] = (await once(worker, 'request')) as [unknown, ServerResponse]
+  /** The bytes that waited in the worker after each silence of the connection. */
+  const silences: number[] = []
+  passed.socket?.prependListener('timeout', () => silences.push(passed.writableLength))
+  const [, sent] = (await once(main, 'request')) as [unknown, ServerResponse]
+  sent.writeHead(200, { 'content-type': type }).flushHeaders()
+  const [received] = (await once(request, 'response')) as [IncomingMessage]
+  return { sent, passed, received, endStreams, silences }
+}
+
+test('a request waits while the deleted socket of the main thread is replaced', async () => {
+  const { main, worker, listen, url } = await startWorker()
+  main.on('request', (request, response) => void request.pipe(response))
   const answer = fetch(url, { method: 'POST', body: 'a flag' })
   await once(worker, 'request')
-  await once(main.listen(join(folder, 'new')), 'listening')
-  path = join(folder, 'new')
+  await listen()
   expect(await (await answer).text()).toBe('a flag')
+})
+
+test('small and large events arrive in order, before the end of their stream', async () => {
+  const { sent, received } = await openResponse(events)
+  const all = text(received)
+  const frames = [10, 5_000, 20, 3_000_000, 30, 40].map((bytes, i) => `data: ${String(i).repeat(bytes)}\n\n`)
+  for (const frame of frames) await setImmediate(sent.write(frame))
+  sent.end()
+  expect((await all) === frames.join('')).toBe(true)
+})
+
+test('a stream that breaks in the main thread breaks for its client', async () => {
+  const { sent, received } = await openResponse(events)
+  sent.destroy()
+  await expect(text(received)).rejects.toThrow('aborted')
+})
+
+test('a stream that its client closes ends in the main thread', async () => {
+  const { sent, received } = await openResponse(events)
+  received.destroy()
+  await expect.poll(() => sent.closed).toBe(true)
+})
+
+test('a worker that ends its streams drops the events that follow, and ends them in the main thread', async () => {
+  const { sent, received, endStreams } = await openResponse(events)
+  sent.write('data: late\n\n')
+  endStreams()
+  expect(await text(received)).toBe('')
+  await expect.poll(() => sent.closed).toBe(true)
+})
+
+test.each([events, 'application/json'])('a worker keeps little of unread %s, and closes it', async (type) => {
+  const { sent, passed, silences } = await openResponse(type, 200)
+  sent.write(Buffer.alloc(50_000_000))
+  await expect.poll(() => passed.closed).toBe(true)
+  expect(silences.at(-1)).toBeGreaterThan(0)
+  expect(silences.at(-1)).toBeLessThan(200_000)
+})
+
+test('a silent stream stays open', async () => {
+  const { sent, received, silences } = await openResponse(events, 200)
+  await expect.poll(() => silences).toEqual([0])
+  sent.end('data: still here\n\n')
+  expect(await text(received)).toBe('data: still here\n\n')
 })
