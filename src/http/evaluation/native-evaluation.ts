@@ -50,6 +50,10 @@ function isUsual(body: unknown): body is NativeRequest {
   return targetingKey === undefined || typeof targetingKey === 'string'
 }
 
+export function flagKeyOf({ flagKey, flag_key = '' }: NativeRequest): string {
+  return flagKey ?? flag_key
+}
+
 /** An evaluation in the native API. */
 export interface NativeAnswer {
   readonly key: string
@@ -81,10 +85,10 @@ export function nativeAnswer(
   context: EvaluationContext,
   options: NativeOptions,
 ): NativeAnswer {
-  const key = request.flagKey ?? request.flag_key ?? ''
+  const key = flagKeyOf(request)
   const fallback = request.default as Json | undefined
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
-  if (flag) return withDefault(castAnswer(answerOf(flag, context, options), request.as), fallback)
+  if (flag) return asRequested(answerOf(flag, context, options), request)
   if (fallback === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
   return { key, value: fallback, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
 }
@@ -112,6 +116,15 @@ function resultOf(
 
 /** Returns the JSON answer to a request without a cast or a default. */
 export const nativeText = preparedTexts((flag, evaluation) => JSON.stringify(resultOf(flag, evaluation)))
+
+/** Returns the answer to a request with a cast or a default. */
+export function nativeResult(flag: CompiledFlag, evaluation: Evaluation, request: NativeRequest): NativeAnswer {
+  return asRequested(resultOf(flag, evaluation), request)
+}
+
+function asRequested(answer: OpenAnswer, request: NativeRequest): NativeAnswer {
+  return withDefault(castAnswer(answer, request.as), request.default as Json | undefined)
+}
 
 function castAnswer(answer: OpenAnswer, as: FlagType | undefined): OpenAnswer {
   if (as === undefined || answer.value === undefined) return answer

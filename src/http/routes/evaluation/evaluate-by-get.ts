@@ -10,7 +10,8 @@ import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
-import { getAnswer, isoTime, userWarning } from '../../evaluation/get-answer.ts'
+import { answerGet, sendAnswer } from '../../evaluation/flag-answers.ts'
+import { isoTime } from '../../evaluation/get-answer.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { usualGet } from '../../fast-path/usual-answers.ts'
 import { missing } from '../../openapi/operation.ts'
@@ -75,24 +76,20 @@ export function evaluateUnencodedRoute(app: App, parts: EvaluateByGetParts): voi
   })
 }
 
-function answer(key: string, reply: FastifyReply, query: Query, { catalog, meter }: EvaluateByGetParts): FastifyReply {
+function answer(key: string, reply: FastifyReply, query: Query, parts: EvaluateByGetParts): FastifyReply {
+  const { catalog, meter } = parts
   const scope = scopeOf(query)
   const { context, warning } = contextFromQuery(query)
-  reply.header('flags-version', catalog.root())
   addWarning(reply, warning)
-  const nowMs = nodeTime.wallMs()
   const flag = rulesetFor(catalog.ruleset, reply.request.caller).find(scope.namespace, scope.environment, key)
   if (!flag) {
     meter.countMissing({ ...scope, key })
-    return answerUnknown(reply, key, query, context.targetingKey, nowMs)
+    reply.header('flags-version', catalog.root())
+    return answerUnknown(reply, key, query, context.targetingKey, nodeTime.wallMs())
   }
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
-  const evaluation = flag.evaluate(context, nowMs)
-  // A misspelled parameter is the likely reason for a missing user.
-  if (warning === undefined) addWarning(reply, userWarning(evaluation))
-  meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(reply.request) })
-  const body = getAnswer(flag, evaluation, { userId: context.targetingKey, nowMs })
-  return reply.header('content-type', 'application/json; charset=utf-8').send(body)
+  const requester = { headers: reply.request.headers, trust: meter.askerOf(reply.request).trust }
+  return sendAnswer(reply, answerGet(parts, flag, context, requester, warning))
 }
 
 /** Answers for a missing flag: with the `default` of the caller, otherwise 404. */

@@ -9,9 +9,11 @@ import { evaluating } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { addWarning } from '../../add-warning.ts'
+import { answerPost, sendAnswer } from '../../evaluation/flag-answers.ts'
 import {
   contextOf,
   evaluateBody,
+  flagKeyOf,
   type NativeAnswer,
   type NativeOptions,
   type NativeRequest,
@@ -80,11 +82,18 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
     },
     schema: { querystring: evaluateQuery, body: evaluateBody },
     handler(request, reply) {
-      const warning = subjectWarning(contextOf(request.body))
-      addWarning(reply, warning)
+      const { body } = request
+      const context = contextOf(body)
+      addWarning(reply, subjectWarning(context))
       const options = begin(parts, request.query, reply)
-      if (options.isPast) return pastAnswer(catalog, request.body, options)
-      return reply.send(evaluate(partsFor(parts, request), request.body, options))
+      if (options.isPast) return pastAnswer(catalog, body, options)
+      const own = partsFor(parts, request)
+      const flag = own.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(body))
+      if (!flag || options.explain) return reply.send(evaluate(own, body, options))
+      return sendAnswer(
+        reply,
+        answerPost(parts, flag, context, { headers: request.headers, trust: options.trust }, body),
+      )
     },
   })
 }
@@ -136,10 +145,6 @@ interface Options extends NativeOptions, Pick<Asking, 'userAgent' | 'trust'> {
   readonly isPast: boolean
 }
 
-function keyOf({ flagKey, flag_key = '' }: NativeRequest): string {
-  return flagKey ?? flag_key
-}
-
 /** Evaluates with the ruleset that was in force at `nowMs`. */
 async function pastAnswer(
   catalog: Catalog,
@@ -149,14 +154,14 @@ async function pastAnswer(
 ): Promise<NativeAnswer> {
   const request = parsed(evaluateBody, body)
   const { scope, nowMs } = options
-  const key = keyOf(request)
+  const key = flagKeyOf(request)
   const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs: nowMs })
   work?.spendSteps(past.find(scope.namespace, scope.environment, key)?.steps ?? 0)
   return nativeAnswer(past, request, contextOf(request), options)
 }
 
 function evaluate({ ruleset, meter }: OwnParts, request: NativeRequest, options: Options): NativeAnswer {
-  const key = keyOf(request)
+  const key = flagKeyOf(request)
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
   // An explanation is for a person or an agent. Counted, it would keep a flag in use, and add a user to experiments.
   const isCounted = !options.explain
@@ -175,7 +180,7 @@ function answerOrProblem(
 ): NativeAnswer | Problem {
   try {
     const one = parsed(evaluateBody, request)
-    const flag = parts.ruleset.find(options.scope.namespace, options.scope.environment, keyOf(one))
+    const flag = parts.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(one))
     work.spendSteps(flag?.steps ?? 0)
     return evaluate(parts, one, options)
   } catch (error) {

@@ -1,13 +1,13 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { nodeTime } from '../../../base/node-time.ts'
 import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOfRequest } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
-import { lacksContext, ofrepContext, ofrepFailure, ofrepSuccess } from '../../evaluation/ofrep-answers.ts'
+import { answerOfrep, sendAnswer } from '../../evaluation/flag-answers.ts'
+import { lacksContext, ofrepContext } from '../../evaluation/ofrep-answers.ts'
 import { bulkAnswer, openBulk } from '../../evaluation/ofrep-bulk.ts'
 import { ofrepErrors } from '../../evaluation/ofrep-errors.ts'
 import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
@@ -96,11 +96,11 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
       meter.countMissing({ ...scope, key })
       return reply.code(404).send({ key, errorCode: 'FLAG_NOT_FOUND', errorDetails: `There is no flag "${key}".` })
     }
-    const nowMs = nodeTime.wallMs()
-    const evaluation = flag.evaluate(context, nowMs)
-    meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(request) })
-    const failure = ofrepFailure(flag, evaluation)
-    return failure ? reply.code(400).send(failure) : sendJson(reply, ofrepSuccess(flag, evaluation, isolated()))
+    const asker = meter.askerOf(request)
+    const result = answerOfrep(parts, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
+    if (!('failure' in result)) return sendAnswer(reply, result)
+    meter.count(flag, result.evaluation, { context, nowMs: result.nowMs, ...asker })
+    return reply.code(400).send(result.failure)
   }
 }
 
