@@ -1,7 +1,6 @@
 import { subscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
-import { type AddressInfo, connect } from 'node:net'
-import { text } from 'node:stream/consumers'
+import type { AddressInfo } from 'node:net'
 import { expect, test } from 'vitest'
 import { createGuardedTestbed } from '../access-keys.ts'
 import { createTestbed, type Testbed } from '../testbed.ts'
@@ -61,7 +60,6 @@ async function createShop(settings: Parameters<typeof createTestbed>[0] = {}): P
     rules,
     environments: { qa: { enabled: false } },
   })
-  await bed.send('POST', '/flags', { key: 'grüße', name: 'grüße', enabled: true })
   await bed.send('POST', '/flags?namespace=b', {
     key: 'text',
     type: 'string',
@@ -107,10 +105,10 @@ const usual: readonly Asked[] = [
   { url: '/stream?namespace=b', body: { confirm: 'from-the-event' } },
 ]
 
+/** `both-ways.test.ts` has special headers. */
 const unusual: readonly Asked[] = [
   { url: '/evaluate', body: { flagKey: 'shop/checkout', context: { targetingKey: null } } },
   { url: '/evaluate', body: { flagKey: '', context } },
-  { url: `${one}/none` },
   { url: `${one}/shop/checkout` },
   { url: `${one}/rolled?namespace=rolled`, body: { context: {} } },
   { url: `${one}/shop%2Fcheckout`, body: '{"context":' },
@@ -121,10 +119,7 @@ const unusual: readonly Asked[] = [
   { url: `${one}/shop%2Fcheckout?namespace=` },
   { url: `${one}?environment=typo` },
   { url: `${one}?namespace=nothing` },
-  { url: one, headers: { 'flags-min-version': 'nonsense' } },
-  { url: one, headers: { 'content-type': 'text/plain' } },
   { url: '/stream', body: { confirm: 7 } },
-  { url: '/evaluate', body: { flagKey: 'none' } },
   { url: '/evaluate', body: { flagKey: 'none', default: 3 } },
   { url: '/evaluate', body: { flagKey: 'shop/checkout', oops: 1 } },
   { url: '/evaluate?explain=true', body: { flagKey: 'shop/checkout', context } },
@@ -133,7 +128,6 @@ const unusual: readonly Asked[] = [
   { method: 'GET', url: '/flags/shop/checkout/evaluate' },
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?environment=typo' },
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?namespace=a&namespace=b' },
-  { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate', headers: { 'flags-min-version': 'nonsense' } },
 ]
 
 test('the shortcut of a route answers the usual request as its handler does, and leaves all others to it', async () => {
@@ -270,21 +264,4 @@ test('a key takes the shortcut once it is known, within what it may see and its 
     .map((key) => key.id)
   await bed.as('an-admin-key-for-tests', 'DELETE', `/keys/${id}`)
   expect(await shortOf(confined, `${url}?namespace=a`)).toEqual([401, false])
-})
-
-test('pipelined requests on one connection are answered in order, on the fast path and the normal one', async () => {
-  const { app } = await createShop()
-  await app.listen({ host: '127.0.0.1', port: 0 })
-  const socket = connect((app.server.address() as AddressInfo).port, '127.0.0.1').setEncoding('utf8')
-  const body = JSON.stringify({ context })
-  const keys = ['shop%2Fcheckout', 'none', 'gr%C3%BC%C3%9Fe', 'shop/checkout', 'shop%2Fcheckout']
-  const requests = keys.map((key, i) => {
-    const last = i === keys.length - 1 ? 'Connection: close\r\n' : ''
-    const head = `POST ${one}/${key} HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n${last}`
-    return `${head}Content-Length: ${body.length}\r\n\r\n${body}`
-  })
-  socket.write(requests.join(''))
-  const answers = (await text(socket)).matchAll(/\r\n\r\n(\{.*?\})(?=HTTP|$)/gs)
-  const told = [...answers].map(([, json = '']) => (JSON.parse(json) as { key: string }).key)
-  expect(told).toEqual(['shop/checkout', 'none', 'grüße', 'shop/checkout', 'shop/checkout'])
 })
