@@ -1,6 +1,7 @@
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, sample } from '../../src/base/random.ts'
-import { registersOf, segmentModelOf, withoutProvenance } from '../../src/catalog/model/resource-model.ts'
+import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
+import { registersOf, segmentModelOf } from '../../src/catalog/model/resource-model.ts'
 import { joinParts, unchangedPartsOf } from '../../src/catalog/model/segment-parts.ts'
 import type { SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { partKeyOf } from '../../src/evaluation/model/part-keys.ts'

@@ -1,9 +1,9 @@
 import { FlagsError } from '../../base/errors.ts'
 import { library } from '../../evaluation/compile/libraries.ts'
 import { partMark } from '../../evaluation/model/part-keys.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import { type Origin, RegisterTable, type RegisterTableParts } from '../writes/register-table.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import type { ResourceChange } from './protected-effects.ts'
 
 /** The pattern that the keys of new flags and segments of a namespace match. */
 export interface KeyPattern extends Origin {

@@ -1,9 +1,9 @@
 import type { Claims } from '../access/grants.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import type { Actor } from '../audit-log/log-entry.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import type { Opinion, Proposal } from './proposal-records.ts'
-import type { ResourceChange } from './protected-effects.ts'
 import type { Protection } from './protections.ts'
 
 /** A signed-in person. */

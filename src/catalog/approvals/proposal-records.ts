@@ -7,7 +7,7 @@ import type { Collection } from '../../replica/ports.ts'
 import type { Claims } from '../access/grants.ts'
 import { type Compression, openEntry, packEntry } from '../audit-log/entry-form.ts'
 import type { Actor } from '../audit-log/log-entry.ts'
-import type { ResourceChange } from './protected-effects.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 
 /** The content of a proposal. Its hash is the id, so it cannot change after an approval. */
 export interface ProposalData {

@@ -11,11 +11,12 @@ import { proposalRegisterKey } from '../../base/register-keys.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { Approval, LoggedChange } from '../audit-log/log-entry.ts'
-import type { ApplyBatch, Revision } from '../batch/types.ts'
-import { withoutProvenance } from '../model/resource-model.ts'
+import type { ResourceChange, Revision } from '../model/resource-change.ts'
+import { withoutProvenance } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import type { DurableWrites } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
+import type { ApplyBatch } from '../writes/types.ts'
 import type { WriteApproval, WriteOptions } from '../writes/write-options.ts'
 import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
 import {
@@ -26,7 +27,6 @@ import {
   type ProposalRecordsParts,
 } from './proposal-records.ts'
 import { outdated, ProposalReview, type ProposalReviewParts } from './proposal-review.ts'
-import type { ResourceChange } from './protected-effects.ts'
 import { segmentsBehind } from './rebase.ts'
 import { ServedBefore } from './served-before.ts'
 

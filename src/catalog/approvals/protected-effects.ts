@@ -2,17 +2,7 @@ import { pickTargeting, settingsIn } from '../../evaluation/model/effective-sett
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-
-/** A change of a flag or segment. */
-export interface ResourceChange {
-  readonly kind: 'flag' | 'segment'
-  readonly namespace: string
-  readonly key: string
-  /** The current definition, or null if there is none. */
-  readonly before: object | null
-  /** The new definition, or null for a deletion. */
-  readonly after: object | null
-}
+import type { ResourceChange } from '../model/resource-change.ts'
 
 /** The flags and segments of this node. */
 export interface Definitions {

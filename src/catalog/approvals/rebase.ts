@@ -4,7 +4,8 @@ import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/m
 import { flagReferences, reach } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { allSettingsIn, type ResourceChange, segmentsIn } from './protected-effects.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import { allSettingsIn, segmentsIn } from './protected-effects.ts'
 
 /**
  * Returns the result of a proposed change for the current definition, or null for a deletion. Keeps later changes of

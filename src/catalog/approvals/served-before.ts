@@ -8,10 +8,11 @@ import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
-import { withoutProvenance } from '../model/resource-model.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import { withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, wholeKeyOf } from '../model/segment-parts.ts'
 import type { ProposalStatus } from './ports.ts'
-import { type Definitions, isOnIn, type ResourceChange, segmentsIn, segmentsUsedIn } from './protected-effects.ts'
+import { type Definitions, isOnIn, segmentsIn, segmentsUsedIn } from './protected-effects.ts'
 
 export interface ServedBeforeParts {
   readonly ruleset: Definitions

@@ -2,10 +2,12 @@ import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { stampIn } from '../../evaluation/model/version-order.ts'
+import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import { wholeKeyOf } from '../model/segment-parts.ts'
-import type { Catalog, CatalogChange } from '../ports.ts'
-import { affects, type ResourceChange, segmentsUsedBy } from './protected-effects.ts'
+import type { Catalog } from '../ports.ts'
+import { affects, segmentsUsedBy } from './protected-effects.ts'
 import type { UnseenMerge } from './unseen-merges.ts'
 
 /** A flag that serves a change without approval. */
@@ -47,7 +49,7 @@ const searchedEntriesMax = 10
  */
 export function* unknowingChanges(
   parts: UnknowingChangesParts,
-  { namespaces }: Pick<CatalogChange, 'namespaces'>,
+  { namespaces }: Pick<AppliedChange, 'namespaces'>,
 ): Generator<undefined, readonly UnknowingChange[]> {
   const found: UnknowingChange[] = []
   for (const [namespace, { flags, segments }] of namespaces) {

@@ -2,7 +2,8 @@ import { isObject } from '../../base/is-object.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
-import type { Catalog, CatalogChange } from '../ports.ts'
+import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
+import type { Catalog } from '../ports.ts'
 import { allSettingsIn, isOnIn } from './protected-effects.ts'
 
 /** Log entries to search for an author with the same settings. */
@@ -21,7 +22,7 @@ export interface UnseenMerge {
  */
 export function unseenMerges(
   { flags: stored, protections }: Pick<Catalog, 'flags' | 'protections'>,
-  { namespaces }: Pick<CatalogChange, 'namespaces'>,
+  { namespaces }: Pick<AppliedChange, 'namespaces'>,
 ): readonly UnseenMerge[] {
   return [...namespaces].flatMap(([namespace, { flags }]) => {
     const places = protections.of(namespace)

@@ -1,11 +1,13 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import { type Actor, personPrefix } from '../audit-log/log-entry.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
+import type { ChangeCheck } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type Freeze, type Freezes, frozenWarning, refuseFrozen } from './freezes.ts'
 import type { KeyPatterns } from './key-patterns.ts'
-import { affects, type Definitions, type ResourceChange, segmentsUsedIn } from './protected-effects.ts'
+import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
 import type { Protection, Protections } from './protections.ts'
 
 /** A write that requires approval. Contains all of its changes, so that the caller can propose them. */
@@ -39,13 +41,8 @@ export function approvalsRequired(needed: readonly Protection[], author: Pick<Ac
 export type ProtectionFinder = (change: ResourceChange) => readonly Protection[]
 
 /** Checks whether writes require approval. Every write of flags and segments passes it. */
-export interface WriteCheck {
-  /**
-   * Returns the options for the write. Their `approval` is part of the log entry, and absent if the write requires
-   * none. Throws ApprovalRequired.
-   */
-  one(change: ResourceChange, options: WriteOptions): WriteOptions
-  /** The same for several changes, with pauses. */
+export interface WriteCheck extends ChangeCheck {
+  /** The same as `one` for several changes, with pauses. */
   all(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions>
   /** Returns the protected environments that the changes affect. Several calls can share a finder. */
   needed(changes: readonly ResourceChange[], find?: ProtectionFinder): Promise<readonly Protection[]>

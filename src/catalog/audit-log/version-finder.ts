@@ -5,7 +5,7 @@ import { stampIn } from '../../evaluation/model/version-order.ts'
 import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
 import { splitFlag } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../evaluation/ruleset/ruleset.ts'
-import { withoutProvenance } from '../model/resource-model.ts'
+import { withoutProvenance } from '../model/resource-change.ts'
 import type { LogEntry, ResourceKind } from './log-entry.ts'
 
 /** Stamps of the registers of a version of a flag or segment, by the part of their key after the resource's key. */

@@ -1,6 +1,6 @@
 import { type InputFault, refusalOfDocument } from '../../base/errors.ts'
 import { translatedFault, withoutRepeated } from '../../base/translated-faults.ts'
-import type { ImportOptions } from '../ports.ts'
+import type { ImportOptions } from './import-types.ts'
 
 /** Faults of an imported document, by their position in the original file. */
 export class ImportFaults {

@@ -1,10 +1,10 @@
 import { plannedChangesMax } from '../../base/limits.ts'
-import type { ResourceChange } from '../approvals/protected-effects.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import type { ChangeSummary } from '../model/change-summary.ts'
 import { differences } from '../model/document-diff.ts'
-import type { PlannedChange } from '../ports.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
+import type { PlannedChange } from './import-types.ts'
 
 export interface DetailedChange extends PlannedChange {
   /** The current definition. Absent for a new one. */

@@ -1,47 +1,7 @@
 import type { InputFault } from '../../base/errors.ts'
-import type { RegisterChange } from '../../base/register.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
-import type { ResourceChange } from '../approvals/protected-effects.ts'
-import type { ChangeKind } from '../audit-log/log-entry.ts'
-import type { Spread, WriteOptions } from '../writes/write-options.ts'
-
-/** A change of one flag or segment, as part of a larger write. */
-export interface Revision {
-  readonly kind: 'flag' | 'segment'
-  readonly namespace: string
-  readonly key: string
-  /** Returns the new body, null to delete the resource, or undefined to keep it. `held` is the current definition. */
-  revise(held: object | undefined): unknown
-}
-
-/** The numbers of changed flags and segments. */
-export interface BatchReport {
-  readonly created: number
-  readonly updated: number
-  readonly unchanged: number
-  readonly deleted: number
-  /** Only for a dry run. */
-  readonly warnings?: readonly Warning[]
-}
-
-export interface BatchOptions extends WriteOptions {
-  /** The kind of the log entries. */
-  readonly change: ChangeKind
-  /** Returns the report without writing. */
-  readonly dryRun?: boolean
-  /** Returns whether a change restores what protected environments served, so that it requires no approval. */
-  readonly restores?: (change: ResourceChange) => boolean
-  /** Further registers of the same write. */
-  readonly also?: readonly RegisterChange[]
-}
-
-export interface BatchWritten<T = BatchReport> extends Spread {
-  readonly value: T
-  readonly changes: readonly ResourceChange[]
-}
-
-/** Changes several flags and segments. */
-export type ApplyBatch = (revisions: readonly Revision[], options: BatchOptions) => Promise<BatchWritten>
+import type { BatchReport } from '../model/resource-change.ts'
+import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
+import type { WriteOptions } from '../writes/write-options.ts'
 
 export interface UndoRequest {
   /** The version that the write gave to its flags and segments. */

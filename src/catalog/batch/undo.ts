@@ -6,17 +6,18 @@ import { flagDependents, referenceFinder, segmentDependents } from '../../evalua
 import { clashes, merged } from '../../evaluation/model/edits/merge-edits.ts'
 import { changedParts, partsOf, placeOf } from '../../evaluation/model/edits/parts.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import type { ResourceChange } from '../approvals/protected-effects.ts'
 import { isRecentUndo, type RecentUndoParts } from '../approvals/recent-undo.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { stampAheadMsMax } from '../audit-log/log-index.ts'
 import { ownerOf, type StoredSegments } from '../long-segments/segment-log.ts'
+import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
+import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type BatchParts, createApplyBatch } from './apply.ts'
 import { untouched, within } from './faults.ts'
-import type { ApplyBatch, BatchWrites, BatchWritten, Revision, Undo, UndoRequest } from './types.ts'
+import type { BatchWrites, Undo, UndoRequest } from './types.ts'
 
 export function createBatchWrites(parts: BatchParts & RecentUndoParts): BatchWrites {
   const applyBatch = createApplyBatch(parts)

@@ -4,10 +4,10 @@ import type { Segment, SegmentDefinition } from '../../evaluation/model/model.ts
 import { partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
-import type { BatchOptions, Revision } from '../batch/types.ts'
 import { applyMergePatch } from '../model/merge-patch.ts'
 import { replaceCondition } from '../model/replace-choices.ts'
-import { withoutProvenance } from '../model/resource-model.ts'
+import type { Revision } from '../model/resource-change.ts'
+import { withoutProvenance } from '../model/resource-change.ts'
 import {
   joinParts,
   needsParts,
@@ -16,9 +16,10 @@ import {
   splitUp,
   wholeKeyOf,
 } from '../model/segment-parts.ts'
-import type { Catalog, DraftedChange, ResourceStore, Written } from '../ports.ts'
+import type { Catalog } from '../ports.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { alreadyThere } from '../writes/resource-writer.ts'
+import type { BatchOptions, DraftedChange, ResourceStore, Written } from '../writes/types.ts'
 import { definitionsIn, wholeEntry, withWholeEntries } from './segment-log.ts'
 
 type Segments = ResourceStore<Segment, SegmentDefinition>

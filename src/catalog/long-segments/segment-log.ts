@@ -1,10 +1,9 @@
 import { isObject } from '../../base/is-object.ts'
 import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
-import type { ChangedDefinitions } from '../audit-log/change-log.ts'
+import type { ChangedDefinitions, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
-import type { Catalog } from '../ports.ts'
 
 /** The stored segments, including parts. */
 export interface StoredSegments {
@@ -84,7 +83,7 @@ const shownCharactersMax = 100_000
  * Returns an audit log with one entry per write of a long segment. `definitionsOf` returns only the users that the
  * write added and removed, because the complete lists of many entries would exceed the memory of a node.
  */
-export function withWholeEntries(log: Catalog['log'], stored: StoredSegments): Catalog['log'] {
+export function withWholeEntries(log: LogReader, stored: StoredSegments): LogReader {
   /** Returns undefined for further parts of the same write. */
   function whole(entry: LogEntry): LogEntry | undefined {
     if (entry.kind !== 'segment') return entry
@@ -106,7 +105,7 @@ export function withWholeEntries(log: Catalog['log'], stored: StoredSegments): C
     }
   }
 
-  const definitionBefore: Catalog['log']['definitionBefore'] = ({ part, ...entry }) => {
+  const definitionBefore: LogReader['definitionBefore'] = ({ part, ...entry }) => {
     const before = log.definitionBefore(part === undefined ? entry : { ...entry, key: part })
     return entry.kind === 'segment' ? wholeDefinition(before, entry.key) : before
   }

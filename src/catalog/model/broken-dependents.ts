@@ -4,8 +4,12 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { dependentWarnings } from '../../evaluation/model/warnings/renamed-variations.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
-import type { ResourceChange } from '../approvals/protected-effects.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
+import type { ResourceChange } from './resource-change.ts'
+
+/** Hides what the caller may not see of a flag. `KeyView` implements it. */
+interface FlagView {
+  flag<T extends object>(flag: T): T
+}
 
 type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
 
@@ -13,7 +17,7 @@ type Varied = Pick<FlagDefinition, 'namespace' | 'key' | 'variations'>
  * Returns warnings for flags that require a variation which a change removes, for example by a new name. They would
  * serve their off variation to all users.
  */
-export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, view?: KeyView): Warning[] {
+export function brokenBy(source: DefinitionSource, before: Varied, after: Varied, view?: FlagView): Warning[] {
   // Searching all flags would double the time of each write.
   if (hasAll(before, after)) return []
   const dependents = flagsThatName(source, after.namespace, after.key)
@@ -24,7 +28,7 @@ export function brokenBy(source: DefinitionSource, before: Varied, after: Varied
 export function brokenByAll(
   source: DefinitionSource,
   changes: readonly ResourceChange[],
-  view: KeyView,
+  view: FlagView,
 ): readonly Warning[] {
   const flags = changes.filter(({ kind }) => kind === 'flag') as readonly {
     readonly before: FlagDefinition | null

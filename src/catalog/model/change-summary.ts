@@ -1,8 +1,7 @@
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
-import type { ResourceChange } from '../approvals/protected-effects.ts'
-import type { BatchReport } from '../batch/types.ts'
-import { withoutProvenance } from './resource-model.ts'
+import type { BatchReport, ResourceChange } from './resource-change.ts'
+import { withoutProvenance } from './resource-change.ts'
 import { joinParts, type ReadSegment, wholeKeyOf } from './segment-parts.ts'
 
 type Resource = Pick<ResourceChange, 'kind' | 'namespace' | 'key'>

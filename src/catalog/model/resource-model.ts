@@ -6,7 +6,7 @@ import { isForPages } from '../../evaluation/model/available-to.ts'
 import { flagDependents, segmentDependents } from '../../evaluation/model/dependents.ts'
 import { withOwnSwitches } from '../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { Flag, FlagDefinition, Provenance, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { percentageWarnings } from '../../evaluation/model/warnings/percentage-warnings.ts'
 import { startingOffWarnings } from '../../evaluation/model/warnings/starting-off-warnings.ts'
@@ -24,6 +24,7 @@ import {
 import { createRuleset, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { brokenBy } from './broken-dependents.ts'
 import { replaceCondition, replaceFallthroughs } from './replace-choices.ts'
+import { withoutProvenance } from './resource-change.ts'
 import { endSwitchSchedules } from './switch-by-hand.ts'
 
 /** Properties of a stored resource in addition to its definition. */
@@ -71,12 +72,6 @@ export interface ResourceModel<D, T extends D & Stored> {
   asStored(definition: D, authorship: Authorship, stamp: string): T
   /** Returns the keys of all existing registers of a resource. */
   registerKeys(resource: T): string[]
-}
-
-/** Returns a flag or segment without the properties that the server adds. */
-export function withoutProvenance<T extends Flag | Segment>(resource: T): Omit<T, keyof Provenance> {
-  const { version: _v, createdAt: _c, updatedAt: _u, updatedBy: _b, ...definition } = resource
-  return definition
 }
 
 export function flagModelOf(ruleset: Ruleset): ResourceModel<FlagDefinition, Flag> {

@@ -5,7 +5,6 @@ import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/rul
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleParts } from '../model/schedule.ts'
-import type { CatalogChange } from '../ports.ts'
 import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 import { resourceOf } from '../writes/write-format.ts'
 
@@ -241,4 +240,16 @@ function interimRoot(root: string, passed: number): string {
 
 function* values(collection: Pick<Collection, 'get'>, registerKeys: readonly string[]): Iterable<RegisterValue> {
   for (const key of registerKeys) yield collection.get(key) ?? { key, stamp: '', value: null }
+}
+
+/** A change, and the resulting root. */
+export interface CatalogChange extends AppliedChange {
+  readonly root: string
+  /**
+   * True for a change that was too large for one turn of the event loop. Listeners then received its registers before
+   * it was activated.
+   */
+  readonly wasPrepared: boolean
+  /** Scheduled changes without a write. `root` stays the same. */
+  readonly elapsed?: readonly DueChange[]
 }

@@ -3,22 +3,22 @@ import { isObject } from '../../base/is-object.ts'
 import { pageFlagsMax } from '../../base/limits.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
-import type { WriteCheck } from '../approvals/write-check.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import { applyMergePatch } from '../model/merge-patch.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
-import type { Draft, DraftedChange, ListQuery, Page, ResourceStore, WriteOptions, Written } from '../ports.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import type { KeyLocks } from './key-locks.ts'
 import { checkPreconditions } from './preconditions.ts'
 import { alreadyThere, notThere, ResourceWriter, type VisibleWrite } from './resource-writer.ts'
+import type { ChangeCheck, Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } from './types.ts'
+import type { WriteOptions } from './write-options.ts'
 
 export interface ResourceStoreParts {
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
-  readonly approvals: Pick<WriteCheck, 'one'>
+  readonly approvals: ChangeCheck
 }
 
 export function createResourceStore<D extends { key: string; namespace: string }, T extends D & Stored>(

@@ -4,13 +4,12 @@ import type { RegisterChange } from '../../base/register.ts'
 import { partName } from '../../base/register-keys.ts'
 import { newFaults } from '../../evaluation/compile/check/edited-flag.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
-import type { WriteCheck } from '../approvals/write-check.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
-import type { Deletion, WriteOptions, Written } from '../ports.ts'
 import type { DurableWrites } from './durable-writes.ts'
-import type { Spread } from './write-options.ts'
+import type { ChangeCheck, Deletion, Written } from './types.ts'
+import type { Spread, WriteOptions } from './write-options.ts'
 
 /** A write to a resource, for the log. */
 export interface Change<D> {
@@ -67,7 +66,7 @@ export function checkWrite<D, T extends D & Stored>(
 export interface ResourceWriterParts {
   readonly writes: DurableWrites
   readonly log: ChangeLog
-  readonly approvals: Pick<WriteCheck, 'one'>
+  readonly approvals: ChangeCheck
 }
 
 /** Writes resources of one kind, each together with its log entry. The caller holds the lock of the resource. */
@@ -75,7 +74,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   readonly #model: ResourceModel<D, T>
   readonly #writes: DurableWrites
   readonly #log: ChangeLog
-  readonly #approvals: Pick<WriteCheck, 'one'>
+  readonly #approvals: ChangeCheck
 
   constructor(model: ResourceModel<D, T>, { writes, log, approvals }: ResourceWriterParts) {
     this.#model = model

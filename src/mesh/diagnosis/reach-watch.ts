@@ -1,18 +1,9 @@
 import type { Address } from '../../replica/ports.ts'
+import type { Delivery } from '../transport/delivery.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 
 /** Requests must fail for this long, because peers also restart. Less than the timeout of a request. */
 const sureAfterMs = 4_000
-
-/** The result of a request to a peer. */
-export interface Delivery {
-  readonly to: Address
-  readonly url: string
-  readonly startedMs: number
-  readonly endedMs: number
-  /** The cause of a failure, or null. */
-  readonly failure: string | null
-}
 
 /** A peer that does not accept requests, with the cause of the last failure. */
 export interface Unreachable {

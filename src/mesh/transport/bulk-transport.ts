@@ -3,7 +3,7 @@ import type { RequestOptions, Agent as TlsAgent } from 'node:https'
 import { bulkFrameBytesMax, bulkQueueBytesMax } from '../../base/limits.ts'
 import { Agent, request } from '../../base/node-http.ts'
 import type { Address } from '../../replica/ports.ts'
-import type { Delivery } from '../diagnosis/reach-watch.ts'
+import type { Delivery } from './delivery.ts'
 import type { Drops } from './drops.ts'
 import type { Opened, Seal } from './seal.ts'
 

@@ -1,7 +1,12 @@
 import { explainedCharactersMax, explainedStepsMax, explainedValuesMax } from '../../../base/limits.ts'
 import type { Evaluation, EvaluationContext } from '../../model/model.ts'
-import type { CompiledFlag } from '../compiled-flag.ts'
-import type { Step } from './trace.ts'
+import type { Step, Trace } from './trace.ts'
+
+/** What an explanation needs of a `CompiledFlag`. */
+interface TracedFlag {
+  isOn(nowMs: number): boolean
+  evaluate(context: EvaluationContext, nowMs: number, decisions: undefined, trace: Trace): Evaluation
+}
 
 /** An answer with its steps. */
 export interface Explanation {
@@ -10,7 +15,7 @@ export interface Explanation {
 }
 
 /** Evaluates a flag and returns every decision. Never throws. */
-export function explanationOf(flag: CompiledFlag, context: EvaluationContext, nowMs: number): Explanation {
+export function explanationOf(flag: TracedFlag, context: EvaluationContext, nowMs: number): Explanation {
   const steps: Step[] = [{ kind: 'switch', at: 'enabled', outcome: flag.isOn(nowMs) }]
   const evaluation = flag.evaluate(context, nowMs, undefined, steps)
   return { evaluation, steps: shownSteps(steps) }

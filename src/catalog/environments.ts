@@ -1,9 +1,9 @@
-import { FlagsError } from '../../base/errors.ts'
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import type { Freezes } from '../approvals/freezes.ts'
-import type { Protections } from '../approvals/protections.ts'
-import { type Origin, RegisterTable, type RegisterTableParts } from './register-table.ts'
-import type { WriteOptions } from './write-options.ts'
+import { FlagsError } from '../base/errors.ts'
+import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
+import type { Freezes } from './approvals/freezes.ts'
+import type { Protections } from './approvals/protections.ts'
+import { type Origin, RegisterTable, type RegisterTableParts } from './writes/register-table.ts'
+import type { WriteOptions } from './writes/write-options.ts'
 
 /** An environment in which flags are disabled until they are enabled there. */
 export interface StoredEnvironment extends Origin {

@@ -1,0 +1,56 @@
+import type { InputFault } from '../../base/errors.ts'
+import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
+import type { Protection } from '../approvals/protections.ts'
+import type { Difference } from '../model/document-diff.ts'
+import type { BatchReport } from '../model/resource-change.ts'
+
+export interface ImportOptions {
+  /** Returns the report without writing. */
+  readonly dryRun?: boolean
+  /** Skips invalid definitions and those that refer to them, and lists them in `skipped`. */
+  readonly skipInvalid?: boolean
+  /** Keeps the switch, rules and environments that the document does not set for an existing flag. */
+  readonly keepUnset?: boolean
+  /** The paths of flags and segments in the original file, if its format differs. */
+  readonly origins?: { readonly flags: readonly string[]; readonly segments: readonly string[] }
+  /** Maps segments to the one without which they are not imported, by position. */
+  readonly partOf?: ReadonlyMap<number, number>
+  /** Definitions that an earlier step skipped. */
+  readonly skipped?: readonly InputFault[]
+  /** Their keys. `replace` deletes none of them, because the document contains them. */
+  readonly skippedKeys?: readonly string[]
+  /** Warnings of an earlier step, for the report. */
+  readonly warnings?: readonly Warning[]
+}
+
+/** A planned change of a flag or segment. */
+export interface PlannedChange {
+  readonly kind: 'flag' | 'segment'
+  readonly namespace: string
+  readonly key: string
+  readonly change: 'created' | 'updated' | 'deleted'
+  /** The differences of an update. */
+  readonly differs?: readonly Difference[]
+}
+
+export type ImportCounts = BatchReport
+
+export interface ImportReport {
+  /** True for a dry run, otherwise absent. */
+  readonly dryRun?: boolean
+  /**
+   * Only for dry runs: identifies the planned changes and the versions that they replace. As `If-Match` of an import,
+   * it ensures that the import makes exactly these changes.
+   */
+  readonly plan?: string
+  /** Only for dry runs: the protected environments that the import affects. Absent if it requires no approval. */
+  readonly approvals?: readonly Omit<Protection, 'createdAt' | 'createdBy'>[]
+  /** Only for dry runs: the first 1,000 planned changes. */
+  readonly changes?: readonly PlannedChange[]
+  /** The skipped definitions, with their paths in the original file. */
+  readonly skipped?: readonly InputFault[]
+  /** Probable mistakes in the document. */
+  readonly warnings?: readonly Warning[]
+  readonly flags: ImportCounts
+  readonly segments: ImportCounts
+}

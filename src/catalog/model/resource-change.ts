@@ -1,0 +1,38 @@
+import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+
+/** A change of a flag or segment. */
+export interface ResourceChange {
+  readonly kind: 'flag' | 'segment'
+  readonly namespace: string
+  readonly key: string
+  /** The current definition, or null if there is none. */
+  readonly before: object | null
+  /** The new definition, or null for a deletion. */
+  readonly after: object | null
+}
+
+/** A change of one flag or segment, as part of a larger write. */
+export interface Revision {
+  readonly kind: 'flag' | 'segment'
+  readonly namespace: string
+  readonly key: string
+  /** Returns the new body, null to delete the resource, or undefined to keep it. `held` is the current definition. */
+  revise(held: object | undefined): unknown
+}
+
+/** The numbers of changed flags and segments. */
+export interface BatchReport {
+  readonly created: number
+  readonly updated: number
+  readonly unchanged: number
+  readonly deleted: number
+  /** Only for a dry run. */
+  readonly warnings?: readonly Warning[]
+}
+
+/** Returns a flag or segment without the properties that the server adds. */
+export function withoutProvenance<T extends Flag | Segment>(resource: T): Omit<T, keyof Provenance> {
+  const { version: _v, createdAt: _c, updatedAt: _u, updatedBy: _b, ...definition } = resource
+  return definition
+}

@@ -1,0 +1,102 @@
+import type { RegisterChange } from '../../base/register.ts'
+import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
+import type { KeyView } from '../audit-log/key-view.ts'
+import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
+import type { BatchReport, ResourceChange, Revision } from '../model/resource-change.ts'
+import type { Spread, WriteOptions } from './write-options.ts'
+
+export interface Written<T> extends Spread {
+  /** The resource as this write stored it. For a deletion, only the version. */
+  readonly value: T
+  readonly created: boolean
+  /** The resource that the write replaced. */
+  readonly former?: T | undefined
+  /** Warnings for parts of the request that have no effect, and for other resources that it breaks. */
+  readonly ignored?: readonly Warning[]
+}
+
+export interface Deletion {
+  /** Used by clients in `Flags-Min-Version` to check whether a node has deleted the resource. */
+  readonly version: string
+}
+
+export interface Page<T> {
+  readonly items: readonly T[]
+  readonly nextCursor?: string
+}
+
+export interface ListQuery {
+  readonly tag?: string
+  readonly prefix?: string
+  readonly limit?: number
+  /** The last key of the previous page. */
+  readonly cursor?: string
+}
+
+export interface Draft<D> {
+  readonly definition: D
+  /** Warnings for parts of the change that have no effect. */
+  readonly ignored: readonly Warning[]
+}
+
+/** A body for `put`, or a merge patch of the resource `key`. */
+export type DraftedChange = { readonly body: unknown } | { readonly key: string; readonly patch: unknown }
+
+/** Reads and writes flags or segments. Bodies are parsed, unvalidated JSON. */
+export interface ResourceStore<T, D = unknown> {
+  get(namespace: string, key: string): T | undefined
+  list(namespace: string, query: ListQuery): Page<T>
+  /** Throws MALFORMED (structure), INVALID (content), ALREADY_EXISTS, STORAGE_UNAVAILABLE and CLOCK_UNTRUSTED. */
+  create(namespace: string, body: unknown, options: WriteOptions): Promise<Written<T>>
+  /** Replaces or creates a resource. Also throws VERSION_MISMATCH. */
+  put(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
+  /** Applies a JSON merge patch (RFC 7396). Writes only the changed registers. Also throws NOT_FOUND. */
+  patch(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
+  /**
+   * Returns the result of `put` or `patch` without storing it. Throws the same errors, except for missing references.
+   */
+  draft(namespace: string, change: DraftedChange, view?: KeyView): Draft<D>
+  /**
+   * Replaces a resource with the result of `revise`, a body for `put`. Writes only the changed registers. The resource
+   * stays locked meanwhile. Also throws NOT_FOUND, and the errors of `revise`.
+   */
+  revise(namespace: string, key: string, revise: (held: T) => unknown, options: WriteOptions): Promise<Written<T>>
+  remove(namespace: string, key: string, options: WriteOptions): Promise<Written<Deletion>>
+  /** Returns the history of a resource, newest first, at most `limit` entries. Includes deleted resources. */
+  history(namespace: string, key: string, limit?: number): readonly LogEntry[]
+  /**
+   * Restores an earlier version. Writes only the registers that differ. Throws NOT_FOUND if the history does not have
+   * the version.
+   */
+  rollback(namespace: string, key: string, version: string, options: WriteOptions): Promise<Written<T>>
+  /** Adds a reason to an earlier change. Throws NOT_FOUND if the history does not have the version. */
+  explain(namespace: string, key: string, version: string, options: WriteOptions): Promise<Written<T>>
+}
+
+export interface BatchOptions extends WriteOptions {
+  /** The kind of the log entries. */
+  readonly change: ChangeKind
+  /** Returns the report without writing. */
+  readonly dryRun?: boolean
+  /** Returns whether a change restores what protected environments served, so that it requires no approval. */
+  readonly restores?: (change: ResourceChange) => boolean
+  /** Further registers of the same write. */
+  readonly also?: readonly RegisterChange[]
+}
+
+export interface BatchWritten<T = BatchReport> extends Spread {
+  readonly value: T
+  readonly changes: readonly ResourceChange[]
+}
+
+/** Changes several flags and segments. */
+export type ApplyBatch = (revisions: readonly Revision[], options: BatchOptions) => Promise<BatchWritten>
+
+/** Decides whether a change of one flag or segment may be written. */
+export interface ChangeCheck {
+  /**
+   * Returns the options for the write. Their `approval` is part of the log entry, and absent if the write requires
+   * none. Throws ApprovalRequired.
+   */
+  one(change: ResourceChange, options: WriteOptions): WriteOptions
+}
