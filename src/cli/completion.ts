@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import type { Flag } from '../evaluation/model/model.ts'
-import { environmentNames } from './commands/environments.ts'
+import { environmentNames } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
 
 /** Bash has this function only with the package bash-completion. */

@@ -1,7 +1,8 @@
 import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
-import type { Answering } from './answer-source.ts'
-import type { AssignmentStorage, Scope } from './options.ts'
+import type { Answering } from './answering.ts'
+import type { Scope } from './connection/node-api.ts'
+import type { AssignmentStorage } from './options.ts'
 
 /** A result of a flag, with the name of the variation here or in OFREP. */
 interface Served {

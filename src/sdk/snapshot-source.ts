@@ -1,6 +1,7 @@
 import { isObject } from '../base/is-object.ts'
 import type { Evaluation } from '../evaluation/model/model.ts'
-import { type Answering, type AnswerSource, answering } from './answer-source.ts'
+import type { AnswerSource } from './answer-source.ts'
+import { type Answering, answering } from './answering.ts'
 import { FlagsClientError } from './errors.ts'
 import { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'

@@ -1,5 +1,6 @@
 import { Assignments } from './assignments.ts'
-import type { Scope, Settings } from './options.ts'
+import type { Scope } from './connection/node-api.ts'
+import type { Settings } from './options.ts'
 import { CacheKeeper, type CacheParts, type SavedContent } from './ruleset/cache-keeper.ts'
 
 /**

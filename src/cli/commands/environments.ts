@@ -1,13 +1,13 @@
 import type { Command } from 'commander'
-import type { Answer } from '../../answers/answers.ts'
 import { firstSettings } from '../../evaluation/model/edits/copy-settings.ts'
 import { effectOfRemoval } from '../../evaluation/model/edits/removed-environment.ts'
-import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
-import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { CommandError } from '../command-error.ts'
 import { pathOf } from '../connection/api-client.ts'
+import { environmentNames, readEnvironments } from '../connection/read-environments.ts'
 import { readPages } from '../connection/read-pages.ts'
-import { reasonOption, type Session, type Start, talking } from '../connection/session.ts'
+import { reasonOption, type Start, talking } from '../connection/session.ts'
 import { confirmed } from '../input/confirm.ts'
 import { change, copySettings, hasEnvironment } from './flags/several.ts'
 
@@ -104,59 +104,4 @@ function addCreateCommand(command: Command, start: Start): void {
       await print(created, () => `${text}\n`)
     }),
   )
-}
-
-/** Returns the names of all environments, `default` first. */
-export async function environmentNames(session: Session): Promise<readonly string[]> {
-  return (await readEnvironments(session)).map(({ name }) => name)
-}
-
-async function readEnvironments({ api, namespace }: Session): Promise<Answer<'environments'>['environments']> {
-  try {
-    const answer = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
-    return (answer as Answer<'environments'>).environments
-  } catch (error) {
-    if (!(error instanceof RefusedError && error.status === 404)) throw error
-    // Nodes of 0.3.0 and earlier have no such route. Their environments exist only in the settings of flags.
-    const flags = await readPages<Flag>(api, 'flags', { namespace })
-    const names = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))
-    return [defaultEnvironment, ...[...names].sort()].map((name) => ({ name, startsOff: false }))
-  }
-}
-
-/** Returns the environments in which flags have no switch of their own, so that changes of `default` apply. */
-export async function inheriting(
-  session: Session,
-  flags: readonly Pick<Flag, 'environments'>[],
-): Promise<readonly string[]> {
-  if (flags.length === 0 || (session.environment ?? defaultEnvironment) !== defaultEnvironment) return []
-  const others = (await readEnvironments(session)).filter((one) => one.name !== defaultEnvironment && !one.startsOff)
-  return others
-    .map(({ name }) => name)
-    .filter((name) =>
-      flags.some(({ environments = {} }) => {
-        const own = Object.hasOwn(environments, name) ? environments[name] : undefined
-        return own?.enabled === undefined && own?.switchSchedule === undefined
-      }),
-    )
-}
-
-/** Returns ` in default, and in dev and production, which inherit from it`, or '' without such environments. */
-export function inheritedText(names: readonly string[]): string {
-  if (names.length === 0) return ''
-  const list = new Intl.ListFormat('en').format(names)
-  return ` in default, and in ${list}, which ${names.length === 1 ? 'inherits' : 'inherit'} from it`
-}
-
-/** Names the environments with own values of these settings, which a change of `default` leaves as they are. */
-export function unchangedText(
-  flags: readonly Pick<Flag, 'environments'>[],
-  environment: string | undefined,
-  ...settings: readonly (keyof EnvironmentSettings)[]
-): string {
-  if ((environment ?? defaultEnvironment) !== defaultEnvironment) return ''
-  const names = [...new Set(flags.flatMap((flag) => environmentsWith(flag, ...settings)))].sort()
-  if (names.length === 0) return ''
-  const own = names.length === 1 ? 'has settings of its own' : 'have settings of their own'
-  return ` Unchanged in ${new Intl.ListFormat('en').format(names)}, which ${own}.`
 }

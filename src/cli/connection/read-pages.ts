@@ -1,7 +1,6 @@
 import type { Flag } from '../../evaluation/model/model.ts'
 import { RefusedError } from '../command-error.ts'
 import { type ApiClient, pathOf } from './api-client.ts'
-import type { Session } from './session.ts'
 
 /** Returns all flags or segments that match the query. */
 export async function readPages<Item>(
@@ -22,7 +21,7 @@ export async function readPages<Item>(
 
 /** Returns the flags with these keys, without those that cannot be read: the change itself reports why. */
 export async function flagsNamed(
-  { api, namespace }: Pick<Session, 'api' | 'namespace'>,
+  { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },
   keys: readonly string[],
 ): Promise<readonly Flag[]> {
   const path = pathOf('flags', keys[0] ?? '')

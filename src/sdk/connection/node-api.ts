@@ -3,7 +3,6 @@ import { isHidden } from '../../base/hidden-tab.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { schemaVersion } from '../../evaluation/ruleset/schema-version.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
-import type { Scope } from '../options.ts'
 import type { NodeClock } from './node-clock.ts'
 import { Patience } from './patience.ts'
 import { releaseProcess } from './release-process.ts'
@@ -25,6 +24,11 @@ const busyMsMax = 3_600_000
 const rulesetBytesMax = 64 * 1024 * 1024
 /** Maximum characters of an event. Nodes send at most 4 KiB. */
 const eventCharactersMax = 1024 * 1024
+
+export interface Scope {
+  readonly namespace: string
+  readonly environment: string
+}
 
 export interface NodeApiOptions {
   readonly requestedScope: Partial<Scope>

@@ -1,4 +1,5 @@
-import type { Scope, Settings } from '../options.ts'
+import type { Scope } from '../connection/node-api.ts'
+import type { Settings } from '../options.ts'
 import type { SavedContent } from './cache-keeper.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { isProduction } from '../../base/production.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
-import { type Answering, answering } from '../answer-source.ts'
+import { type Answering, answering } from '../answering.ts'
 import type { Settings } from '../options.ts'
 import type { VersionedFlag } from './ruleset-document.ts'
 

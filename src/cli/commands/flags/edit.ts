@@ -16,14 +16,14 @@ import {
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
+import { confirmProduction } from '../../input/confirm.ts'
 import { severalValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
+import { endedSchedule, inheritedText, placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { inheritedText, inheriting, unchangedText } from '../environments.ts'
 import { offText } from './off-text.ts'
-import { placeOf, timeOf } from './patch.ts'
-import { confirmProduction, endedSchedule } from './switch.ts'
 
 interface CreateOptions {
   readonly type?: FlagType

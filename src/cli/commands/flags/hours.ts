@@ -7,8 +7,8 @@ import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
+import { unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { unchangedText } from '../environments.ts'
 import { offText } from './off-text.ts'
 
 interface HoursOptions {

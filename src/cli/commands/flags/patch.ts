@@ -8,9 +8,9 @@ import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed, readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { patchFrom } from '../../input/patch-from.ts'
+import { placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
 import { renamedDependents } from '../../output/renamed-dependents.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { unchangedText } from '../environments.ts'
 import { change } from './several.ts'
 
 interface WaitOptions {
@@ -130,12 +130,4 @@ export async function typeOfChanged(session: Session, key: string, settings: rea
   const path = pathOf('flags', key)
   const flag = await session.api.request({ method: 'GET', path, query: { namespace: session.namespace } })
   return (flag as { readonly type: FlagType }).type
-}
-
-export function placeOf(environment: string | undefined): string {
-  return environment === undefined || environment === 'default' ? '' : ` in ${environment}`
-}
-
-export function timeOf(at: string | undefined): string {
-  return at === undefined ? '' : ` from ${at}`
 }

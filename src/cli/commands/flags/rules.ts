@@ -3,9 +3,9 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
+import { unchangedText } from '../../output/change-text.ts'
 import { conditionMistakes, conditionOf } from '../../output/condition-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { unchangedText } from '../environments.ts'
 
 interface Rule {
   readonly id?: string

@@ -1,14 +1,14 @@
 import type { Command } from 'commander'
-import { isProduction } from '../../../base/production.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
-import { confirmed } from '../../input/confirm.ts'
-import { inheritedText, inheriting } from '../environments.ts'
+import { confirmProduction } from '../../input/confirm.ts'
+import { endedSchedule, inheritedText } from '../../output/change-text.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {
@@ -66,24 +66,6 @@ function includedText(inherited: readonly string[]): string {
   if (inherited.length === 0) return ''
   const verb = inherited.length === 1 ? 'inherits' : 'inherit'
   return ` This includes ${new Intl.ListFormat('en').format(inherited)}, which ${verb} from default.`
-}
-
-/** Asks before flags are also turned on in a production environment that the command does not name. */
-export async function confirmProduction(
-  { terminal }: Session,
-  flags: readonly Pick<Flag, 'key' | 'enabled'>[],
-  { inherited, yes }: { readonly inherited: readonly string[]; readonly yes: boolean | undefined },
-): Promise<void> {
-  const production = inherited.filter(isProduction).join(', ')
-  const off = flags.filter(({ enabled }) => !enabled).map(({ key }) => key)
-  if (production === '' || off.length === 0) return
-  await confirmed(`Also turn ${off.join(', ')} on in ${production}, which inherits from default?`, terminal, yes)
-}
-
-/** Returns a sentence about the schedule that an immediate change ends, or '' if it has no further step. */
-export function endedSchedule(key: string, steps: readonly { readonly at: string }[]): string {
-  const next = steps.find(({ at }) => Date.parse(at) > Date.now())
-  return next ? ` This ended the schedule of ${key}, whose next step was at ${next.at}.` : ''
 }
 
 function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment): string {

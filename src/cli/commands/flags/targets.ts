@@ -6,10 +6,9 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
+import { placeOf, unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { unchangedText } from '../environments.ts'
 import { offText } from './off-text.ts'
-import { placeOf } from './patch.ts'
 
 interface TargetOptions {
   readonly serve?: string

@@ -1,0 +1,41 @@
+import type { Answer } from '../../answers/answers.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { RefusedError } from '../command-error.ts'
+import { readPages } from './read-pages.ts'
+import type { Session } from './session.ts'
+
+/** Returns the names of all environments, `default` first. */
+export async function environmentNames(session: Session): Promise<readonly string[]> {
+  return (await readEnvironments(session)).map(({ name }) => name)
+}
+
+export async function readEnvironments({ api, namespace }: Session): Promise<Answer<'environments'>['environments']> {
+  try {
+    const answer = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
+    return (answer as Answer<'environments'>).environments
+  } catch (error) {
+    if (!(error instanceof RefusedError && error.status === 404)) throw error
+    // Nodes of 0.3.0 and earlier have no such route. Their environments exist only in the settings of flags.
+    const flags = await readPages<Flag>(api, 'flags', { namespace })
+    const names = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))
+    return [defaultEnvironment, ...[...names].sort()].map((name) => ({ name, startsOff: false }))
+  }
+}
+
+/** Returns the environments in which flags have no switch of their own, so that changes of `default` apply. */
+export async function inheriting(
+  session: Session,
+  flags: readonly Pick<Flag, 'environments'>[],
+): Promise<readonly string[]> {
+  if (flags.length === 0 || (session.environment ?? defaultEnvironment) !== defaultEnvironment) return []
+  const others = (await readEnvironments(session)).filter((one) => one.name !== defaultEnvironment && !one.startsOff)
+  return others
+    .map(({ name }) => name)
+    .filter((name) =>
+      flags.some(({ environments = {} }) => {
+        const own = Object.hasOwn(environments, name) ? environments[name] : undefined
+        return own?.enabled === undefined && own?.switchSchedule === undefined
+      }),
+    )
+}

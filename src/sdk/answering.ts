@@ -1,0 +1,36 @@
+import { serversOnly } from '../evaluation/model/available-to.ts'
+import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
+
+interface AskedAnswer {
+  readonly flag: Pick<Answering, 'recordsExposure' | 'exposedSubject'> & { readonly key: string }
+  readonly evaluation: Evaluation
+}
+
+/** The part of `CompiledFlag` that a client uses. */
+export interface Answering {
+  readonly version: string
+  readonly metadata: FlagDefinition['metadata']
+  readonly recordsExposure: boolean
+  /** Identifies the subjects of rollouts that record exposures. */
+  exposedSubject(context: EvaluationContext, nowMs: number): string
+  /** Returns the flags that an evaluation also evaluates. */
+  askedFlags(context: EvaluationContext, nowMs: number): readonly AskedAnswer[]
+  /** False for flags for servers only. */
+  readonly isForPages: boolean
+  /** `forced` marks the variation of an override. */
+  evaluate(context: EvaluationContext, nowMs: number): Evaluation & { readonly forced?: true }
+}
+
+/** Returns a flag that has the same answer for every context. */
+export function answering(evaluation: Evaluation, version = '', metadata?: FlagDefinition['metadata']): Answering {
+  const isForPages = metadata?.availableTo !== serversOnly
+  return {
+    version,
+    metadata,
+    recordsExposure: false,
+    exposedSubject: () => '',
+    askedFlags: () => [],
+    isForPages,
+    evaluate: () => evaluation,
+  }
+}
