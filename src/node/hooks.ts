@@ -1,13 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
-import { deliveriesMax } from '../base/limits.ts'
+import { deliveriesMax, proposalKeptMs } from '../base/limits.ts'
 import type { HookEvent, StoredHook } from '../catalog/access/webhooks.ts'
+import { expiryMsOf, type Proposal } from '../catalog/approvals/proposal-records.ts'
 import type { LogEntry } from '../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../catalog/model/schedule.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import { forEachInTurns, yieldEvery } from '../http/transport/in-turns.ts'
+import { staleReport } from '../http/views/stale-report.ts'
 import type { Collection, ReplicaEvent } from '../replica/ports.ts'
 import { DeliveryMarks } from '../usage/delivery-marks.ts'
 import type { KeyUses } from '../usage/key-uses.ts'
@@ -16,8 +18,7 @@ import { Deliveries } from '../webhooks/deliveries.ts'
 import type { News } from '../webhooks/message.ts'
 import { sendTest } from '../webhooks/send-test.ts'
 import type { Counting } from './counting.ts'
-import { expiredNews } from './expired-news.ts'
-import { staleNews } from './stale-news.ts'
+import { secrets } from './crypto.ts'
 
 /** Webhooks skip older changes. This is longer than all retries of a delivery take. */
 const newsMs = 2 * 86_400_000
@@ -179,5 +180,37 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
   await forEachInTurns(waiting.reverse(), (registerKey) => {
     const entry = log.entry(registerKey)
     if (entry) deliveries.offer(entry)
+  })
+}
+
+const proposalDays = proposalKeptMs / 86_400_000
+
+/** Returns an event for a proposal that expired, with the same id on all nodes. */
+function expiredNews({ id, stamp, author, reason }: Proposal): News {
+  const at = new Date(expiryMsOf(stamp)).toISOString()
+  const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
+  const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
+  return {
+    id: secrets.sha256(JSON.stringify(['proposal.expired', id, stamp])).slice(0, 32),
+    at,
+    body: JSON.stringify({ type: 'proposal.changed', timestamp: at, data: { ...data, reason: message } }),
+  }
+}
+
+/** The default of `GET /reports/stale`. */
+const staleDays = 30
+
+/** Returns an event for each stale flag, at most once a month, with the same id on all nodes. */
+export async function staleNews(
+  catalog: Catalog,
+  usage: Usage,
+  { nowMs, keyUses }: { readonly nowMs: number; readonly keyUses: KeyUses },
+): Promise<News[]> {
+  const at = new Date(nowMs).toISOString()
+  const { flags } = await staleReport(catalog, usage, { days: staleDays, keyUses })
+  return flags.map((flag) => {
+    const { namespace, key } = flag as { readonly namespace: string; readonly key: string }
+    const id = secrets.sha256(JSON.stringify(['flag.stale', namespace, key, at.slice(0, 7)])).slice(0, 32)
+    return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
   })
 }

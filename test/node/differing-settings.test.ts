@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { sharedSettings } from '../../src/config/shared-settings.ts'
-import { differingSettings } from '../../src/node/differing-settings.ts'
+import { differingSettings } from '../../src/node/status.ts'
 import { NodeVitals } from '../../src/usage/vitals.ts'
 
 const settingsWith = (...options: string[]) => sharedSettings(readConfig(options, {}))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { staleNews } from '../../src/node/stale-news.ts'
+import { staleNews } from '../../src/node/hooks.ts'
 import { KeyUses } from '../../src/usage/key-uses.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { createMemoryUsage } from '../support/in-memory/usage.ts'

@@ -1,4 +1,5 @@
 import type { InputFault } from '../../base/errors.ts'
+import { isObject } from '../../base/is-object.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { checkFlagReferences, checkSegmentReferences } from '../../evaluation/compile/check/check-references.ts'
 import { parseFlag, parseSegment } from '../../evaluation/compile/check/parse.ts'
@@ -25,7 +26,6 @@ import { createRuleset, type Ruleset } from '../../evaluation/ruleset/ruleset.ts
 import { brokenBy } from './broken-dependents.ts'
 import { replaceCondition, replaceFallthroughs } from './replace-choices.ts'
 import { withoutProvenance } from './resource-change.ts'
-import { endSwitchSchedules } from './switch-by-hand.ts'
 
 /** Properties of a stored resource in addition to its definition. */
 export interface Stored {
@@ -157,4 +157,22 @@ export function registersOf<D, T extends D & Stored>(
 ): readonly RegisterChange[] {
   if (after === null) return before ? model.registerKeys(before).map((key) => ({ key, value: null })) : []
   return before ? model.changed(model.definition(before), after, authorship) : model.split(after, authorship)
+}
+
+/**
+ * Removes the schedule of each switch that a merge patch turns on or off, unless the patch includes a new schedule.
+ * Otherwise, the schedule could turn a harmful flag on again.
+ */
+function endSwitchSchedules(patch: object): object {
+  const { environments } = patch as { readonly environments?: unknown }
+  if (!isObject(environments)) return ended(patch)
+  const named = Object.entries(environments).map(([name, settings]) => [
+    name,
+    isObject(settings) ? ended(settings) : settings,
+  ])
+  return { ...ended(patch), environments: Object.fromEntries(named) }
+}
+
+function ended(settings: object): object {
+  return 'enabled' in settings && !('switchSchedule' in settings) ? { ...settings, switchSchedule: null } : settings
 }

@@ -1,13 +1,16 @@
+import type { z } from 'zod'
+import { wallMsOf } from '../../base/register.ts'
 import type { RegisterName, RulesetName } from '../../base/register-keys.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
 import { SegmentTests } from '../compile/conditions/segment-tests.ts'
+import { formatInstant } from '../compile/time/instant.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment } from '../model/model.ts'
 import { partKeysOf } from '../model/part-keys.ts'
 import { segmentRegisterSchema } from '../model/schema.ts'
+import { withoutUndefined } from '../model/values/well-formed.ts'
 import type { Others } from '../model/warnings/warnings.ts'
 import type { AssembledFlag, LastWrites } from './assemble-flag.ts'
-import { assembleSegment, type SegmentRegister } from './assemble-segment.ts'
 import { EnvironmentRules, type NamespaceSource } from './environment-rules.ts'
 import { versionOf } from './flag-version.ts'
 import type { Generation } from './registers.ts'
@@ -305,4 +308,15 @@ export class NamespaceRules implements Others {
     )
     return faulty.size + segments.length
   }
+}
+
+/** The register of a segment. */
+type SegmentRegister = StoredRegister<z.infer<typeof segmentRegisterSchema>>
+
+/** Assembles a segment from its register. Returns undefined if it was deleted or is unreadable. */
+function assembleSegment(namespace: string, key: string, register: SegmentRegister): Segment | undefined {
+  const { data, stamp, birth, by } = register
+  if (!data) return undefined
+  const instants = { createdAt: formatInstant(wallMsOf(birth)), updatedAt: formatInstant(wallMsOf(stamp)) }
+  return withoutUndefined({ key, namespace, ...data, version: stamp, ...instants, updatedBy: by })
 }

@@ -1,5 +1,5 @@
 import type { InputFault } from '../../base/errors.ts'
-import type { EnvironmentSettings, Overrides, Prerequisite, Rule, Serve } from '../../evaluation/model/model.ts'
+import type { EnvironmentSettings, Json, Overrides, Prerequisite, Rule, Serve } from '../../evaluation/model/model.ts'
 import { commonType } from '../../evaluation/model/values/typed-values.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
@@ -23,7 +23,6 @@ import {
   readLaunchDarkly,
 } from './launchdarkly-document.ts'
 import { type TranslatedSegments, translateSegments } from './launchdarkly-segments.ts'
-import { nameVariations } from './launchdarkly-variations.ts'
 
 /**
  * Translates flags and segments of LaunchDarkly. Every context gets the same variation as from its server SDKs.
@@ -277,4 +276,32 @@ function translateTargets(
     return { if: keyIn(contextKind, values), serve: { variation } }
   })
   return { rules }
+}
+
+/** Longer texts are no names. */
+const nameCharactersMax = 40
+
+/**
+ * Names the variations, which LaunchDarkly identifies by position. JavaScript moves properties that look like whole
+ * numbers to the front, so no name does.
+ */
+function nameVariations(values: readonly Json[], given: readonly (string | null | undefined)[]): string[] {
+  const names = new Set<string>()
+  for (const [index, value] of values.entries()) {
+    const candidates = [given[index]?.trim(), ownName(value)]
+    const name = candidates.find((one) => one !== undefined && isName(one)) ?? `variation-${index + 1}`
+    let unique = name
+    for (let count = 2; names.has(unique); count++) unique = `${name}-${count}`
+    names.add(unique)
+  }
+  return [...names]
+}
+
+function ownName(value: Json): string | undefined {
+  if (typeof value === 'boolean') return value ? 'on' : 'off'
+  return typeof value === 'string' && value.length <= nameCharactersMax ? value.trim() : undefined
+}
+
+function isName(text: string): boolean {
+  return /^[^\p{Cc}]{1,256}$/u.test(text) && !/^\d+$/.test(text) && text !== '__proto__'
 }

@@ -1,4 +1,5 @@
 import type { InputFault } from '../../base/errors.ts'
+import { murmur32 } from '../../base/hash.ts'
 import { isObject } from '../../base/is-object.ts'
 import { weightsOfParts } from '../../evaluation/compile/foreign/parts.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../evaluation/model/model.ts'
@@ -7,6 +8,7 @@ import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import { independent } from '../independent-settings.ts'
 import { allOf, always } from '../join-conditions.ts'
 import { readForeign, type Translated, type TranslatedDocument } from '../read-foreign.ts'
+import { replaceComparisons } from '../replace-comparisons.ts'
 import { tagsOf } from './feature-tags.ts'
 import { attributeOf, constraintCondition, equals } from './unleash-conditions.ts'
 import {
@@ -22,7 +24,6 @@ import {
   unleashFeatures,
 } from './unleash-document.ts'
 import { type ExportedFeature, featuresOf, segmentsOf, unleashExport } from './unleash-export.ts'
-import { hoistLists } from './unleash-lists.ts'
 import { bucketByOf, parametersOf, segmentKey, shareRollout, strategyCondition } from './unleash-strategies.ts'
 import { off, on, UnleashVariations } from './unleash-variations.ts'
 
@@ -285,4 +286,28 @@ function endWithFallthrough(rules: readonly Rule[]): { readonly rules: readonly 
   if (last && 'all' in last.if && last.if.all.length === 0) return { rules: others, fallthrough: last.serve }
   const rollout = last && 'variation' in last.serve ? shareRollout(last.if, last.serve.variation, off) : undefined
   return rollout ? { rules: others, fallthrough: { rollout } } : { rules, fallthrough: { variation: off } }
+}
+
+/** Longer lists would exceed the 64 KiB of a flag. A segment holds 10,000 ids. */
+const listedMax = 500
+
+/** A flag with the segments for its long user lists. */
+interface Hoisted {
+  readonly flag: Translated
+  readonly segments: readonly Translated[]
+}
+
+/** Moves long user lists of the strategy `userWithId` into segments. */
+function hoistLists({ origin, definition }: Translated): Hoisted {
+  const segments: Translated[] = []
+  const key = String(definition.key)
+  const flag = replaceComparisons(definition, (comparison) => {
+    const { attribute, op, values = [], caseInsensitive } = comparison
+    if (attribute !== 'targetingKey' || op !== 'in' || values.length <= listedMax || caseInsensitive) return comparison
+    const segment = `unleash:ids:${murmur32(key).toString(16)}-${segments.length}`
+    const description = `Users that the feature ${key} lists`.slice(0, 1_000)
+    segments.push({ origin, definition: { key: segment, description, included: values } })
+    return { segment }
+  })
+  return { flag: { origin, definition: flag }, segments }
 }

@@ -4,7 +4,6 @@ import type { EvaluationContext, Json } from '../../model/model.ts'
 import { checkJsonLogic } from '../../model/warnings/json-logic-check.ts'
 import { type Compilation, CompileError, EvaluationError, noteClock } from '../compilation.ts'
 import { flagdOperators } from './flagd-operators.ts'
-import { jsonLogicInstants } from './json-logic-instants.ts'
 import { mayInherit, ownVar } from './own-var.ts'
 
 /** A compiled JsonLogic expression with the semantics of flagd. */
@@ -117,4 +116,32 @@ function prepare(engine: LogicEngine, expression: Json): void {
     if (typeof expression === 'object' && expression !== null && !engine.optimizedMap.has(expression))
       throw new CompileError('fails for every context', '.jsonLogic')
   }
+}
+
+const comparisons: ReadonlySet<string> = new Set(['<', '<=', '>', '>=', '==', '===', '!=', '!=='])
+
+/** Returns the milliseconds at which comparisons of the clock with a number of seconds change. */
+function* jsonLogicInstants(part: Json): Iterable<number> {
+  if (typeof part !== 'object' || part === null) return
+  for (const [operator, operands] of Object.entries(part)) {
+    if (comparisons.has(operator) && Array.isArray(operands))
+      for (const [index, left] of operands.entries()) yield* comparison(operator, left, operands[index + 1])
+    yield* jsonLogicInstants(operands)
+  }
+}
+
+function* comparison(operator: string, left: Json, right: Json | undefined): Iterable<number> {
+  const isLeft = readsClock(left)
+  const seconds = isLeft ? right : readsClock(right) ? left : undefined
+  if (typeof seconds !== 'number') return
+  const isEquality = !/^[<>]/.test(operator)
+  // The clock has whole seconds: "greater than 5" matches from 6.
+  const beginsAfter = operator === (isLeft ? '>' : '<') || operator === (isLeft ? '<=' : '>=')
+  if (isEquality || !beginsAfter) yield Math.ceil(seconds) * 1_000
+  if (isEquality || beginsAfter) yield (Math.floor(seconds) + 1) * 1_000
+}
+
+function readsClock(operand: Json | undefined): boolean {
+  if (typeof operand !== 'object' || operand === null || !('var' in operand)) return false
+  return [operand.var].flat()[0] === '$flagd.timestamp'
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { approvalsMax } from '../../../base/limits.ts'
+import type { ProposalStatus, Proposals } from '../../../catalog/approvals/ports.ts'
 import { administeringAll, readingOverview } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
 import { invalid } from '../../openapi/operation.ts'
@@ -10,7 +11,6 @@ import type { HttpSettings } from '../../transport/limits.ts'
 import type { App } from '../../types.ts'
 import { authorOptions } from '../../writes/writing.ts'
 import { warnOfOthers } from './environment-warnings.ts'
-import { watchProposals } from './watch-proposals.ts'
 
 const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
@@ -103,4 +103,27 @@ function checkPeople({ signIn }: Pick<HttpSettings, 'signIn'>): void {
   if (signIn) return
   const message = 'Only people who sign in can approve changes. Nothing was changed. Set FLAGS_SIGN_IN_ISSUER first.'
   throw new FlagsError('INVALID', message)
+}
+
+/**
+ * Reads the proposals before a change of a protection. Returns a function for afterwards, which returns a warning if
+ * the change has ended their wait for approvals.
+ */
+async function watchProposals(proposals: Pick<Proposals, 'list'>): Promise<() => Promise<string | undefined>> {
+  const waiting = new Set((await proposals.list()).filter(isWaiting).map(({ id }) => id))
+  return async () => {
+    if (waiting.size === 0) return undefined
+    const isReleased = (one: ProposalStatus) => waiting.has(one.id) && isApplicable(one)
+    const { length } = (await proposals.list()).filter(isReleased)
+    if (length === 0) return undefined
+    return `everyone with the role write can now apply ${length} ${length === 1 ? 'proposal' : 'proposals'} without further approval: see flags-mesh proposals`
+  }
+}
+
+function isWaiting({ state, required }: ProposalStatus): boolean {
+  return state === 'open' && required > 0
+}
+
+function isApplicable({ state, required }: ProposalStatus): boolean {
+  return state === 'approved' || (state === 'open' && required === 0)
 }
