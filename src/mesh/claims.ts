@@ -2,7 +2,7 @@ import { hash, randomBytes } from 'node:crypto'
 import { murmur32Joined } from '../base/hash.ts'
 import type { Address, MemberView } from '../replica/ports.ts'
 import { AwaitedAnswers } from './awaited-answers.ts'
-import { ClaimBook } from './claim-book.ts'
+import { ClaimTable } from './claim-table.ts'
 import { isCount, isId, parseFields } from './transport/fields.ts'
 
 /** Members that remember each name. */
@@ -29,7 +29,7 @@ export interface ClaimsParts {
  */
 export class Claims {
   readonly #parts: ClaimsParts
-  readonly #book = new ClaimBook()
+  readonly #book = new ClaimTable()
   /** True if the node is the first. */
   readonly #answers = new AwaitedAnswers<boolean>(patienceMs)
   readonly counters = { claimsUnanswered: 0 }

@@ -6,8 +6,8 @@ import { sliceMs } from '../base/limits.ts'
 import { guardActor } from '../catalog/access/webhooks.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import type { Collection } from '../replica/ports.ts'
-import { BanditKeeper } from '../usage/outcomes/bandit-keeper.ts'
-import { GuardKeeper } from '../usage/outcomes/guard-keeper.ts'
+import { BanditUpdater } from '../usage/outcomes/bandit-updater.ts'
+import { GuardChecker } from '../usage/outcomes/guard-checker.ts'
 import type { FlagChange } from '../usage/outcomes/guard-stop.ts'
 import type { KeptOutcomes } from './outcomes.ts'
 
@@ -33,8 +33,8 @@ export interface GuardParts {
 /** Checks the guards and bandits of rollouts continuously and applies their changes. */
 export function guardRollouts(parts: GuardParts) {
   const { outcomes, usage, rank, now, logger } = parts
-  const keeper = new GuardKeeper(outcomes.tracker)
-  const bandits = new BanditKeeper(outcomes.tracker)
+  const checker = new GuardChecker(outcomes.tracker)
+  const bandits = new BanditUpdater(outcomes.tracker)
   const stopped = new AbortController()
 
   async function look(): Promise<void> {
@@ -43,7 +43,7 @@ export function guardRollouts(parts: GuardParts) {
       const change = bandits.judge(rollout, now().wallMs, rank())
       if (change) await carryOut(change, 'bandit', parts)
     }
-    keeper.retain(ids)
+    checker.retain(ids)
     if (guarded.length === 0) return
     // Counts for guards are sent first, regardless of the traffic budget.
     const news = outcomes.samples.flushOnly(new Set(guarded.map(({ id }) => id)), now())
@@ -51,7 +51,7 @@ export function guardRollouts(parts: GuardParts) {
     let sliceStartMs = performance.now()
     for (const rollout of guarded) {
       const { namespace, key } = rollout.flag
-      const stop = keeper.judge(rollout, now().wallMs, rank(), ({ event, variation }) => {
+      const stop = checker.judge(rollout, now().wallMs, rank(), ({ event, variation }) => {
         const fields = { namespace, flag: key, environment: rollout.environment, event, variation }
         logger.warn(fields, 'a guard found harm, but no schedule is left to pause')
       })
@@ -74,7 +74,7 @@ export function guardRollouts(parts: GuardParts) {
     }
   }
 
-  return { start: () => void goOn(), stop: () => stopped.abort(), known: () => keeper.known() }
+  return { start: () => void goOn(), stop: () => stopped.abort(), known: () => checker.known() }
 }
 
 /**

@@ -13,7 +13,7 @@ export interface StoreTask {
 }
 
 /** Requests the storage thread to serve a directory on this port. */
-export interface Opening {
+export interface OpenRequest {
   readonly task: StoreTask
   readonly port: MessagePort
 }

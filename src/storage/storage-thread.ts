@@ -1,6 +1,6 @@
 import { extname } from 'node:path'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import type { Opening, StoreTask } from './protocol.ts'
+import type { OpenRequest, StoreTask } from './protocol.ts'
 
 /** A thread for work that can wait for a disk. It ends with its last directory. */
 export class StorageThread {
@@ -12,7 +12,7 @@ export class StorageThread {
     this.#worker.once('error', onFailure)
     const { port1, port2 } = new MessageChannel()
     port1.once('close', () => this.#worker.off('error', onFailure))
-    this.#worker.postMessage({ task, port: port2 } satisfies Opening, [port2])
+    this.#worker.postMessage({ task, port: port2 } satisfies OpenRequest, [port2])
     return port1
   }
 

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads'
 import { returnFreedMemory } from './freed-memory.ts'
-import type { Opening } from './protocol.ts'
+import type { OpenRequest } from './protocol.ts'
 import { StorageWorker } from './storage-worker.ts'
 
 /**
@@ -11,7 +11,7 @@ if (parentPort === null) throw new Error('storage/worker.ts runs as a worker thr
 const thread = parentPort
 
 let served = 0
-thread.on('message', ({ task, port }: Opening) => {
+thread.on('message', ({ task, port }: OpenRequest) => {
   served++
   port.once('close', () => {
     served--

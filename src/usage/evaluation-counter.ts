@@ -6,7 +6,7 @@ import type { CounterSource, RunId } from './counter-register.ts'
 import { SliceWriter } from './slice-writer.ts'
 
 /** Passes on the counts of another component since the last call. */
-export type Feed = (wallMs: number, take: (cell: Cell, count: number) => void) => void
+export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => void
 
 /** Counts evaluations of this process into slices of time. */
 export class EvaluationCounter implements CounterSource {
@@ -16,7 +16,7 @@ export class EvaluationCounter implements CounterSource {
   #cells: CellNumbers
   #slices: SliceWriter
   readonly #counts = new Map<number, number>()
-  readonly #feeds: Feed[] = []
+  readonly #feeds: CountSource[] = []
   readonly #nodes: () => number
   #total = 0
 
@@ -42,7 +42,7 @@ export class EvaluationCounter implements CounterSource {
   }
 
   /** Adds a component that is read before each flush. */
-  feedFrom(feed: Feed): void {
+  feedFrom(feed: CountSource): void {
     this.#feeds.push(feed)
   }
 

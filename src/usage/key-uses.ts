@@ -18,7 +18,7 @@ export function sdkUse(...parts: readonly [format?: string, namespace?: string, 
 }
 
 /** Returns the ids of the API keys that were used at this node, with the wall clock of their last use. */
-export type KeyUseFeed = () => Iterable<readonly [id: string, lastUsedMs: number]>
+export type KeyUseSource = () => Iterable<readonly [id: string, lastUsedMs: number]>
 
 /**
  * The last use of each API key at any node. A run publishes the keys that it has seen in one register, which lasts 90
@@ -31,14 +31,14 @@ export class KeyUses implements CounterSource {
   readonly #publishedMs = new Map<string, number>()
   /** Uses that the feed does not contain. */
   readonly #noted = new Map<string, number>()
-  #feed: KeyUseFeed = () => []
+  #feed: KeyUseSource = () => []
 
   constructor(run: RunId) {
     this.#run = run
   }
 
   /** Adds the source of the keys that were used here. */
-  feedFrom(feed: KeyUseFeed): void {
+  feedFrom(feed: KeyUseSource): void {
     this.#feed = feed
   }
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { ClaimBook } from '../../src/mesh/claim-book.ts'
+import { ClaimTable } from '../../src/mesh/claim-table.ts'
 import { Claims } from '../../src/mesh/claims.ts'
 import { untilTrue } from '../support/cluster/until.ts'
 import { networkOf } from './network-of.ts'
@@ -45,7 +45,7 @@ test('who hears from nobody takes what comes, and counts who did not answer', as
 })
 
 test('a book remembers the names that were claimed last', () => {
-  const book = new ClaimBook(2)
+  const book = new ClaimTable(2)
   const take = (name: string, number: number) => book.take(name, number, `attempt at ${name} ${number}`)
   expect([take('a', 1), take('b', 1), take('a', 2), take('c', 1)]).toEqual([true, true, true, true])
   expect(book.take('a', 2, 'another attempt')).toBe(false)

@@ -54,7 +54,7 @@ export interface WriteCheck extends ChangeCheck {
   finder(): ProtectionFinder
   /**
    * Changes of protected environments on this node since its start, by the reason why they were allowed. `concurrent`:
-   * see `unseenMerges` and `unknowingChanges`.
+   * see `unseenMerges` and `unapprovedChanges`.
    */
   readonly counts: Record<'approved' | 'emergency' | 'reviewed' | 'automatic' | 'concurrent', number>
 }

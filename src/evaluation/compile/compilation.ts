@@ -130,7 +130,7 @@ export function faultyPart(compilation: Compilation, path: string, message: stri
 }
 
 /** Records a reference. The result then changes with time like that of its target. */
-export function noteAsked(
+export function noteReference(
   compilation: Compilation,
   asked: { readonly changesOnSchedule?: boolean; readonly changesAnytime: boolean },
 ): void {

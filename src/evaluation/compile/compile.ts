@@ -1,6 +1,6 @@
 import { type EffectiveSettings, settingsIn } from '../model/effective-settings.ts'
 import type { Condition, Evaluation, EvaluationContext, FlagDefinition, Prerequisite, Rule } from '../model/model.ts'
-import { type Answer, type Compilation, compilePart, noteAsked, type Test } from './compilation.ts'
+import { type Answer, type Compilation, compilePart, noteReference, type Test } from './compilation.ts'
 import { compileHideId } from './conditions/hidden-ids.ts'
 import { type FindRules, indexRules } from './conditions/rule-index.ts'
 import { type CompiledCondition, compileSharedCondition } from './conditions/shared-conditions.ts'
@@ -211,7 +211,7 @@ function compilePrerequisite(prerequisite: Prerequisite, at: string, off: Answer
     compilation.faults.push({ path: `${at}.flag`, message: asked })
     return offWithError(off, `${at}.flag ${asked}`)
   }
-  noteAsked(compilation, asked)
+  noteReference(compilation, asked)
   const failed = offWithError(off, `${at} requires the flag "${subject}", which returns an error`)
   return (context, nowMs, trace) => {
     const { variation: actual, errorCode } = asked.evaluateOnce(context, nowMs)

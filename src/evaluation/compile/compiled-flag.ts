@@ -37,7 +37,7 @@ export interface CompiledFlag {
    * Returns the flags that an evaluation also evaluates, as prerequisites and in conditions. They count as used, and
    * enroll the subject in their own experiments.
    */
-  askedFlags(context: EvaluationContext, nowMs: number): readonly AskedEvaluation[]
+  askedFlags(context: EvaluationContext, nowMs: number): readonly ReferencedEvaluation[]
   /** True if neither context nor time can change the result, so that it can be serialized once. */
   readonly constant: boolean
   /** True if the result can change with time, because of a schedule of the flag or its references. */
@@ -60,7 +60,7 @@ export interface CompiledFlag {
 }
 
 /** The evaluation of a flag for another one. */
-export interface AskedEvaluation {
+export interface ReferencedEvaluation {
   readonly flag: CompiledFlag
   readonly evaluation: Evaluation
 }
@@ -100,7 +100,7 @@ function undecidable(broken: string): Decision {
   return { isOn: () => true, answer, constant: true, decisionTable: undefined }
 }
 
-const noFlags: readonly AskedEvaluation[] = []
+const noFlags: readonly ReferencedEvaluation[] = []
 
 class DecidedFlag implements CompiledFlag {
   readonly key: string
@@ -174,9 +174,9 @@ class DecidedFlag implements CompiledFlag {
     return this.#asked
   }
 
-  askedFlags(context: EvaluationContext, nowMs: number): readonly AskedEvaluation[] {
+  askedFlags(context: EvaluationContext, nowMs: number): readonly ReferencedEvaluation[] {
     if (!this.asksFlags) return noFlags
-    const asked: AskedEvaluation[] = []
+    const asked: ReferencedEvaluation[] = []
     const evaluate = () => this.evaluate(context, nowMs)
     collectReferencedFlags(evaluate, (flag, evaluation) => asked.push({ flag: flag as CompiledFlag, evaluation }))
     return asked

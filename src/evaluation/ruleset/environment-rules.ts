@@ -1,6 +1,6 @@
 import type { ReferencedFlag, Resolver, SegmentTest } from '../compile/compilation.ts'
 import { type CompiledFlag, compileFlag, type FlagSource } from '../compile/compiled-flag.ts'
-import { type Askable, stepsWithReferences } from '../compile/conditions/steps.ts'
+import { type ReferenceSource, stepsWithReferences } from '../compile/conditions/steps.ts'
 import { settingsIn } from '../model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition, Targeting } from '../model/model.ts'
 import { Chains, flagReferences, noReferences, type References, reach } from '../model/references.ts'
@@ -88,10 +88,10 @@ export class EnvironmentRules {
 
   #compiledFrom(source: FlagSource): CompiledFlag {
     const { targeting } = settingsIn(source.definition, this.#environment)
-    return compileFlag(source, this.#environment, this.#resolver, stepsWithReferences(targeting, this.#askable))
+    return compileFlag(source, this.#environment, this.#resolver, stepsWithReferences(targeting, this.#referenceSource))
   }
 
-  readonly #askable: Askable = {
+  readonly #referenceSource: ReferenceSource = {
     flag: (key) => this.#targetingOf(key),
     segment: (key) => this.#source.segment(key),
   }

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import { compileDivisions } from '../../evaluation/compile/time/schedule.ts'
+import { compileAllocations } from '../../evaluation/compile/time/schedule.ts'
 import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Json, Rollout, Serve, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
@@ -195,7 +195,7 @@ function sharesOf(rollout: Rollout, subject: Json | undefined, dialect: FlagDial
 
 /** Restores the parts from which `weightsOfParts` calculated the weights, in the smallest whole numbers. */
 function partsOf(weights: readonly Weight[], buckets = bucketsCount): [variation: string, parts: number][] {
-  const { ends } = compileDivisions({ weights }, () => undefined)[0] as { readonly ends: readonly number[] }
+  const { ends } = compileAllocations({ weights }, () => undefined)[0] as { readonly ends: readonly number[] }
   const borders = ends.map((end) => Math.ceil((end * buckets) / bucketsCount))
   const parts = borders.map((border, index) => border - (borders[index - 1] ?? 0))
   const divisor = parts.reduce(greatestDivisor)

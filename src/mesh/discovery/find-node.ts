@@ -4,7 +4,7 @@ import { Drops } from '../transport/drops.ts'
 import type { Keyring } from '../transport/keyring.ts'
 import { Seal } from '../transport/seal.ts'
 import { decodeHello } from './hello.ts'
-import { hearGroup } from './multicast-discovery.ts'
+import { listenToGroup } from './multicast-discovery.ts'
 
 export interface FindOptions {
   readonly cluster: string
@@ -24,7 +24,7 @@ const bodyBytesMax = 1_400
 export async function findNode({ host, group, ...mesh }: FindOptions, deadlineMs: number): Promise<string | null> {
   const seal = new Seal({ ...mesh, address: '', bodyBytesMax, drops: new Drops() })
   const { promise, resolve } = Promise.withResolvers<string | null>()
-  const stop = await hearGroup(group, multicastInterfaces(host), (datagram) => {
+  const stop = await listenToGroup(group, multicastInterfaces(host), (datagram) => {
     const opened = seal.open(datagram)
     const hello = opened?.channel === 'hello' ? decodeHello(opened.body) : null
     if (hello) resolve(hello.url)

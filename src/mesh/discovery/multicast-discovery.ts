@@ -136,7 +136,7 @@ export class MulticastDiscovery {
  * Receives the announcements of a group without sending. Resolves with a function that stops. Rejects if no interface
  * can join.
  */
-export async function hearGroup(
+export async function listenToGroup(
   group: Endpoint,
   interfaces: readonly string[],
   onDatagram: (datagram: Uint8Array, from: Endpoint) => void,

@@ -7,7 +7,7 @@ const collectMs = 20
 /** Members per push. Each of them pushes too, so all members know after ln(N) hops. */
 const fanout = 3
 
-export interface NewsOptions {
+export interface BroadcastOptions {
   readonly random: Random
   readonly audience: () => readonly Address[]
   readonly send: (to: Address, updates: readonly SwimUpdate[]) => void
@@ -18,11 +18,11 @@ export interface NewsOptions {
  * the fallback for lost packets.
  */
 export class MemberBroadcast {
-  readonly #options: NewsOptions
+  readonly #options: BroadcastOptions
   readonly #updates = new Map<Address, SwimUpdate>()
   #timer: NodeJS.Timeout | undefined
 
-  constructor(options: NewsOptions) {
+  constructor(options: BroadcastOptions) {
     this.#options = options
   }
 

@@ -28,7 +28,7 @@ const compoundHeaderBytes = 3
 const namelessFields = 6
 
 /** Returns the space for further messages, including their lengths, in a datagram of `bytesMax`. */
-export function roomBeside(message: Buffer, bytesMax: number): number {
+export function bytesLeftBeside(message: Buffer, bytesMax: number): number {
   return bytesMax - compoundHeaderBytes - lengthBytes - message.length
 }
 

@@ -1,7 +1,7 @@
 import Swim, { type SwimUpdate } from 'swim'
 import { packetBytesMax } from '../../base/limits.ts'
 import type { Address } from '../../replica/ports.ts'
-import { encodeSwimMessage, packSwimMessages, roomBeside, swimTypes } from './swim-messages.ts'
+import { bytesLeftBeside, encodeSwimMessage, packSwimMessages, swimTypes } from './swim-messages.ts'
 
 /**
  * One member is probed per interval. With ten intervals of suspicion, ten nodes notice a crash within 7 s, and a live
@@ -61,7 +61,7 @@ export function createSwimNode({ address, incarnation, meta, slowNetwork = false
   // Adds news to each probe.
   net.sendMessage = ({ type, data }, host) => {
     const message = encodeSwimMessage(type, data)
-    const news = disseminator.getUpdatesUpTo(roomBeside(message, packetBytesMax))
+    const news = disseminator.getUpdatesUpTo(bytesLeftBeside(message, packetBytesMax))
     for (const datagram of packSwimMessages([message, ...news], packetBytesMax)) send(host, datagram)
   }
   swim.membership.suspectListener = (member) => suspectOnce(swim, member)

@@ -1,5 +1,5 @@
 /** `old` means that the counter is too old to know. */
-export type Sighting = 'new' | 'repeated' | 'old'
+export type ReplayCheck = 'new' | 'repeated' | 'old'
 
 /**
  * Remembers the last items: at least half of `itemsMax`, at most all. Forgets half of them together, which is faster
@@ -40,12 +40,12 @@ export class ReplayWindow {
     this.#senders = new RecentItems(sendersMax)
   }
 
-  see(senderId: string, counter: number): Sighting {
+  see(senderId: string, counter: number): ReplayCheck {
     const known = this.#senders.get(senderId)
     const seen = typeof known === 'number' ? windowWith(known) : known
-    const sighting = seen === undefined ? 'new' : mark(seen, counter)
+    const replay = seen === undefined ? 'new' : mark(seen, counter)
     this.#senders.set(senderId, seen ?? counter)
-    return sighting
+    return replay
   }
 }
 
@@ -63,7 +63,7 @@ interface Seen {
   readonly bits: Uint32Array
 }
 
-function mark(seen: Seen, counter: number): Sighting {
+function mark(seen: Seen, counter: number): ReplayCheck {
   if (counter <= seen.highest - windowCounters) return 'old'
   if (counter > seen.highest) {
     clearBetween(seen, counter)

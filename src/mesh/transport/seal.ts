@@ -192,8 +192,8 @@ export class Seal {
    */
   #isReplay(envelope: Buffer, isSealed: boolean): boolean {
     const senderId = envelope.toString('latin1', nonceAt, counterAt)
-    const sighting = this.#replays.see(senderId, envelope.readUIntBE(counterAt, 6))
-    return sighting === 'repeated' || (sighting === 'old' && isSealed)
+    const replay = this.#replays.see(senderId, envelope.readUIntBE(counterAt, 6))
+    return replay === 'repeated' || (replay === 'old' && isSealed)
   }
 
   #content(envelope: Buffer, isSealed: boolean): Buffer | null {

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { unknowingChanges } from '../../catalog/approvals/unknowing-changes.ts'
+import { unapprovedChanges } from '../../catalog/approvals/unapproved-changes.ts'
 import { unseenMerges } from '../../catalog/approvals/unseen-merges.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
 import { yieldEvery } from '../../http/transport/in-turns.ts'
@@ -18,13 +18,13 @@ export function watchMerges(
       catalog.approvalCounts.concurrent++
       logger.warn(merge, 'concurrent changes combined without approval')
     }
-    reportUnknowing(change).catch((error) =>
+    reportUnapproved(change).catch((error) =>
       logger.warn({ err: error }, 'failed to check the changes of a separated node'),
     )
   })
 
-  async function reportUnknowing(change: CatalogChange): Promise<void> {
-    for (const place of await yieldEvery(unknowingChanges({ ...catalog, nodeId }, change))) {
+  async function reportUnapproved(change: CatalogChange): Promise<void> {
+    for (const place of await yieldEvery(unapprovedChanges({ ...catalog, nodeId }, change))) {
       catalog.approvalCounts.concurrent++
       logger.warn(place, 'a separated node changed a protected or frozen environment')
     }

@@ -1,7 +1,7 @@
 import type { OutcomeEvent } from '../../evaluation/model/model.ts'
 import type { Outcomes, Totals } from '../statistics/difference.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
-import type { Sighting, Sightings } from './sightings.ts'
+import type { Observation, Observations } from './observations.ts'
 import { anyBucketing, rangeAt, type Stratum } from './stratum.ts'
 import { levelOf, type SubjectKey } from './subject-hash.ts'
 
@@ -39,34 +39,34 @@ export interface Counted {
  */
 export function countSubjects(sample: ComparisonSample, variations: number): Counted {
   const { strata } = sample
-  const sightings = sample.served.flatMap((set) => set.inOrder())
+  const observations = sample.served.flatMap((set) => set.inOrder())
   const lastAt = strata.map(() => 0)
-  for (const { stratum, at } of [...sightings, ...sample.converted.flatMap((set) => set.inOrder())])
+  for (const { stratum, at } of [...observations, ...sample.converted.flatMap((set) => set.inOrder())])
     lastAt[stratum] = Math.max(lastAt[stratum] as number, at)
-  const isSameHash = (a: Sighting, stratum: number) => strata[a.stratum]?.bucketing === strata[stratum]?.bucketing
-  const isMoved = (sighting: Sighting, variation: number) =>
+  const isSameHash = (a: Observation, stratum: number) => strata[a.stratum]?.bucketing === strata[stratum]?.bucketing
+  const isMoved = (observation: Observation, variation: number) =>
     strata.some((other, index) => {
       const until = lastAt[index] as number
-      if (until <= sighting.at || !isSameHash(sighting, index)) return false
-      return rangeAt(other, sighting.bucket, until).variation !== variation
+      if (until <= observation.at || !isSameHash(observation, index)) return false
+      return rangeAt(other, observation.bucket, until).variation !== variation
     })
   const counted = strata.map((stratum) => ({
     stratum,
     subjects: Array.from({ length: variations }, () => new Map<SubjectKey, number>()),
   }))
-  const first = new Map<SubjectKey, Sighting>()
+  const first = new Map<SubjectKey, Observation>()
   const switched = new Set<SubjectKey>()
-  for (const sighting of sightings) {
-    const { key, stratum, at } = sighting
-    const variation = sample.variationOf(sighting)
+  for (const observation of observations) {
+    const { key, stratum, at } = observation
+    const variation = sample.variationOf(observation)
     const held = first.get(key)
     if (held) {
       const isKnown = [held.stratum, stratum].every((index) => strata[index]?.bucketing !== anyBucketing)
       if (isKnown && !isSameHash(held, stratum) && sample.variationOf(held) !== variation) switched.add(key)
       continue
     }
-    first.set(key, sighting)
-    if (!isMoved(sighting, variation)) counted[stratum]?.subjects[variation]?.set(key, at)
+    first.set(key, observation)
+    if (!isMoved(observation, variation)) counted[stratum]?.subjects[variation]?.set(key, at)
   }
   return { strata: counted, subjects: first.size, switched: switched.size }
 }
@@ -91,7 +91,7 @@ export function armOf(
 ): Arm {
   const windowSeconds = (event.windowMs ?? 0) / 1_000
   const { cap = Number.POSITIVE_INFINITY } = event
-  const converted = sample.converted[event.place] as Sightings
+  const converted = sample.converted[event.place] as Observations
   const arm = { n: 0, x: 0, sum: 0, sumSquares: 0, capped: 0 }
   for (const [key, servedAt] of subjects) {
     if (servedAt + windowSeconds > nowMs / 1_000 || levelOf(key) < converted.level) continue

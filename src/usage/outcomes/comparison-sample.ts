@@ -1,17 +1,17 @@
 import { strataMax } from '../../base/limits.ts'
 import type { Compared } from './comparison.ts'
 import { Findings } from './findings.ts'
+import { Observations } from './observations.ts'
 import type { Chunk, Entry } from './sample-chunk.ts'
 import { SampleLog } from './sample-log.ts'
-import { Sightings } from './sightings.ts'
 import { anyBucketing, nameOfStratum, rangeAt, type Stratum } from './stratum.ts'
 import { keyOf, levelOf, type SubjectHash, type SubjectKey } from './subject-hash.ts'
 import { subjectRatioEvidence } from './subject-ratio.ts'
 import { type SubjectTotals, TotalsTable } from './totals-table.ts'
 
-/** Maximum sightings of served subjects per comparison, or per variation of a bandit. */
+/** Maximum observations of served subjects per comparison, or per variation of a bandit. */
 export const servedMax = 9_000
-/** Maximum sightings of subjects per event. */
+/** Maximum observations of subjects per event. */
 const convertedMax = 16_384
 
 /** Seconds for which events wait for another node to report the evaluation. */
@@ -55,9 +55,9 @@ export class ComparisonSample {
   readonly findings = new Findings()
   readonly strata: Stratum[] = []
   /** Served subjects, each once per variation. A bandit has one set per variation, because their sizes differ. */
-  readonly served: readonly Sightings[]
+  readonly served: readonly Observations[]
   /** Per event: the subjects with the event, each once per stratum. */
-  readonly converted: readonly Sightings[]
+  readonly converted: readonly Observations[]
   readonly #totals = new TotalsTable()
   #early: EarlyEvent[] = []
   /** Parallel to `strata`. */
@@ -65,7 +65,7 @@ export class ComparisonSample {
   readonly #names: string[] = []
   readonly #indexes = new WeakMap<Stratum, number>()
   #totalsLevel = 0
-  /** The last time in each set of sightings, and of each event with totals. */
+  /** The last time in each set of observations, and of each event with totals. */
   readonly #lastAt: number[] = []
   readonly #isBandit: boolean
 
@@ -77,12 +77,12 @@ export class ComparisonSample {
     this.served = Array.from(
       { length: this.#isBandit ? variations.length : 1 },
       () =>
-        new Sightings(servedMax, (removed, level) => {
+        new Observations(servedMax, (removed, level) => {
           const logE = subjectRatioEvidence(this.strata, removed)
           this.findings.raise(ratioOfLevel(level), logE, removed.length)
         }),
     )
-    this.converted = events.map(() => new Sightings(convertedMax))
+    this.converted = events.map(() => new Observations(convertedMax))
   }
 
   /** Records that a subject was served. Returns false if there are too many strata. */
@@ -91,14 +91,14 @@ export class ComparisonSample {
     if (index === undefined) return false
     const key = keyOf(hash)
     const set = this.#isBandit ? variation : 0
-    const sightings = this.served[set] as Sightings
+    const observations = this.served[set] as Observations
     let time = at
-    for (const known of sightings.of(key)) {
+    for (const known of observations.of(key)) {
       if (this.#isBandit || this.variationOf(known) === variation) return true
       // Times are whole seconds. The order determines the variation for which the subject counts.
       time = Math.max(time, known.at + 1)
     }
-    if (sightings.add({ key, stratum: index, bucket, at: time })) this.#log(index, { set, hash, bucket, at: time })
+    if (observations.add({ key, stratum: index, bucket, at: time })) this.#log(index, { set, hash, bucket, at: time })
     return true
   }
 
@@ -107,7 +107,7 @@ export class ComparisonSample {
     const index = this.#indexOf(stratum)
     if (index === undefined) return false
     const key = keyOf(subject.hash)
-    const served = this.served[this.#isBandit ? subject.variation : 0] as Sightings
+    const served = this.served[this.#isBandit ? subject.variation : 0] as Observations
     if (levelOf(key) >= served.level) {
       const servedAt = this.servedAt(key)
       // Another node can still report an earlier evaluation.
@@ -122,8 +122,8 @@ export class ComparisonSample {
   /** Returns the time of the first evaluation, or undefined if it is unknown. */
   servedAt(key: SubjectKey): number | undefined {
     let first: number | undefined
-    for (const sightings of this.served)
-      for (const { at } of sightings.of(key)) if (first === undefined || at < first) first = at
+    for (const observations of this.served)
+      for (const { at } of observations.of(key)) if (first === undefined || at < first) first = at
     return first
   }
 
@@ -166,9 +166,9 @@ export class ComparisonSample {
 
   /** Returns the time of the subject's first event, or undefined without one. */
   firstEventAt(key: SubjectKey, place: number): number | undefined {
-    const sightings = [...(this.converted[place]?.of(key) ?? [])].map(({ at }) => at)
+    const observations = [...(this.converted[place]?.of(key) ?? [])].map(({ at }) => at)
     const totals = [...this.#totals.of(key)].flatMap(({ event, first }) => (event === place ? first : []))
-    const times = [...sightings, ...totals]
+    const times = [...observations, ...totals]
     return times.length > 0 ? Math.min(...times) : undefined
   }
 
@@ -181,7 +181,7 @@ export class ComparisonSample {
     for (const entry of entries) {
       this.#noteLast(entry)
       if ('event' in entry) {
-        if (levelOf(keyOf(entry.hash)) >= (this.served[0] as Sightings).level)
+        if (levelOf(keyOf(entry.hash)) >= (this.served[0] as Observations).level)
           this.#totals.put(`${writer}.${index}`, entry)
       } else sets[entry.set]?.add({ key: keyOf(entry.hash), stratum: index, bucket: entry.bucket, at: entry.at })
     }
@@ -192,7 +192,7 @@ export class ComparisonSample {
     const early = this.#early.filter(({ at }) => nowSeconds - at < earlySecondsMax)
     this.#early = []
     for (const { stratum, subject, event, at } of early) this.track(stratum, subject, event, at)
-    const level = (this.served[0] as Sightings).level
+    const level = (this.served[0] as Observations).level
     if (level > this.#totalsLevel) {
       this.#totalsLevel = level
       this.#totals.retain((key) => levelOf(key) >= level)
@@ -209,10 +209,10 @@ export class ComparisonSample {
   #record(index: number, { hash, bucket }: SampledSubject, { place, value }: SampledEvent, at: number): void {
     const key = keyOf(hash)
     if (value === undefined) {
-      const sightings = this.converted[place] as Sightings
-      for (const known of sightings.of(key))
+      const observations = this.converted[place] as Observations
+      for (const known of observations.of(key))
         if (known.stratum === index || this.strata[known.stratum]?.bucketing === anyBucketing) return
-      if (sightings.add({ key, stratum: index, bucket, at }))
+      if (observations.add({ key, stratum: index, bucket, at }))
         this.#log(index, { set: this.served.length + place, hash, bucket, at })
       return
     }

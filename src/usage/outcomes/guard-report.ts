@@ -6,7 +6,7 @@ import { restartEvery } from '../statistics/ratio-evidence.ts'
 import { assignmentsAt, tally } from './assignments.ts'
 import { type Comparison, guardsIn } from './comparison.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
-import type { Sightings } from './sightings.ts'
+import type { Observations } from './observations.ts'
 import type { SubjectKey } from './subject-hash.ts'
 
 /** JSON cannot represent larger numbers. */
@@ -78,8 +78,8 @@ export function reportGuards(
  * Returns the number of subjects in a set per variation, including subjects that had another one before. Estimates if
  * the sample is full.
  */
-function subjectsWith(sample: ComparisonSample, set: Sightings | undefined, variations: number): number[] {
+function subjectsWith(sample: ComparisonSample, set: Observations | undefined, variations: number): number[] {
   const subjects = Array.from({ length: variations }, () => new Set<SubjectKey>())
-  for (const sighting of set?.all() ?? []) subjects[sample.variationOf(sighting)]?.add(sighting.key)
+  for (const observation of set?.all() ?? []) subjects[sample.variationOf(observation)]?.add(observation.key)
   return subjects.map(({ size }) => size * 2 ** (set?.level ?? 0))
 }

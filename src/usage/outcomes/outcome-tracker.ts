@@ -12,7 +12,7 @@ import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
 import { type Received, receivedBy } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
-import type { Samples, Served } from './samples.ts'
+import type { Samples, ServedSubject } from './samples.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
@@ -149,7 +149,7 @@ export class OutcomeTracker {
     return held && next && held.id !== next.id ? (this.#samples.of(held)?.subjects ?? 0) : 0
   }
 
-  #trackServed(served: Served, name: string, value: number | undefined, nowMs: number): void {
+  #trackServed(served: ServedSubject, name: string, value: number | undefined, nowMs: number): void {
     for (const [place, event] of served.comparison.events.entries()) {
       if (event.name !== name) continue
       const windowSeconds = (event.windowMs ?? Number.POSITIVE_INFINITY) / 1_000
@@ -160,7 +160,7 @@ export class OutcomeTracker {
   }
 
   /** Returns the comparisons that count the subject, and the assignment by the rollout. */
-  #servedBy(flag: CompiledFlag, context: EvaluationContext, nowMs: number, { decides = true }: Trust): Served[] {
+  #servedBy(flag: CompiledFlag, context: EvaluationContext, nowMs: number, { decides = true }: Trust): ServedSubject[] {
     const evaluation = flag.evaluate(context, nowMs)
     const split = splitOf(evaluation)
     const subject = split?.subject(context, nowMs)

@@ -8,21 +8,21 @@ import type { SubjectHash } from './subject-hash.ts'
  *     format 3 = 1 | bucketing 4 | ramp: from 4, to 4, part 1
  *     ranges 1     | for each: variation 1, end 2, endAfter 2
  *     sets 1       | for each: level 1
- *     sighting     set 1 | hash 5 | bucket 2 | at 4
+ *     observation  set 1 | hash 5 | bucket 2 | at 4
  *     totals       255 1 | event 1 | hash 5 | revision 4 | total 8 | first 4 | last 4
  *
  * `earlier-chunk.ts` reads format 2, that of 0.1.0, which ignores these registers.
  */
 export interface Chunk {
   readonly stratum: Stratum
-  /** Per set of sightings: the chunk omits subjects below this level. */
+  /** Per set of observations: the chunk omits subjects below this level. */
   readonly levels: readonly number[]
   readonly entries: readonly Entry[]
 }
 
-export type Entry = NewSighting | Totals
+export type Entry = NewObservation | Totals
 
-export interface NewSighting {
+export interface NewObservation {
   /** Index of the set in the sample: served subjects, or subjects with an event. */
   readonly set: number
   readonly hash: SubjectHash
@@ -43,7 +43,7 @@ export interface Totals {
 }
 
 const format = 3
-const sightingBytes = 12
+const observationBytes = 12
 const totalsBytes = 27
 /** Marks totals. Samples have fewer sets. */
 const totalsMark = 255
@@ -52,7 +52,7 @@ const [fixedBytes, rangeBytes] = [15, 5] as const
 export const chunkBytesMax = 900
 
 export function bytesOf(entry: Entry): number {
-  return 'event' in entry ? totalsBytes : sightingBytes
+  return 'event' in entry ? totalsBytes : observationBytes
 }
 
 /** Returns the number of bytes before the entries. */
@@ -126,16 +126,16 @@ export function decodeChunk(bytes: Uint8Array): Chunk | undefined {
   const entries: Entry[] = []
   for (let at = header; at < bytes.length; ) {
     const isTotals = bytes[at] === totalsMark
-    const end = at + (isTotals ? totalsBytes : sightingBytes)
+    const end = at + (isTotals ? totalsBytes : observationBytes)
     if (end > bytes.length || (!isTotals && view.getUint8(at) >= levels.length)) return undefined
-    entries.push(isTotals ? totalsAt(view, at) : sightingAt(view, at))
+    entries.push(isTotals ? totalsAt(view, at) : observationAt(view, at))
     at = end
   }
   const [bucketing, from, to, part] = [view.getUint32(1), view.getUint32(5), view.getUint32(9), view.getUint8(13)]
   return { stratum: { bucketing, ranges, from, to, part }, levels, entries }
 }
 
-function sightingAt(view: DataView, at: number): NewSighting {
+function observationAt(view: DataView, at: number): NewObservation {
   return {
     set: view.getUint8(at),
     hash: hashAt(view, at + 1),

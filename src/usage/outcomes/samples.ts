@@ -16,7 +16,7 @@ const nothing = new Uint8Array()
 const unknownMsMax = 3_600_000
 
 /** A served subject with the weights that applied. */
-export interface Served extends SampledSubject {
+export interface ServedSubject extends SampledSubject {
   readonly comparison: Comparison
   readonly stratum: Stratum
 }
@@ -45,12 +45,12 @@ export class Samples implements CounterSource {
     this.#read = read
   }
 
-  expose(served: Served, nowMs: number): void {
+  expose(served: ServedSubject, nowMs: number): void {
     const sample = this.#openOf(served.comparison)
     if (!sample?.expose(served.stratum, served, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }
 
-  track(served: Served, event: SampledEvent, nowMs: number): void {
+  track(served: ServedSubject, event: SampledEvent, nowMs: number): void {
     const sample = this.#openOf(served.comparison)
     if (!sample?.track(served.stratum, served, event, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }

@@ -1,5 +1,5 @@
 import { sampleRatio } from '../statistics/sample-ratio.ts'
-import type { Sighting } from './sightings.ts'
+import type { Observation } from './observations.ts'
 import { rangeAt, type Stratum } from './stratum.ts'
 import type { SubjectKey } from './subject-hash.ts'
 
@@ -8,7 +8,7 @@ import type { SubjectKey } from './subject-hash.ts'
  * chronological order, and only the first evaluation of a subject counts. The evidence multiplies over weights and
  * subjects. Excludes subjects of a ramp, which changes the weights continuously.
  */
-export function subjectRatioEvidence(strata: readonly Stratum[], served: readonly Sighting[]): number {
+export function subjectRatioEvidence(strata: readonly Stratum[], served: readonly Observation[]): number {
   const seen = new Set<SubjectKey>()
   const counts = strata.map(() => new Map<number, number>())
   for (const { key, stratum: index, bucket, at } of served) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { seededRandom, unit } from '../../../src/base/random.ts'
-import { BanditKeeper } from '../../../src/usage/outcomes/bandit-keeper.ts'
+import { BanditUpdater } from '../../../src/usage/outcomes/bandit-updater.ts'
 import { firstServed } from '../../../src/usage/outcomes/compare.ts'
 import { ComparisonSample } from '../../../src/usage/outcomes/comparison-sample.ts'
 import { ComparisonsInForce } from '../../../src/usage/outcomes/comparisons-in-force.ts'
@@ -36,7 +36,7 @@ test('after each slice all nodes find the same weights: more for what does bette
   exchange()
   exchange()
   const [moved] = new ComparisonsInForce(ruleset, sha256).at('root').bandits
-  const keepers = all.map(({ tracker }) => new BanditKeeper(tracker))
+  const keepers = all.map(({ tracker }) => new BanditUpdater(tracker))
   const judged = (afterMs: number) =>
     keepers.map((keeper, rank) => keeper.judge(moved!, startMs + hourMs + afterMs, rank))
   // The slice in which the flag was written has not ended.

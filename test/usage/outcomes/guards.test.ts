@@ -4,7 +4,7 @@ import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import type { Guard } from '../../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
 import { ComparisonsInForce } from '../../../src/usage/outcomes/comparisons-in-force.ts'
-import { GuardKeeper } from '../../../src/usage/outcomes/guard-keeper.ts'
+import { GuardChecker } from '../../../src/usage/outcomes/guard-checker.ts'
 import { meshOf, sha256, startMs } from '../../support/outcome-mesh.ts'
 
 const weights = (on: number) => [
@@ -18,7 +18,7 @@ const guard: Guard = { event: 'error', against: 'off', [action]: 'off' }
 function guarded(nodes: number, rollout: object, more: object = {}) {
   const mesh = meshOf(nodes, { key: 'risky', enabled: true, fallthrough: { rollout }, ...more })
   const [watched] = new ComparisonsInForce(mesh.ruleset, sha256).at('root').guarded
-  const keepers = mesh.all.map(({ tracker }) => new GuardKeeper(tracker))
+  const keepers = mesh.all.map(({ tracker }) => new GuardChecker(tracker))
   /** Serves users on one node and reports their errors on another. `rates` are the error rates of `on` and `off`. */
   function happen(users: number, rates: { readonly on: number; readonly off: number }, seed = 1) {
     const random = seededRandom(seed)
@@ -52,7 +52,7 @@ test('a node waits for its turn again after the harm has gone', () => {
   const { happen, watched, all } = guarded(1, { weights: weights(5_000), guards: [guard] })
   happen(4_000, { on: 0.2, off: 0.05 })
   let guards = all[0]!.tracker.guards(watched.flag, watched.environment)
-  const keeper = new GuardKeeper({ guards: () => guards })
+  const keeper = new GuardChecker({ guards: () => guards })
   const judgeAfter = (ms: number) => keeper.judge(watched, startMs + ms, 1)
   const harm = guards
   expect(judgeAfter(0)).toBeUndefined()

@@ -18,7 +18,7 @@ import {
   segmentReferences,
 } from '../../model/references.ts'
 import {
-  type Askable,
+  type ReferenceSource,
   segmentSteps,
   segmentsSteps,
   stepsFault,
@@ -249,7 +249,7 @@ class KnownDefinitions {
     return found
   }
 
-  askableIn(environment: string): Askable {
+  askableIn(environment: string): ReferenceSource {
     return {
       flag: (key) => {
         const definition = this.flag(key)

@@ -6,8 +6,8 @@ import {
   compilePart,
   EvaluationError,
   faultyPart,
-  noteAsked,
   noteClock,
+  noteReference,
   type Test,
 } from '../compilation.ts'
 import { library } from '../libraries.ts'
@@ -153,7 +153,7 @@ function compileItems(
 function compileSegmentCondition({ segment }: ConditionOf<'segment'>, at: string, compilation: Compilation): Test {
   const asked = compilation.resolver.segment(segment)
   if (typeof asked === 'string') throw new CompileError(asked, '.segment')
-  noteAsked(compilation, asked)
+  noteReference(compilation, asked)
   const { test } = asked
   return (context, nowMs, trace) => {
     const outcome = test(context, nowMs, trace)
@@ -166,7 +166,7 @@ function compileFlagCondition({ flag, variations }: ConditionOf<'flag'>, at: str
   compilation.asksFlags = true
   const asked = compilation.resolver.flag(flag)
   if (typeof asked === 'string') throw new CompileError(asked, '.flag')
-  noteAsked(compilation, asked)
+  noteReference(compilation, asked)
   const failed = new EvaluationError(`${at} requires the flag "${flag}", which returns an error`)
   return (context, nowMs, trace) => {
     const { variation, errorCode } = asked.evaluateOnce(context, nowMs)

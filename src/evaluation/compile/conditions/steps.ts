@@ -89,29 +89,29 @@ export function stepsFault(steps: number, most = evaluationStepsMax): string {
 }
 
 /** Finds the targeting of flags in one environment, and segments. */
-export interface Askable {
+export interface ReferenceSource {
   flag(key: string): Targeting | undefined
   segment(key: string): SegmentDefinition | undefined
 }
 
 /** Returns the maximum steps of an evaluation, including all references, each once. */
-export function stepsWithReferences(targeting: Targeting, askable: Askable): number {
+export function stepsWithReferences(targeting: Targeting, referenceSource: ReferenceSource): number {
   const { flags, segments } = flagReferences(targeting)
   let steps = targetingSteps(targeting)
   if (flags.size === 0 && segments.size === 0) return steps
   const asked = new Set(segments.keys())
-  const reached = reach(flags.keys(), (key) => flagReferences(askable.flag(key) ?? {}).flags.keys())
+  const reached = reach(flags.keys(), (key) => flagReferences(referenceSource.flag(key) ?? {}).flags.keys())
   for (const key of reached) {
-    const other = askable.flag(key)
+    const other = referenceSource.flag(key)
     if (!other) continue
     steps += targetingSteps(other)
     for (const segment of flagReferences(other).segments.keys()) asked.add(segment)
   }
-  return steps + segmentsSteps(asked, askable)
+  return steps + segmentsSteps(asked, referenceSource)
 }
 
 /** Returns the steps of segments, including those that they refer to. */
-export function segmentsSteps(keys: Iterable<string>, { segment }: Pick<Askable, 'segment'>): number {
+export function segmentsSteps(keys: Iterable<string>, { segment }: Pick<ReferenceSource, 'segment'>): number {
   const named = (key: string) => {
     const found = segment(key)
     return found ? segmentReferences(found).segments.keys() : []

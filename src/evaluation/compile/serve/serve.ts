@@ -14,7 +14,7 @@ import { bucketOf, compileBuckets } from '../conditions/bucketing.ts'
 import type { HideId } from '../conditions/hidden-ids.ts'
 import type { Trace } from '../explain/trace.ts'
 import { library, loadedLibrary } from '../libraries.ts'
-import { compileDivisions, type Division, divisionAt, endsAt, shareAt } from '../time/schedule.ts'
+import { type Allocation, allocationAt, compileAllocations, endsAt, shareAt } from '../time/schedule.ts'
 import { type ServeTable, servedToAll } from './serve-table.ts'
 
 /** Returns undefined for the fallthrough. Throws like `Test`. */
@@ -177,20 +177,20 @@ function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagParts, co
     if (rollout.coverage !== undefined && algorithm !== 'flags')
       throw new CompileError(`is not available for the algorithm "${algorithm}"`, '.coverage')
     const buckets = compileBuckets(rollout, flag.key)
-    const divisions = compileDivisions(rollout, ({ variation }, path) =>
+    const allocations = compileAllocations(rollout, ({ variation }, path) =>
       compileShare(variation, at + path, frame.ruleId, flag, compilation),
     )
-    return { buckets, divisions }
+    return { buckets, allocations }
   })
   if (typeof parts === 'function') return { serve: parts, data: undefined }
-  const { buckets, divisions } = parts
+  const { buckets, allocations } = parts
   noteClock(compilation, buckets)
-  if (divisions.length > 1) compilation.changesOnSchedule = true
+  if (allocations.length > 1) compilation.changesOnSchedule = true
   if (isCompared(rollout, flag.experiment)) {
     compilation.exposing.push(buckets)
-    loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, divisions)
+    loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
   }
-  return { serve: servingShares(rollout, at, buckets, divisions), data: plainSplit(rollout, flag.key, divisions) }
+  return { serve: servingShares(rollout, at, buckets, allocations), data: plainSplit(rollout, flag.key, allocations) }
 }
 
 /** For explanations. */
@@ -204,13 +204,13 @@ function servingShares(
   { bucketBy = 'targetingKey', curve }: Rollout,
   at: string,
   buckets: Buckets,
-  divisions: readonly Division<Share>[],
+  allocations: readonly Allocation<Share>[],
 ): Serving {
   const linear = curve === 'linear'
   return (context, nowMs, trace) => {
-    const index = divisions.length === 1 ? 0 : divisionAt(divisions, nowMs)
-    const division = divisions[index] as Division<Share>
-    const next = linear ? divisions[index + 1] : undefined
+    const index = allocations.length === 1 ? 0 : allocationAt(allocations, nowMs)
+    const allocation = allocations[index] as Allocation<Share>
+    const next = linear ? allocations[index + 1] : undefined
     const subject = buckets.subject(context, nowMs)
     if (subject === undefined) {
       if (trace) {
@@ -218,12 +218,12 @@ function servingShares(
         trace.push({ kind: 'rollout', at, subject: attributesText(bucketBy), outcome: null, details })
       }
       if (buckets.withoutSubject === 'fallthrough') return undefined
-      const share = buckets.withoutSubject === 'firstWeight' ? shareAt(division, next, 0, nowMs) : -1
-      return withoutSubject(division.shares.at(share) as Share)
+      const share = buckets.withoutSubject === 'firstWeight' ? shareAt(allocation, next, 0, nowMs) : -1
+      return withoutSubject(allocation.shares.at(share) as Share)
     }
     const bucket = buckets.bucket(subject)
-    const share = shareAt(division, next, bucket, nowMs)
-    const evaluation = inRange(division.shares[share] as Share)
+    const share = shareAt(allocation, next, bucket, nowMs)
+    const evaluation = inRange(allocation.shares[share] as Share)
     if (trace) {
       const details = `bucket ${bucket} of 10,000`
       trace.push({
@@ -231,7 +231,7 @@ function servingShares(
         at,
         subject: attributesText(bucketBy),
         actual: subject,
-        expected: endsAt(division, next, nowMs),
+        expected: endsAt(allocation, next, nowMs),
         outcome: evaluation.variation ?? null,
         details,
       })
@@ -244,9 +244,9 @@ function servingShares(
 function plainSplit(
   { bucketBy = 'targetingKey', algorithm = 'flags', salt }: Rollout,
   flagKey: string,
-  divisions: readonly Division<Share>[],
+  allocations: readonly Allocation<Share>[],
 ): ServeTable | undefined {
-  const [{ shares, ends } = { shares: [], ends: [] }, ...later] = divisions
+  const [{ shares, ends } = { shares: [], ends: [] }, ...later] = allocations
   const isPlain = later.length === 0 && bucketBy === 'targetingKey' && algorithm === 'flags'
   // Not `flatMap` or `push`, which reserve memory for 16 more items.
   const evaluations = shares.map(({ evaluation }) => evaluation)

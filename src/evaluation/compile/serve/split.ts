@@ -1,6 +1,6 @@
 import type { Evaluation, EvaluationContext, Rollout } from '../../model/model.ts'
 import type { Buckets } from '../compilation.ts'
-import type { Division } from '../time/schedule.ts'
+import type { Allocation } from '../time/schedule.ts'
 
 /** A range of buckets for one variation. It starts at the end of the previous range. */
 export interface SplitRange {
@@ -41,18 +41,18 @@ export function noteSplits(
   { algorithm = 'flags', bucketBy = 'targetingKey', salt, buckets: count, curve }: Rollout,
   flagKey: string,
   buckets: Buckets,
-  divisions: readonly Division<ServedShare>[],
+  allocations: readonly Allocation<ServedShare>[],
 ): void {
   const bucketing = JSON.stringify([algorithm, bucketBy, salt ?? flagKey, count])
   const subject: Split['subject'] = buckets.changesAnytime ? () => undefined : buckets.subject
-  for (const [index, division] of divisions.entries()) {
-    const next = curve === 'linear' && index > 0 ? divisions[index + 1] : undefined
-    const ranges = division.shares.map(({ variation }, place) => {
-      const end = Math.round(division.ends[place] as number)
+  for (const [index, allocation] of allocations.entries()) {
+    const next = curve === 'linear' && index > 0 ? allocations[index + 1] : undefined
+    const ranges = allocation.shares.map(({ variation }, place) => {
+      const end = Math.round(allocation.ends[place] as number)
       return { variation, end, endAfter: Math.round(next?.ends[place] ?? end) }
     })
-    const ramp = next && { fromMs: division.fromMs, toMs: next.fromMs }
+    const ramp = next && { fromMs: allocation.fromMs, toMs: next.fromMs }
     const split: Split = { subject, bucket: (text) => Math.floor(buckets.bucket(text)), bucketing, ranges, ramp }
-    for (const { evaluation } of division.shares) if (evaluation) splits.set(evaluation, split)
+    for (const { evaluation } of allocation.shares) if (evaluation) splits.set(evaluation, split)
   }
 }

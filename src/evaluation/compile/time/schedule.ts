@@ -5,7 +5,7 @@ import { type Compilation, CompileError, compilePart } from '../compilation.ts'
 import { parseInstant } from './instant.ts'
 
 /** The weights as bucket ranges, valid from one instant. */
-export interface Division<Share> {
+export interface Allocation<Share> {
   readonly fromMs: number
   /** The content of each range, in order. */
   readonly shares: readonly Share[]
@@ -21,35 +21,35 @@ function instantAfter(previousMs: number, at: string, path: string): number {
   return atMs
 }
 
-/** Returns the divisions of a rollout in chronological order. The first has no start. */
-export function compileDivisions<Share>(
+/** Returns the allocations of a rollout in chronological order. The first has no start. */
+export function compileAllocations<Share>(
   rollout: Rollout,
   compileShare: (weight: Weight, path: string) => Share,
-): Division<Share>[] {
+): Allocation<Share>[] {
   let lastMs = Number.NEGATIVE_INFINITY
-  const divisions = [compileDivision(rollout.weights, lastMs, '.weights', compileShare)]
+  const allocations = [compileAllocation(rollout.weights, lastMs, '.weights', compileShare)]
   for (const [index, { at, weights }] of (rollout.schedule ?? []).entries()) {
     const path = `.schedule[${index}]`
     lastMs = instantAfter(lastMs, at, `${path}.at`)
-    divisions.push(compileDivision(weights, lastMs, `${path}.weights`, compileShare))
+    allocations.push(compileAllocation(weights, lastMs, `${path}.weights`, compileShare))
   }
-  if (rollout.curve !== 'linear') return divisions
+  if (rollout.curve !== 'linear') return allocations
   // A ramp moves the end of each range to that of the next step, so all steps need the same ranges.
   const ranges = (rollout.schedule ?? []).map(({ weights }) => JSON.stringify(weights.map((one) => one.variation)))
   const other = ranges.findIndex((names) => names !== ranges[0])
-  if (other < 0) return divisions
+  if (other < 0) return allocations
   throw new CompileError(
     'must have the same variations in the same order as the first step, because the curve is linear',
     `.schedule[${other}].weights`,
   )
 }
 
-function compileDivision<Share>(
+function compileAllocation<Share>(
   weights: readonly Weight[],
   fromMs: number,
   path: string,
   compileShare: (weight: Weight, path: string) => Share,
-): Division<Share> {
+): Allocation<Share> {
   let sum = 0
   const ends = weights.map(({ weight }) => {
     sum = toTenths(sum + weight)
@@ -65,10 +65,10 @@ function toTenths(weight: number): number {
   return Math.round(weight * 10) / 10
 }
 
-/** Returns the index of the division at `nowMs`. */
-export function divisionAt(divisions: readonly Division<unknown>[], nowMs: number): number {
-  let index = divisions.length - 1
-  while (index > 0 && (divisions[index] as Division<unknown>).fromMs > nowMs) index--
+/** Returns the index of the allocation at `nowMs`. */
+export function allocationAt(allocations: readonly Allocation<unknown>[], nowMs: number): number {
+  let index = allocations.length - 1
+  while (index > 0 && (allocations[index] as Allocation<unknown>).fromMs > nowMs) index--
   return index
 }
 
@@ -77,25 +77,29 @@ export function divisionAt(divisions: readonly Division<unknown>[], nowMs: numbe
  * steps. Before the first step, nothing moves.
  */
 export function shareAt(
-  division: Division<unknown>,
-  next: Division<unknown> | undefined,
+  allocation: Allocation<unknown>,
+  next: Allocation<unknown> | undefined,
   bucket: number,
   nowMs: number,
 ): number {
-  const { ends, fromMs } = division
+  const { ends, fromMs } = allocation
   const progress = next && fromMs !== Number.NEGATIVE_INFINITY ? (nowMs - fromMs) / (next.fromMs - fromMs) : 0
   const last = ends.length - 1
   for (let i = 0; i < last; i++) {
     const end = ends[i] as number
-    const moved = progress === 0 ? end : end + (((next as Division<unknown>).ends[i] as number) - end) * progress
+    const moved = progress === 0 ? end : end + (((next as Allocation<unknown>).ends[i] as number) - end) * progress
     if (bucket < moved) return i
   }
   return last
 }
 
 /** Returns the current ends of the ranges. Before `next`, a linear ramp interpolates and rounds them to buckets. */
-export function endsAt<T>(division: Division<T>, next: Division<T> | undefined, nowMs: number): readonly number[] {
-  const { fromMs, ends } = division
+export function endsAt<T>(
+  allocation: Allocation<T>,
+  next: Allocation<T> | undefined,
+  nowMs: number,
+): readonly number[] {
+  const { fromMs, ends } = allocation
   if (!next || fromMs === Number.NEGATIVE_INFINITY) return ends
   const progress = (nowMs - fromMs) / (next.fromMs - fromMs)
   return ends.map((end, place) => Math.round(end + ((next.ends[place] as number) - end) * progress))
@@ -105,11 +109,11 @@ export function endsAt<T>(division: Division<T>, next: Division<T> | undefined, 
  * Returns the current weights of a rollout, including its schedule and curve. Throws CompileError if they are invalid.
  */
 export function weightsInForce(rollout: Rollout, nowMs: number): Weight[] {
-  const divisions = compileDivisions(rollout, ({ variation }) => variation)
-  const index = divisionAt(divisions, nowMs)
-  const division = divisions[index] as Division<string>
-  const ends = endsAt(division, rollout.curve === 'linear' ? divisions[index + 1] : undefined, nowMs)
-  return division.shares.map((variation, place) => ({
+  const allocations = compileAllocations(rollout, ({ variation }) => variation)
+  const index = allocationAt(allocations, nowMs)
+  const allocation = allocations[index] as Allocation<string>
+  const ends = endsAt(allocation, rollout.curve === 'linear' ? allocations[index + 1] : undefined, nowMs)
+  return allocation.shares.map((variation, place) => ({
     variation,
     weight: toTenths((ends[place] as number) - (ends[place - 1] ?? 0)),
   }))

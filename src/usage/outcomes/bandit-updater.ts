@@ -18,7 +18,7 @@ const unitsMs: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 
  * Computes the new weights of a rollout after each time slice. All nodes get the same result, and take turns to write
  * it, by rank.
  */
-export class BanditKeeper {
+export class BanditUpdater {
   readonly #outcomes: Pick<OutcomeTracker, 'bandit'>
   /** Maps comparisons to the end of the last evaluated slice. */
   readonly #settled = new Map<string, number>()

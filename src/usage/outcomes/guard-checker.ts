@@ -23,7 +23,7 @@ export interface KnownGuard {
 /**
  * Checks the guards of rollouts and returns the necessary changes. All nodes check, and take turns to write, by rank.
  */
-export class GuardKeeper {
+export class GuardChecker {
   readonly #outcomes: Pick<OutcomeTracker, 'guards'>
   /** Maps comparisons to the time at which one of their guards was triggered. */
   readonly #firing = new Map<string, number>()

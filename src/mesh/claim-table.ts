@@ -10,7 +10,7 @@ interface Claim {
  * Determines the first claim per name. The numbers of a name increase, so a number that is not greater than the last
  * one was already claimed.
  */
-export class ClaimBook {
+export class ClaimTable {
   readonly #last = new Map<string, Claim>()
   readonly #rememberedMax: number
 

@@ -8,7 +8,7 @@ const width = 3
 const bucketPlaces = 2 ** 14
 
 /** A served subject, or a subject with an event, under certain weights. */
-export interface Sighting {
+export interface Observation {
   readonly key: SubjectKey
   /** Index of the stratum. */
   readonly stratum: number
@@ -18,14 +18,14 @@ export interface Sighting {
 }
 
 /** Receives the subjects of a level that leave the sample, in the order of time. */
-export type OnRemoved = (removed: readonly Sighting[], level: number) => void
+export type OnRemoved = (removed: readonly Observation[], level: number) => void
 
 /**
- * Sightings of subjects, one per subject and stratum. Above `sizeMax`, the set keeps a random sample of the subjects:
+ * Observations of subjects, one per subject and stratum. Above `sizeMax`, the set keeps a random sample of subjects:
  * those whose hash starts with `level` zero bits (adaptive sampling: Wegman; Flajolet 1990). The set is a join, so
- * nodes that exchange their sightings in any order get the same sample.
+ * nodes that exchange their observations in any order get the same sample.
  */
-export class Sightings {
+export class Observations {
   readonly #rows = new SubjectRows(width)
   readonly #sizeMax: number
   readonly #onRemoved: OnRemoved
@@ -45,7 +45,7 @@ export class Sightings {
   }
 
   /** Keeps the earliest time. Returns false if the subject is not in the sample. */
-  add({ key, stratum, bucket, at }: Sighting): boolean {
+  add({ key, stratum, bucket, at }: Observation): boolean {
     if (levelOf(key) < this.#level) return false
     const tag = stratum * bucketPlaces + bucket
     let row = this.#rows.find(key)
@@ -62,16 +62,16 @@ export class Sightings {
     return this.#rows.find(key) >= 0
   }
 
-  *of(key: SubjectKey): Generator<Sighting> {
+  *of(key: SubjectKey): Generator<Observation> {
     for (let row = this.#rows.find(key); row >= 0; row = this.#rows.find(key, row)) yield this.#read(row)
   }
 
-  all(): Sighting[] {
+  all(): Observation[] {
     return this.#rows.all().map((row) => this.#read(row))
   }
 
-  /** Returns the sightings in chronological order, which is the same on all nodes. */
-  inOrder(): Sighting[] {
+  /** Returns the observations in chronological order, which is the same on all nodes. */
+  inOrder(): Observation[] {
     return sorted(this.all())
   }
 
@@ -85,7 +85,7 @@ export class Sightings {
     }
   }
 
-  #read(row: number): Sighting {
+  #read(row: number): Observation {
     const tag = this.#rows.tagAt(row)
     return {
       key: this.#rows.keyAt(row),
@@ -96,6 +96,6 @@ export class Sightings {
   }
 }
 
-function sorted(sightings: Sighting[]): Sighting[] {
-  return sightings.sort((a, b) => a.at - b.at || a.key - b.key || a.bucket - b.bucket)
+function sorted(observations: Observation[]): Observation[] {
+  return observations.sort((a, b) => a.at - b.at || a.key - b.key || a.bucket - b.bucket)
 }

@@ -11,12 +11,12 @@ import { affects, segmentsUsedBy } from './protected-effects.ts'
 import type { UnseenMerge } from './unseen-merges.ts'
 
 /** A flag that serves a change without approval. */
-export interface UnknowingChange extends UnseenMerge {
+export interface UnapprovedChange extends UnseenMerge {
   /** The changed segment, if the change is not that of the flag. */
   readonly segment?: string
 }
 
-export interface UnknowingChangesParts extends Pick<Catalog, 'freezes' | 'log' | 'protections' | 'ruleset'> {
+export interface UnapprovedChangesParts extends Pick<Catalog, 'freezes' | 'log' | 'protections' | 'ruleset'> {
   /** Id of this node. */
   readonly nodeId: string
 }
@@ -47,11 +47,11 @@ const searchedEntriesMax = 10
  * protected. It did not know this, or that the environment uses the segment. Nodes cannot reject the change afterwards,
  * because they would diverge. Yields after each flag, because reading the definitions of thousands takes seconds.
  */
-export function* unknowingChanges(
-  parts: UnknowingChangesParts,
+export function* unapprovedChanges(
+  parts: UnapprovedChangesParts,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,
-): Generator<undefined, readonly UnknowingChange[]> {
-  const found: UnknowingChange[] = []
+): Generator<undefined, readonly UnapprovedChange[]> {
+  const found: UnapprovedChange[] = []
   for (const [namespace, { flags, segments }] of namespaces) {
     const rules = rulesOf(parts, namespace)
     if (rules.length === 0) continue
@@ -72,7 +72,7 @@ export function* unknowingChanges(
   return found
 }
 
-function rulesOf({ protections, freezes }: UnknowingChangesParts, namespace: string): readonly Rule[] {
+function rulesOf({ protections, freezes }: UnapprovedChangesParts, namespace: string): readonly Rule[] {
   return [
     ...protections.of(namespace).map(({ environment, createdAt }) => {
       return { environment, sinceMs: Date.parse(createdAt) }
@@ -85,7 +85,7 @@ function rulesOf({ protections, freezes }: UnknowingChangesParts, namespace: str
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
 function unapprovedIn(
-  { log }: UnknowingChangesParts,
+  { log }: UnapprovedChangesParts,
   { kind, namespace, key }: Resource,
   version: string | null,
   rules: readonly Rule[],
@@ -114,12 +114,12 @@ function unapprovedIn(
 
 /** Returns each changed segment that an environment serves without approval, with the first flag that uses it. */
 function* servedSegments(
-  parts: UnknowingChangesParts,
+  parts: UnapprovedChangesParts,
   { namespace, environment }: Place,
   writes: ReadonlyMap<string, Unapproved>,
-): Generator<undefined, readonly UnknowingChange[]> {
+): Generator<undefined, readonly UnapprovedChange[]> {
   const { ruleset, log, nodeId } = parts
-  const found = new Map<string, UnknowingChange>()
+  const found = new Map<string, UnapprovedChange>()
   const usedBy = (flag: unknown) =>
     segmentsUsedBy(ruleset, isObject(flag) ? [flag as unknown as FlagDefinition] : [], namespace, environment)
   for (const flag of ruleset.flags(namespace)) {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Sightings } from '../../../src/usage/outcomes/sightings.ts'
+import { Observations } from '../../../src/usage/outcomes/observations.ts'
 import { keyOf, levelOf, type SubjectKey, subjectHash } from '../../../src/usage/outcomes/subject-hash.ts'
 import vectors from '../../vectors/stats.json' with { type: 'json' }
 
@@ -35,13 +35,13 @@ interface Case {
 const cases = vectors.cases.filter(({ fn }) => fn === 'subjectSample') as unknown as Case[]
 
 /** Adds a subject. The sample keeps the earliest time, so 0 stands for a converted subject and 1 for others. */
-function add(sample: Sightings, key: SubjectKey, converted: number): void {
+function add(sample: Observations, key: SubjectKey, converted: number): void {
   sample.add({ key, stratum: 0, bucket: 0, at: 1 - converted })
 }
 
-function merge(sample: Sightings, other: Sightings): void {
+function merge(sample: Observations, other: Observations): void {
   sample.raise(other.level)
-  for (const sighting of other.all()) sample.add(sighting)
+  for (const observation of other.all()) sample.add(observation)
 }
 
 function hashOf(experiment: string, subject: string): string {
@@ -54,7 +54,7 @@ function subjectOf(experiment: string, subject: string) {
 
 /** Creates both arms according to the cases: users 5, 102, ... are in both, and the others alternate. */
 function armsOf({ experiment, K }: Case['input'], [from, to]: readonly [number, number]) {
-  const arms = { control: new Sightings(K), variation: new Sightings(K) }
+  const arms = { control: new Observations(K), variation: new Observations(K) }
   for (let i = from; i < to; i++) {
     const key = subjectOf(experiment, `user-${i}`)
     const converted = Number(i % 20 === 3 || i % 10 === 0)
@@ -64,7 +64,7 @@ function armsOf({ experiment, K }: Case['input'], [from, to]: readonly [number, 
   return arms
 }
 
-function countsOf(sample: Sightings, other: Sightings): Omit<Counts, 'digest'> {
+function countsOf(sample: Observations, other: Observations): Omit<Counts, 'digest'> {
   const own = sample.all().filter(({ key }) => !other.has(key))
   const common = Math.max(sample.level, other.level)
   return {
@@ -77,12 +77,12 @@ function countsOf(sample: Sightings, other: Sightings): Omit<Counts, 'digest'> {
   }
 }
 
-function textOf(sample: Sightings): string {
+function textOf(sample: Observations): string {
   return JSON.stringify([sample.level, sample.inOrder()])
 }
 
-function joined(sizeMax: number, ...samples: Sightings[]): Sightings {
-  const sum = new Sightings(sizeMax)
+function joined(sizeMax: number, ...samples: Observations[]): Observations {
+  const sum = new Observations(sizeMax)
   for (const sample of samples) merge(sum, sample)
   return sum
 }
@@ -123,7 +123,7 @@ describe.each(cases)('$name', ({ input, expected }) => {
 
 const subjects = fc.array(fc.tuple(fc.nat(400), fc.nat(1)), { maxLength: 300 })
 const samples = subjects.map((rows) => {
-  const sample = new Sightings(16)
+  const sample = new Observations(16)
   for (const [id, converted] of rows) add(sample, subjectOf('property', `${id}`), converted)
   return sample
 })
@@ -141,7 +141,7 @@ test('merging is associative, commutative and idempotent', () => {
 })
 
 test('a subject counts once under the same weights, with the earliest time', () => {
-  const sample = new Sightings(16)
+  const sample = new Observations(16)
   const key = subjectOf('twice', 'user-1')
   for (const at of [30, 10, 20]) sample.add({ key, stratum: 0, bucket: 7, at })
   sample.add({ key, stratum: 1, bucket: 7, at: 40 })
