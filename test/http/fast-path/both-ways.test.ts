@@ -147,7 +147,7 @@ test.each(['http', 'https'])('responses are the same with and without node:http 
     )
     expect(others).toEqual([answers, answers])
   })
-  await fc.assert(property, { numRuns: 120 })
+  await fc.assert(property, { numRuns: 150 })
   const [counts, ...otherCounts] = await Promise.all([short, long, handlers].map(countsOf))
   expect(otherCounts).toEqual([counts, counts])
 })
