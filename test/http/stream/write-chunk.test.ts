@@ -37,6 +37,17 @@ test('clients of HTTP/1.1 and 1.0 receive small and large data in the order in w
   expect((await text(older)).split('\r\n\r\n')[1]).toBe(whole)
 })
 
+test('small data skips the stream of the connection, for which Node.js must provide the file descriptor', async () => {
+  const port = await serve(async (_request, response) => {
+    response.flushHeaders()
+    await new Promise(setImmediate)
+    const write = vi.spyOn(response.socket!, 'write')
+    writeChunk(response, Buffer.from('writes: '), '', ignore)
+    response.end(String(write.mock.calls.length))
+  })
+  expect(await text(await get(port))).toBe('writes: 0')
+})
+
 test('a client of HTTPS receives the data encrypted', async () => {
   const [cert, key] = ['cert', 'key'].map((kind) =>
     readFileSync(new URL(`../fixtures/first.${kind}.pem`, import.meta.url)),
