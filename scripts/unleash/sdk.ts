@@ -12,7 +12,7 @@ export interface NodeSdk {
   isEnabled(feature: string, context: UnleashContext): boolean
   getVariant(feature: string, context: UnleashContext): object
   once(event: 'synchronized' | 'changed', listener: () => void): void
-  on(event: 'changed' | 'warn', listener: () => void): void
+  on(event: 'changed' | 'unchanged' | 'warn', listener: () => void): void
   flushMetrics(): Promise<void>
   destroy(): void
 }

@@ -16,6 +16,12 @@ export function addWarning(reply: FastifyReply, ...warnings: readonly (string | 
   }
 }
 
+/** Returns the headers with a warning in ASCII before their own. */
+export function withFirstWarning(headers: Readonly<Record<string, string>>, warning: string): Record<string, string> {
+  const own = headers[warningHeader]
+  return { ...headers, [warningHeader]: own === undefined ? warning : `${warning}${separator}${own}` }
+}
+
 /** Runs a hook before the responses of all later routes that can write. Evaluations do not pay for it. */
 export function warnAfterWrites(app: App, warn: onSendHookHandler): void {
   app.addHook('onRoute', (route) => {

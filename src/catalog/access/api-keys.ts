@@ -96,7 +96,8 @@ interface KeyContent {
   readonly data: NewApiKey
 }
 
-const secretPattern = /^flags_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/
+/** The form of the secret of an API key, with its id. */
+export const secretPattern = /^flags_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/
 
 export function createApiKeys({ secrets, listeners, ...parts }: ApiKeysParts): ApiKeys {
   const keys = new RegisterTable<StoredKey, KeyContent>(parts, { kind: 'key', prefix: 'apikey', read: readKey })

@@ -2,11 +2,13 @@ import type { IncomingHttpHeaders, IncomingMessage, RequestListener, ServerRespo
 import { parse } from 'node:querystring'
 import { answerStalledMs, largeAnswerBytesMin } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Access } from '../access/access.ts'
 import type { Caller, Callers } from '../access/callers.ts'
-import { recall, secretOf, viewOf } from '../access/guard.ts'
+import { ignoresKeys, recall, secretOf, viewOf } from '../access/guard.ts'
 import { isQuiet } from '../access/rate-limit.ts'
 import { scopeOf } from '../access/scope.ts'
+import { withFirstWarning } from '../add-warning.ts'
 import type { Query } from '../query.ts'
 import type { RequestTimes } from '../request-times.ts'
 import type { Scope } from '../schemas.ts'
@@ -83,7 +85,11 @@ const urlCharactersMax = 200
 /** Maximum unread bytes of large answers. Beyond it, Fastify answers, with a limit per client. */
 const unreadBytesMax = 16 * 1024 * 1024
 
-const usualMediaTypes: readonly unknown[] = ['application/json', 'application/json; charset=utf-8']
+/** The spellings of common HTTP libraries. */
+const usualMediaTypes: readonly unknown[] = [
+  'application/json',
+  ...['; charset=utf-8', '; charset=UTF-8', ';charset=utf-8', ';charset=UTF-8'].map((end) => `application/json${end}`),
+]
 const emptyBody = Buffer.alloc(0)
 
 /**
@@ -163,8 +169,9 @@ export class Shortcuts {
     const { callers, isOutdated } = this.#parts
     if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
     const nowMs = nodeTime.wallMs()
-    // Fastify answers with the scope of the key.
-    if (!callers && secretOf({ headers }) !== undefined) return undefined
+    // An open node ignores a secret, such as the one that Unleash SDKs require. Fastify knows the scope of a real key.
+    const ignored = callers ? undefined : secretOf({ headers })
+    if (ignored !== undefined && secretPattern.test(ignored)) return undefined
     const credential = callers && recall(callers, headers, route.access, nowMs)
     if (callers && !(credential && isQuiet(credential, nowMs))) return undefined
     const caller = credential?.isConfined ? credential.caller : undefined
@@ -180,7 +187,7 @@ export class Shortcuts {
     if (!answer) return undefined
     credential?.window.use(nowMs)
     route.time(answer.json === null ? 304 : 200, (performance.now() - startedMs) / 1_000)
-    return answer
+    return ignored === undefined ? answer : { ...answer, headers: withFirstWarning(answer.headers, ignoresKeys) }
   }
 
   #send(answer: UsualAnswer, response: ServerResponse): void {

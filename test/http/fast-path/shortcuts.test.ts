@@ -102,6 +102,9 @@ const usual: readonly Asked[] = [
   { method: 'GET', url: '/flags/text/evaluate?namespace=b&user_id=1&tag=a&tag=b' },
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?userid=u' },
   { url: '/evaluate', body: { flagKey: 'shop/checkout', context: { userId: 'u' } } },
+  { url: one, headers: { 'content-type': 'application/json;charset=UTF-8' } },
+  { url: one, headers: { authorization: 'Bearer ignored', origin: 'https://shop.example' } },
+  { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?userid=u', headers: { 'x-api-key': 'ignored' } },
   { url: '/stream?namespace=b', body: { confirm: 'from-the-event' } },
 ]
 
@@ -119,6 +122,7 @@ const unusual: readonly Asked[] = [
   { url: `${one}/shop%2Fcheckout?namespace=` },
   { url: `${one}?environment=typo` },
   { url: `${one}?namespace=nothing` },
+  { url: one, headers: { 'x-api-key': `flags_${'0'.repeat(16)}_${'A'.repeat(43)}` } },
   { url: '/stream', body: { confirm: 7 } },
   { url: '/evaluate', body: { flagKey: 'none', default: 3 } },
   { url: '/evaluate', body: { flagKey: 'shop/checkout', oops: 1 } },
@@ -152,7 +156,11 @@ test('a known Unleash SDK that is up to date gets its response on the fast path,
   const shop = await createShop()
   const url = '/api/client/features'
   const first = await shop.send('GET', url)
-  const headers = { 'if-none-match': String(first.headers.etag), 'unleash-instanceid': 'billing-7' }
+  const headers = {
+    'if-none-match': String(first.headers.etag),
+    'unleash-instanceid': 'billing-7',
+    authorization: 'none',
+  }
   const { status, headers: wanted, text } = await shop.send('GET', url, undefined, headers)
   expect(status).toBe(304)
   const asked = { method: 'GET', url, headers } as const
