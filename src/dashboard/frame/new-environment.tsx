@@ -2,16 +2,13 @@ import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { firstSettings } from '../../evaluation/model/edits/copy-settings.ts'
 import { pathOf } from '../api/client.ts'
-import { Button } from '../parts/button.tsx'
-import { Dialog } from '../parts/dialog.tsx'
 import { SelectField, TextField } from '../parts/fields.tsx'
-import { Fault } from '../parts/states.tsx'
+import { FormDialog } from '../parts/form-dialog.tsx'
 import { chooseEnvironment, environments, flags } from '../state/scope.ts'
 import { changeFlags } from '../state/several.ts'
 import { show } from '../state/toast.ts'
 import { write } from '../state/writes.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import { texts } from '../texts.ts'
 
 const t = taskTexts.environment
 export const isNamingEnvironment = signal(false)
@@ -24,58 +21,39 @@ export function NewEnvironment() {
 function Naming() {
   const [name, setName] = useState('')
   const [from, setFrom] = useState('')
-  const [problem, setProblem] = useState<Error>()
   const close = () => {
     isNamingEnvironment.value = false
   }
   const wrong = faultOf(name)
-  async function create(event: Event): Promise<void> {
-    event.preventDefault()
-    try {
-      await write('', pathOf('environments', name), { method: 'PUT' })
-      const patches = Object.fromEntries(
-        [...flags.peek().values()].map((flag) => [flag.key, firstSettings(flag, from)]),
-      )
-      if (from === '' || flags.peek().size === 0) show({ text: t.done(name) })
-      else await changeFlags(patches, { environment: name, done: t.done(name) })
-      chooseEnvironment(name)
-      close()
-    } catch (error) {
-      setProblem(error as Error)
-    }
+  async function create(): Promise<void> {
+    await write('', pathOf('environments', name), { method: 'PUT' })
+    const patches = Object.fromEntries([...flags.peek().values()].map((flag) => [flag.key, firstSettings(flag, from)]))
+    if (from === '' || flags.peek().size === 0) show({ text: t.done(name) })
+    else await changeFlags(patches, { environment: name, done: t.done(name) })
+    chooseEnvironment(name)
+    close()
   }
   return (
-    <Dialog heading={t.create} onClose={close}>
-      <form class="form" onSubmit={create}>
-        <TextField
-          label={t.name}
-          required
-          value={name}
-          aria-invalid={wrong !== ''}
-          aria-describedby="environment-hint"
-          onText={(text) => setName(text.trim())}
-        >
-          <small id="environment-hint" class={wrong ? 'bad-t' : 'quiet'}>
-            {wrong || t.hint}
-          </small>
-        </TextField>
-        <SelectField label={t.start} value={from} onChoose={setFrom}>
-          <option value="">{t.allOff}</option>
-          {environments.value.map((one) => (
-            <option value={one}>{t.copyOf(one)}</option>
-          ))}
-        </SelectField>
-        {problem && <Fault problem={problem} />}
-        <footer>
-          <Button onClick={close}>
-            {texts.cancel} <kbd>Esc</kbd>
-          </Button>
-          <button type="submit" class="btn primary" disabled={wrong !== ''}>
-            {t.createNow}
-          </button>
-        </footer>
-      </form>
-    </Dialog>
+    <FormDialog heading={t.create} action={t.createNow} isInvalid={wrong !== ''} onSubmit={create} onClose={close}>
+      <TextField
+        label={t.name}
+        required
+        value={name}
+        aria-invalid={wrong !== ''}
+        aria-describedby="environment-hint"
+        onText={(text) => setName(text.trim())}
+      >
+        <small id="environment-hint" class={wrong ? 'bad-t' : 'quiet'}>
+          {wrong || t.hint}
+        </small>
+      </TextField>
+      <SelectField label={t.start} value={from} onChoose={setFrom}>
+        <option value="">{t.allOff}</option>
+        {environments.value.map((one) => (
+          <option value={one}>{t.copyOf(one)}</option>
+        ))}
+      </SelectField>
+    </FormDialog>
   )
 }
 
