@@ -39,6 +39,15 @@ export function StepList<Step extends { readonly at: string }>({ steps, onChange
   )
 }
 
+export function sortedByTime<Step extends { readonly at: string }>(steps: readonly Step[]): readonly Step[] {
+  return steps.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at))
+}
+
+/** Replaces the steps of the rollout in the draft. */
+export function setSchedule({ schedule: _, ...rollout }: Rollout, steps: readonly ScheduleStep[]): void {
+  setPart('fallthrough', { rollout: steps.length > 0 ? { ...rollout, schedule: sortedByTime(steps) } : rollout })
+}
+
 interface Step {
   readonly atMs: number
   /** In basis points. */
@@ -106,11 +115,7 @@ export function ScheduleCard({ flag, isNew }: { readonly flag: Flag; readonly is
   const steps = rollout?.schedule ?? []
   if (steps.length === 0 && !isNew) return null
   const shareOf = (weights: readonly Weight[]) => rolledOut(flag, { enabled: true, weights }) ?? 0
-  const set = (schedule: readonly ScheduleStep[]) => {
-    const { schedule: _, ...rest } = rollout ?? rolloutOf(flag)
-    const sorted = schedule.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at))
-    setPart('fallthrough', { rollout: sorted.length > 0 ? { ...rest, schedule: sorted } : rest })
-  }
+  const set = (next: readonly ScheduleStep[]) => setSchedule(rollout ?? rolloutOf(flag), next)
   return (
     <Card heading={t.heading} head={<span class="quiet ellipsis">{t.how}</span>}>
       <div class="body stack">

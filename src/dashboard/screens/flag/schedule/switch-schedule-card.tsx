@@ -6,7 +6,7 @@ import { SelectField, TextField } from '../../../parts/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
-import { StepList } from './schedule-card.tsx'
+import { StepList, sortedByTime } from './schedule-card.tsx'
 
 const t = taskTexts.switchSchedule
 
@@ -17,10 +17,7 @@ export function SwitchScheduleCard({ flag, isNew }: { readonly flag: Flag; reado
   const steps = settingsIn(flag, environment.value).switchSchedule
   if (steps.length === 0 && !isNew) return null
   const set = (next: readonly SwitchStep[]) =>
-    setPart(
-      'switchSchedule',
-      next.length > 0 ? next.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at)) : undefined,
-    )
+    setPart('switchSchedule', next.length > 0 ? sortedByTime(next) : undefined)
   return (
     <details class="card" open>
       <summary>{t.heading}</summary>

@@ -7,12 +7,11 @@ import { TextField } from '../../../parts/fields.tsx'
 import { percent } from '../../../parts/format.ts'
 import { Card } from '../../../parts/layout.tsx'
 import { PercentField } from '../../../parts/percent-field.tsx'
-import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { servedIn } from '../../../state/served.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 import { texts } from '../../../texts.ts'
-import { StepList } from './schedule-card.tsx'
+import { StepList, setSchedule } from './schedule-card.tsx'
 
 const t = texts.schedule
 
@@ -25,11 +24,7 @@ export function WeightsScheduleCard({ flag, isNew }: { readonly flag: Flag; read
       : { weights: allWeights(flag, servedIn(flag, environment.value, Date.now()).weights) }
   const steps = rollout.schedule ?? []
   if (steps.length === 0 && !isNew) return null
-  const set = (next: readonly ScheduleStep[]) => {
-    const { schedule: _, ...rest } = rollout
-    const schedule = next.toSorted((a, b) => Date.parse(a.at) - Date.parse(b.at))
-    setPart('fallthrough', { rollout: schedule.length > 0 ? { ...rest, schedule } : rest })
-  }
+  const set = (next: readonly ScheduleStep[]) => setSchedule(rollout, next)
   return (
     <Card heading={t.heading} head={<span class="quiet ellipsis">{t.how}</span>}>
       <div class="body stack">
