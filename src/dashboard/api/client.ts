@@ -58,7 +58,7 @@ export const refusedReason = signal('')
 
 export interface RefusedWrite {
   readonly path: string
-  readonly options: Options
+  readonly options: AskOptions
 }
 
 /** The code of a write that requires approval. The page proposes it, or offers to, so it shows no error. */
@@ -91,24 +91,33 @@ export interface Options {
   readonly reviewed?: readonly Fault[] | undefined
 }
 
+/**
+ * The place for the warnings of a response. A request with a method must name it, so that the type check finds a
+ * caller that has not decided.
+ */
+type WarningsPlace =
+  | 'toast' // They replace the warnings of the last write at the bottom of the page.
+  | 'caller' // The caller shows them. Those of the last write stay.
+  | 'none' // The request changes no data and has no warnings. Those of the last write stay.
+
+export type AskOptions = Options &
+  ({ readonly method?: never; readonly warnings?: never } | { readonly warnings: WarningsPlace })
+
 /** The warnings of the last write, until the user closes them. */
 export const writeWarnings = signal<readonly Fault[]>([])
-/** Requests that change no data, or whose screens show the warnings themselves. */
-const withOwnWarnings = /^\/(?:whatif|evaluate|sign-in|protections|keys$)/
 
 /**
  * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError
  * without a response.
  */
-export async function ask<T>(path: string, options: Options = {}): Promise<Answer<T>> {
+export async function ask<T>(path: string, options: AskOptions = {}): Promise<Answer<T>> {
   const response = await send(path, options)
   const text = await response.text()
   const body = (text === '' ? undefined : parseJson(text)) as T
   const answer = { status: response.status, body, headers: response.headers }
-  const { method = 'GET', query, reviewed = [] } = options
-  // 202 is a proposal.
-  if (method !== 'GET' && query?.dryRun !== 'true' && answer.status !== 202 && !withOwnWarnings.test(path)) {
-    const known = new Set(reviewed.map(({ message }) => message))
+  // 202 is a proposal, whose message includes the warnings.
+  if (options.warnings === 'toast' && answer.status !== 202) {
+    const known = new Set(options.reviewed?.map(({ message }) => message))
     writeWarnings.value = warningsOf(answer).filter(({ message }) => !known.has(message))
   }
   return answer
@@ -127,7 +136,7 @@ export async function get<T>(path: string, query?: Options['query']): Promise<T>
 }
 
 /** Returns the unread response, for streams. */
-export async function send(path: string, options: Options): Promise<Response> {
+export async function send(path: string, options: AskOptions): Promise<Response> {
   const { method = 'GET', query = {}, body, headers, signal, credentials = 'omit', keepalive } = options
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== '')
   const search = new URLSearchParams(given.map(([name, value]) => [name, String(value)]))

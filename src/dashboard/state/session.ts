@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { type Answer, apiKey, ask, isLockedOut, type Options, Problem } from '../api/client.ts'
+import { type Answer, type AskOptions, apiKey, ask, isLockedOut, Problem } from '../api/client.ts'
 import { root } from '../root.ts'
 import { patienceMs, retryMsMin, useKey } from './connection.ts'
 import { openLinkedScope } from './scope.ts'
@@ -47,7 +47,7 @@ export async function logIn(secret: string): Promise<void> {
   // Before the request, because the user may reload the page between the cookie and the next line.
   remembered.value = 'key'
   try {
-    await ask('/login', { method: 'POST', credentials: 'same-origin' })
+    await ask('/login', { method: 'POST', credentials: 'same-origin', warnings: 'toast' })
   } catch {
     // The key has no access, or the page is connected to another host. The login then lasts until a reload.
     // The user can already have logged in with another key.
@@ -71,7 +71,7 @@ export async function readProvider(): Promise<void> {
 }
 
 /** Repeats a request that got no response, because browsers cancel requests while the computer changes networks. */
-async function askPatiently<T>(path: string, options?: Options): Promise<Answer<T>> {
+async function askPatiently<T>(path: string, options?: AskOptions): Promise<Answer<T>> {
   let untilMs: number | undefined
   while (true) {
     try {
@@ -96,7 +96,7 @@ export async function signIn(prompt?: 'none' | 'login'): Promise<void> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))
   const body = { hash: toBase64Url(new Uint8Array(digest)), prompt }
   try {
-    const answer = await ask<{ url: string }>('/sign-in/begin', { method: 'POST', body })
+    const answer = await ask<{ url: string }>('/sign-in/begin', { method: 'POST', body, warnings: 'none' })
     const back = location.pathname + withoutSignIn(location.search)
     sessionStorage.setItem(pendingName, JSON.stringify({ secret, back } satisfies Pending))
     location.assign(answer.body.url)
@@ -134,7 +134,11 @@ async function finish(response: string, secret: string): Promise<void> {
   try {
     // Before the request, because the provider accepts the code only once.
     remembered.value = 'yes'
-    const { body } = await ask<Session>('/sign-in/finish', { method: 'POST', body: { response, secret } })
+    const { body } = await ask<Session>('/sign-in/finish', {
+      method: 'POST',
+      body: { response, secret },
+      warnings: 'none',
+    })
     keep(body)
   } catch (error) {
     remembered.value = ''
@@ -156,7 +160,7 @@ function keep({ token, renewal, expiresInSeconds }: Session): void {
 
 async function renew(renewal: string): Promise<void> {
   try {
-    const { body } = await ask<Session>('/sign-in/renew', { method: 'POST', body: { renewal } })
+    const { body } = await ask<Session>('/sign-in/renew', { method: 'POST', body: { renewal }, warnings: 'none' })
     keep(body)
     // The session had expired, for example while the computer slept.
     if (isLockedOut.peek()) void useKey(body.token)
@@ -170,7 +174,7 @@ async function renew(renewal: string): Promise<void> {
 /** Forgets the session of this tab. The provider may still know the browser. */
 export function signOut(): void {
   clearTimeout(renewing)
-  const options = { method: 'DELETE', credentials: 'same-origin', keepalive: true } as const
+  const options = { method: 'DELETE', credentials: 'same-origin', keepalive: true, warnings: 'toast' } as const
   if (remembered.peek() === 'key') void ask('/login', options).catch(() => {})
   remembered.value = ''
   isSignedIn.value = false

@@ -1,8 +1,13 @@
-import { test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { adminKey, createGuardedTestbed } from '../../http/access-keys.ts'
 import { createPeopleTestbed } from '../../http/signed-in.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { openPage } from './open-page.ts'
+
+/** Fails if the page repeats warnings that the screen shows itself. */
+function expectNoToast(): void {
+  expect(document.body.textContent).not.toContain('Saved with warnings')
+}
 
 test('a change with one click says what is probably wrong with the result', async () => {
   const node = await createTestbed()
@@ -22,6 +27,7 @@ test('the preview of an import names a mistake that many flags have once', async
   await page.enter('Or paste JSON or YAML', JSON.stringify({ flags }))
   await page.click('Preview changes')
   await page.text(/must be true to turn the flag on there, because new flags start off \(and 2 more\)/)
+  expectNoToast()
 })
 
 test('a new API key for an unknown environment has a warning next to its secret', async () => {
@@ -33,6 +39,7 @@ test('a new API key for an unknown environment has a warning next to its secret'
   await page.enter('Environments', 'prodction')
   await page.click('Create API key')
   await page.text(/No flag has the environment prodction, so the key receives the settings of default/)
+  expectNoToast()
 })
 
 test('the protection of an environment names other namespaces that it does not apply to', async () => {
@@ -42,6 +49,7 @@ test('the protection of an environment names other namespaces that it does not a
   const page = await openPage(node, '/ui/environments', adminKey)
   await page.enter('Approval for production', '1')
   await page.text(/This applies to the namespace default, and not to production in shop/)
+  expectNoToast()
 })
 
 test('an export with a restricted API key says what it lacks', async () => {

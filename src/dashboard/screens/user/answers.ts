@@ -44,6 +44,7 @@ export async function answersFor(
       method: 'POST',
       query: { ...place, explain: 'true' },
       body: { requests: batch.map((flagKey) => ({ flagKey, context })) },
+      warnings: 'none',
     })
     for (const [index, answer] of body.results.entries()) found.set(batch[index] as string, answer)
   }

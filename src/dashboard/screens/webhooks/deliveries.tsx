@@ -14,7 +14,7 @@ const t = texts.webhooks
 /** Sends a message to the receiver, and shows its response. */
 export async function send(path: string): Promise<void> {
   try {
-    const { body } = await ask<SendAnswer>(path, { method: 'POST' })
+    const { body } = await ask<SendAnswer>(path, { method: 'POST', warnings: 'toast' })
     show({ text: t.tested(body), isBad: !body.delivered })
   } catch (error) {
     showProblem(error)
