@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { PageMesh } from '../../support/page/page-mesh.ts'
 import { hasBrowser, test } from './in-browser.ts'
 
@@ -7,6 +7,7 @@ let mesh: PageMesh
 beforeAll(async () => {
   if (hasBrowser) mesh = await PageMesh.start(3)
 })
+afterEach(() => mesh?.closeTabs())
 afterAll(() => mesh?.stop())
 
 test('a tab continues at another node when its node stops, with its unsaved changes and its key', async () => {

@@ -22,6 +22,14 @@ interface MeshSettings {
   readonly ports?: readonly number[]
 }
 
+let isPageBuilt = false
+
+/** Builds the page if its sources have changed. Checks once per process, because the check reads all sources. */
+function buildPage(): void {
+  if (!isPageBuilt) execFileSync(process.execPath, [join(import.meta.dirname, '../../../scripts/build.mjs'), 'page'])
+  isPageBuilt = true
+}
+
 /** Real nodes and a browser that opens their dashboards. */
 export class PageMesh {
   readonly nodes: NodeProcess[] = []
@@ -40,8 +48,7 @@ export class PageMesh {
 
   /** Starts `count` nodes. With an admin key, they require API keys. */
   static async start(count: number, adminKey?: string, { env = {}, ports = [] }: MeshSettings = {}): Promise<PageMesh> {
-    // Does nothing if the page is already built.
-    execFileSync(process.execPath, [join(import.meta.dirname, '../../../scripts/build.mjs'), 'page'])
+    buildPage()
     const mesh = new PageMesh(await startBrowser(), adminKey, env)
     const start = (_: unknown, index: number) => mesh.#startNode(index, String(ports[index] ?? 0))
     mesh.nodes.push(...(await Promise.all(Array.from({ length: count }, start))))
