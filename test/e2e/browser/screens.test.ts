@@ -1,5 +1,6 @@
-import type { Page } from 'playwright-core'
+import type { Page, Request } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { untilTrue } from '../../support/cluster/until.ts'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { PageMesh, phone } from '../../support/page/page-mesh.ts'
 import { manyFlags } from '../../support/page/shop.ts'
@@ -42,21 +43,40 @@ const screens = [
   '/ui/import',
 ]
 
-/** Opens a page with all of its forms, and waits until it has loaded all data. */
-async function openScreen(page: Page, path: string): Promise<void> {
-  await page.goto(mesh.node(0).url + path)
+/** Waits until the screen has loaded all data, and opens all of its forms. */
+async function unfold(page: Page): Promise<void> {
   await page.locator('h1, .empty').first().waitFor()
   await page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' })
   await page.evaluate('for (const part of document.querySelectorAll("details")) part.open = true')
 }
 
+const connected = (page: Page) => page.getByText('1 of 1 nodes in sync').waitFor({ state: 'attached' })
+
+/** Opens a screen as a link does, which takes a fraction of the processor time of a reload. */
+async function navigate(page: Page, path: string): Promise<void> {
+  const requests = new Set<Request>()
+  const add = (request: Request) => requests.add(request)
+  const remove = (request: Request) => requests.delete(request)
+  page.on('request', add).on('requestfinished', remove).on('requestfailed', remove)
+  // The page renders the screen before the first frame, and sends its requests before the second one.
+  await page.evaluate(`new Promise((resolve) => {
+    history.pushState(null, '', ${JSON.stringify(path)})
+    dispatchEvent(new PopStateEvent('popstate'))
+    requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(resolve)))
+  })`)
+  await untilTrue(`${path} has its answers`, () => requests.size === 0)
+  page.off('request', add).off('requestfinished', remove).off('requestfailed', remove)
+}
+
 test('axe finds no fault on any screen of a small laptop, in light and dark mode', async () => {
   const page = await mesh.open(0, '/', { viewport: { width: 1280, height: 800 } })
+  await connected(page)
   const cut = `[...document.querySelectorAll('th, td:has(> .badge:only-child)')]
     .filter((cell) => cell.scrollWidth > cell.clientWidth && !cell.querySelector('.sr'))
     .map((cell) => cell.textContent)`
   for (const path of screens) {
-    await openScreen(page, path)
+    await navigate(page, path)
+    await unfold(page)
     // Column headings and badges are shown in full.
     expect([path, await page.evaluate(cut)]).toEqual([path, []])
     await page.emulateMedia({ colorScheme: 'light' })
@@ -70,28 +90,35 @@ test('axe finds no fault on any screen of a small laptop, in light and dark mode
 test('a phone shows every screen without scrolling sideways', async () => {
   const page = await mesh.open(0, '/', phone)
   for (const path of screens) {
-    await openScreen(page, path)
+    // Each screen must also work as the first one of a tab, when the page has no data yet.
+    await page.goto(mesh.node(0).url + path)
+    await unfold(page)
     const widths =
       '[document.documentElement, document.querySelector("main")].map((one) => one.scrollWidth - one.clientWidth)'
     expect([path, await page.evaluate(widths)]).toEqual([path, [0, 0]])
     expect([path, await accessibilityFaults(page)]).toEqual([path, []])
   }
+  expect(page.faults).toEqual([])
 })
 
 test('a phone shows dialogs without scrolling sideways', async () => {
   const page = await mesh.open(0, '/', phone)
+  await connected(page)
   const check = async (path: string, button?: string) => {
-    await page.goto(mesh.node(0).url + path)
+    // The page reads the environment from the URL only when it loads.
+    await (path.includes('env=') ? page.goto(mesh.node(0).url + path) : navigate(page, path))
     if (button !== undefined) await page.getByRole('button', { name: button }).first().click()
     const hidden = await page.getByRole('dialog').evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)
     expect([path, hidden]).toEqual([path, 0])
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
   }
   await check('/ui/segments/beta-testers')
   await check('/', 'New flag')
-  await check('/ui/flags/new-checkout/experiment?env=staging', 'Add guard')
   await check('/ui/environments', 'New environment')
   await check('/ui/keys', 'Create API key')
   await check('/ui/webhooks', 'New webhook')
+  await check('/ui/flags/new-checkout/experiment?env=staging', 'Add guard')
 })
 
 test('a phone shows New flag in the first line, and the other actions in a menu', async () => {
