@@ -1,6 +1,5 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { adminKey, createGuardedTestbed } from '../http/access-keys.ts'
 import { createTestbed, type Testbed } from '../http/testbed.ts'
@@ -116,17 +115,6 @@ test('P3: Flags-Min-Version is about the namespace that the header names', async
   expect(elsewhere.headers).toMatchObject({ 'flags-stale': 'true' })
   const native = await bed.send('GET', '/flags?namespace=shop', undefined, { 'flags-min-version': `x=${version}` })
   expect(native.headers).not.toHaveProperty('flags-stale')
-})
-
-test('a body with Content-Encoding is rejected for that reason', async () => {
-  const { send } = await createTestbed()
-  const body = gzipSync(JSON.stringify({ key: 'f' }))
-  for (const path of ['/flags', `${one}f`]) {
-    const answer = await send('POST', path, body, { 'content-encoding': 'gzip' })
-    expect([path, answer.status]).toEqual([path, 415])
-    expect(answer.text).toContain('Content-Encoding')
-  }
-  expect((await send('POST', '/flags', { key: 'f' }, { 'content-encoding': 'identity' })).status).toBe(201)
 })
 
 const split = {
@@ -270,6 +258,7 @@ test('P8: the admin key has no limit unless one is set for it', async () => {
 })
 
 test.each([
+  ['DELETE', '/api/v1/flags', 'GET, HEAD, PATCH, POST'],
   ['QUERY', '/flags', 'GET, HEAD, PATCH, POST'],
   ['PROPFIND', '/flags/a/rollout', 'POST'],
   ['TRACE', '/ofrep/v1/evaluate/flags/a/b', 'POST'],
@@ -281,8 +270,8 @@ test.each([
     `${method} ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}`,
   )
   expect(answer.split('\r\n')[0]).toBe('HTTP/1.1 405 Method Not Allowed')
-  expect(answer.toLowerCase()).toContain(`\r\nallow: ${allow.toLowerCase()}\r\n`)
-  expect(answer).toContain('METHOD_NOT_ALLOWED')
+  expect(/\r\nallow: (.*)\r\n/i.exec(answer)?.[1]).toBe(allow)
+  expect(answer).toContain('"code":"METHOD_NOT_ALLOWED"')
 })
 
 test('an invalid method is rejected, and an unknown path returns 404 for every method', async () => {

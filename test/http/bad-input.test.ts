@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { Problem } from '../../src/http/server/problem.ts'
 import { createTestbed } from './testbed.ts'
@@ -187,23 +188,20 @@ test('a body that is compressed or not UTF-8 gets 415 with an explanation', asyn
     [{ 'content-type': `${json};charset="ISO-8859-1"` }, 415, 'UTF-8'],
     [{ 'content-encoding': 'Identity', 'content-type': `${json}; charset=UTF-8` }, 201],
     [{ 'content-type': `${json}; charset="utf-8"; x=y` }, 409],
+    [{ 'content-encoding': 'identity' }, 409],
   ]
   for (const [headers, status, detail] of rows) {
     const answer = await send('POST', '/flags', body, headers)
     expect([headers, answer.status]).toEqual([headers, status])
     if (detail) expect((answer.json as Problem).detail).toContain(detail)
   }
+  for (const path of ['/flags', '/ofrep/v1/evaluate/flags/a']) {
+    const { status, text } = await send('POST', path, gzipSync(body), { 'content-encoding': 'gzip' })
+    expect([path, status, text]).toEqual([path, 415, expect.stringContaining('Content-Encoding')])
+  }
   // UTF-16 is recognized without a byte order mark, so the flag exists.
   expect((await send('POST', '/flags', Buffer.from(body, 'utf16le'))).status).toBe(409)
   expect(catalog.ruleset.size().flags).toBe(1)
-})
-
-test('a method that a path does not take gets 405 and what it takes', async () => {
-  const { send } = await createTestbed()
-  const answer = await send('DELETE', '/api/v1/flags')
-  expect(answer.status).toBe(405)
-  expect(answer.json).toMatchObject({ code: 'METHOD_NOT_ALLOWED' })
-  expect(answer.headers.allow).toBe('GET, HEAD, PATCH, POST')
 })
 
 test('keys that every object inherits are keys like any other', async () => {
