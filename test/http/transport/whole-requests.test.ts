@@ -21,7 +21,7 @@ interface Wire {
 }
 
 /** Starts a server that echoes the body, and answers everything but `/slow` without `node:http` if it can. */
-async function startServer(echo: (body: string) => string = (body) => body): Promise<Wire> {
+async function startServer(echo = (body: string) => body, slowEnds = Promise.resolve()): Promise<Wire> {
   const ways: string[] = []
   const noticed: string[] = []
   const answerWhole: AnswerWhole = ({ url, body }) => {
@@ -40,6 +40,7 @@ async function startServer(echo: (body: string) => string = (body) => body): Pro
     async (request, response) => {
       ways.push('http')
       const pieces = await request.toArray().catch(() => [])
+      if (request.url === '/slow') await slowEnds
       const text = echo(Buffer.concat(pieces).toString())
       response.writeHead(200, { 'content-length': Buffer.byteLength(text) }).end(text)
     },
@@ -111,13 +112,19 @@ test('a request whose headers or body arrive in pieces takes the short way', asy
 })
 
 test('pipelined requests are answered in their order', async () => {
-  const { open } = await startServer()
+  const slowEnds = Promise.withResolvers<void>()
+  const { ways, open } = await startServer(undefined, slowEnds.promise)
   const client = open()
   let heard = await client.ask(post('0'))
   client.on('data', (text) => {
     heard += text
   })
-  for (let i = 1; i < 20; i++) client.write(post(String.fromCharCode(96 + i), i % 3 === 0 ? '/slow' : '/'))
+  // The second request arrives on its own, while the first one is in progress.
+  const answered = client.ask(post('a', '/slow'), post('b'))
+  await expect.poll(() => ways.length).toBe(3)
+  slowEnds.resolve()
+  await answered
+  for (let i = 3; i < 20; i++) client.write(post(String.fromCharCode(96 + i), i % 3 === 0 ? '/slow' : '/'))
   await expect.poll(() => heard.match(/(?<=\r\n\r\n)./g)?.join('')).toBe('0abcdefghijklmnopqrs')
 })
 
