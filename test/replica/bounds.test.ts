@@ -1,20 +1,16 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
 import { membersMax, rumorsMax } from '../../src/base/limits.ts'
 import { seededRandom } from '../../src/base/random.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import type { Announcement, Rumor } from '../../src/replica/wire/wire-fields.ts'
 import { bytes } from '../simulator/workload.ts'
+import { collectGarbage } from '../support/collect-garbage.ts'
 import { BenchReplica } from './bench-replica.ts'
 import { packetOf } from './messages.ts'
 
 function address(i: number): string {
   return `10.${(i >> 16) & 255}.${(i >> 8) & 255}.${i & 255}:7946`
 }
-
-setFlagsFromString('--expose-gc')
-const collectGarbage: () => void = runInNewContext('gc')
 
 /** Returns the used heap in bytes after garbage collection. */
 function heapBytes(): number {

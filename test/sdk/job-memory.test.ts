@@ -1,12 +1,8 @@
 import { setImmediate } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
+import { collectGarbage } from '../support/collect-garbage.ts'
 import { scriptedNode, streamOf } from './scripted-node.ts'
 import { connect } from './testbed.ts'
-
-setFlagsFromString('--expose-gc')
-const collect = runInNewContext('gc') as () => void
 
 const weights = ['on', 'off'].map((variation) => ({ variation, weight: 5_000 }))
 const experiment = { control: 'off', events: [{ name: 'buy', kind: 'conversion', better: 'up' }] }
@@ -25,7 +21,7 @@ const flag = {
 /** Bytes after a garbage collection. */
 async function memoryBytes(): Promise<number> {
   await setImmediate()
-  collect()
+  collectGarbage()
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
 }

@@ -1,7 +1,6 @@
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
 import { findMallocTrim } from '../../src/storage/freed-memory.ts'
+import { collectGarbage } from '../support/collect-garbage.ts'
 
 const megabyte = 1024 * 1024
 const { header } = process.report.getReport() as { header: { glibcVersionRuntime?: string } }
@@ -12,9 +11,7 @@ test.runIf(header.glibcVersionRuntime)('gaps between blocks in use return to the
   let blocks = Array.from({ length: 4_000 }, () => new Uint8Array(32 * 1024).fill(1))
   const kept = blocks.filter((_, i) => i % 100 === 99)
   blocks = []
-  setFlagsFromString('--expose-gc')
-  runInNewContext('gc')()
-  setFlagsFromString('--no-expose-gc')
+  collectGarbage()
   const before = process.memoryUsage.rss()
   // V8 frees the blocks in another thread, which can continue after the collection.
   const returned = () => {

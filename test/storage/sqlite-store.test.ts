@@ -6,8 +6,6 @@ import { join } from 'node:path'
 import { createInterface, type Interface } from 'node:readline'
 import { DatabaseSync } from 'node:sqlite'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { recordPageBytes, registersAtOnceMax } from '../../src/base/limits.ts'
 import { packHashes } from '../../src/crdt/record-hashes.ts'
@@ -15,6 +13,7 @@ import type { Request } from '../../src/storage/protocol.ts'
 import { packRecords } from '../../src/storage/record-page.ts'
 import { SqliteStore } from '../../src/storage/sqlite-store.ts'
 import { StorageThread } from '../../src/storage/storage-thread.ts'
+import { collectGarbage } from '../support/collect-garbage.ts'
 import { notesAt, plain, recordOf } from './records.ts'
 import { acceptRegisterStore } from './register-store.acceptance.ts'
 import { sharedThread } from './shared-thread.ts'
@@ -249,11 +248,9 @@ test('a store does not keep the loaded records in memory', async () => {
   await storeWith(directory, 1)
   const store = new SqliteStore(directory, null, thread)
   const loaded = await store.load().then(({ records }) => new WeakRef(records))
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   // A WeakRef keeps its target alive until the end of the current turn.
   await nextTurn()
-  collect()
+  collectGarbage()
   expect(loaded.deref()).toBeUndefined()
   await store.close()
 })
