@@ -36,7 +36,7 @@ const other = fc.constantFrom(
 const body = fc.letrec((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
-    fc.jsonValue({ noUnicodeString: false }),
+    fc.jsonValue({ stringUnit: anyCharacter }),
     word,
     fc.constantFrom(true, 'on', 'off', 0, 1e308),
     fc.array(tie('value'), { maxLength: 3 }),

@@ -11,6 +11,7 @@ import {
 } from '../../src/mesh/membership/swim-messages.ts'
 import { createSwimNode } from '../../src/mesh/membership/swim-node.ts'
 import { formatAddress, parseAddress } from '../../src/mesh/transport/address.ts'
+import { anyCharacter } from '../base/any-character.ts'
 
 const update: SwimUpdate = {
   host: '10.0.0.1:7946',
@@ -56,6 +57,17 @@ test('messages are packed in their order into as few datagrams as hold them, and
   )
 })
 
+/** Resembles `fc.webUrl()`, which builds the slow unit `binary` for its paths. */
+const webUrl = fc
+  .tuple(
+    fc.constantFrom('http', 'https'),
+    fc.webAuthority(),
+    fc.array(
+      fc.string({ unit: fc.oneof(fc.constantFrom(..."aZ09-._~!$&'()*+,;=:@"), anyCharacter.map(encodeURIComponent)) }),
+    ),
+  )
+  .map(([scheme, authority, segments]) => [`${scheme}://${authority}`, ...segments].join('/'))
+
 test('random bytes and mutations of real messages never throw, and only whole messages are decoded', () => {
   const real = encodeSwimMessage(swimTypes.update, update)
   const fields = fc.tuple(
@@ -63,7 +75,7 @@ test('random bytes and mutations of real messages never throw, and only whole me
     fc.oneof(fc.nat(3), fc.double(), fc.anything()),
     fc.oneof(fc.nat(), fc.double(), fc.bigInt().map(String)),
     fc.string(),
-    fc.webUrl(),
+    webUrl,
     fc.nat(2),
   )
   const hostile = fc.oneof(

@@ -2,6 +2,7 @@ import { inflateRawSync } from 'node:zlib'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createShortDeflate, shortCharactersMax } from '../../../src/catalog/audit-log/short-deflate.ts'
+import { anyCharacter } from '../../base/any-character.ts'
 
 const dictionary = new TextEncoder().encode('"variations":{"on":true,"off":false},"enabled":true,"rules":[]')
 const deflate = createShortDeflate(dictionary)
@@ -12,7 +13,7 @@ test('zlib restores every text', () => {
     maxLength: 13,
   })
   const text = fc.oneof(
-    fc.string({ unit: 'binary', maxLength: 500 }),
+    fc.string({ unit: anyCharacter, maxLength: 500 }),
     repetitive.map((parts) => parts.join('')),
   )
   fc.assert(fc.property(text, (one) => inflated(one) === one))
