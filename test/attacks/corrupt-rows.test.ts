@@ -1,6 +1,6 @@
-import { existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeEach, expect, test } from 'vitest'
 import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 
@@ -8,19 +8,25 @@ const pageBytes = 4096
 const flagCount = 150
 const keys = Array.from({ length: flagCount }, (_, i) => `flag-${String(i).padStart(3, '0')}`)
 
-let cluster: string
+const cluster = uniqueCluster()
+const intactDir = makeDirectory(afterAll)
 let dataDir: string
-let nodeId: string
 
-/** Stops a node whose flags are all in the database file. */
-beforeEach(async () => {
-  cluster = uniqueCluster()
-  dataDir = makeDirectory()
-  const node = await startNode({ dataDir, cluster })
+/** Leaves a directory whose flags are all in the database file. Returns the id of its node. */
+async function fillDirectory(): Promise<string> {
+  const node = await startNode({ dataDir: intactDir, cluster }, afterAll)
   const flags = keys.map((key) => ({ key, enabled: true, description: `what ${key} is for, in a few words` }))
   expect((await ask(node, 'POST', '/import', { flags, segments: [] }))?.status).toBe(200)
-  nodeId = (await meshOf(node)).self.id
+  const { self } = await meshOf(node)
   expect(await node.end('SIGTERM')).toBe(0)
+  return self.id
+}
+
+const nodeId = await fillDirectory()
+
+beforeEach(() => {
+  dataDir = makeDirectory()
+  cpSync(intactDir, dataDir, { recursive: true })
 })
 
 function change(damage: (bytes: Buffer) => void): void {

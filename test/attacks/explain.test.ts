@@ -1,11 +1,9 @@
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { answerBytesMax } from '../../src/base/limits.ts'
 import { ask } from '../support/cluster/api.ts'
-import type { NodeProcess } from '../support/cluster/launch.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { watchNode } from './watch-node.ts'
 
-const adminKey = 'an-admin-key-for-attacks'
 const small = { NODE_OPTIONS: '--max-old-space-size=160' }
 const inSegment = {
   key: 'f',
@@ -20,8 +18,9 @@ const lists = Array.from({ length: 10 }, (_, i) => ({
   values: Array.from({ length: 3_000 }, (_value, j) => `id-${i}-${j}-of-some-customer`),
 }))
 
+const node = await startNode({ dataDir: makeDirectory(afterAll), cluster: uniqueCluster(), env: small }, afterAll)
+
 test('hundreds of explanations stay small, because they omit long lists', async () => {
-  const node = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster(), env: small })
   expect((await ask(node, 'POST', '/segments', { key: 's', if: { any: lists } }))?.status).toBe(201)
   expect((await ask(node, 'POST', '/flags', inSegment))?.status).toBe(201)
   const watch = await watchNode(node)
@@ -47,25 +46,12 @@ test('hundreds of explanations stay small, because they omit long lists', async 
   await watch.stop()
 })
 
-test('a key that may only evaluate is not explained anything, since an explanation shows rules and segments', async () => {
-  const node = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster(), args: ['--admin-key', adminKey] })
-  await as(node, adminKey, 'POST', '/flags', { key: 'f' })
-  const made = await as(node, adminKey, 'POST', '/keys', { name: 'e', role: 'evaluate' })
-  const { secret } = (await made.json()) as { secret: string }
-  const body = { flagKey: 'f', context: {} }
-  expect((await as(node, secret, 'POST', '/evaluate', body)).status).toBe(200)
-  expect((await as(node, secret, 'POST', '/evaluate?explain=true', body)).status).toBe(403)
-  expect((await as(node, secret, 'POST', '/evaluate/batch?explain=true', { requests: [body] })).status).toBe(403)
-  expect((await as(node, adminKey, 'POST', '/evaluate?explain=true', body)).status).toBe(200)
-})
-
 test('a batch whose response would be too large evaluates what fits and reports an error for the rest', async () => {
-  const node = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster(), env: small })
   const variations = { on: 'x'.repeat(60_000), off: '' }
-  const flag = { key: 'f', type: 'string', variations, enabled: true, fallthrough: { variation: 'on' } }
+  const flag = { key: 'large', type: 'string', variations, enabled: true, fallthrough: { variation: 'on' } }
   expect((await ask(node, 'POST', '/flags', flag))?.status).toBe(201)
   const answer = await ask(node, 'POST', '/evaluate/batch', {
-    requests: Array.from({ length: 1_000 }, () => ({ flagKey: 'f' })),
+    requests: Array.from({ length: 1_000 }, () => ({ flagKey: 'large' })),
   })
   const results = answer?.body.results as { value?: string; code?: string; detail?: string }[]
   const bytesAround = JSON.stringify({ ...results[0], value: '' }).length
@@ -74,8 +60,3 @@ test('a batch whose response would be too large evaluates what fits and reports 
   )
   expect(results.at(-1)).toMatchObject({ code: 'LIMIT_EXCEEDED' })
 })
-
-function as(node: NodeProcess, key: string, method: string, path: string, body: unknown): Promise<Response> {
-  const headers = { 'content-type': 'application/json', 'x-api-key': key }
-  return fetch(node.url + path, { method, headers, body: JSON.stringify(body) })
-}

@@ -1,10 +1,10 @@
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { environmentsMax, evaluationStepsMax } from '../../src/base/limits.ts'
 import { ask } from '../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { watchNode } from './watch-node.ts'
 
-const start = () => startNode({ dataDir: makeDirectory(), cluster: uniqueCluster() })
+const node = await startNode({ dataDir: makeDirectory(afterAll), cluster: uniqueCluster() }, afterAll)
 const repeated = (segment: string, times: number) => Array.from({ length: times }, () => ({ segment }))
 const inSegment = (key: string, segment: string) => ({
   key,
@@ -14,7 +14,8 @@ const inSegment = (key: string, segment: string) => ({
 })
 
 test('segments that each name the next 900 times are decided once each: an evaluation ends, and the node lives', async () => {
-  const node = await start()
+  // This test stops its node.
+  const node = await startNode({ dataDir: makeDirectory(), cluster: uniqueCluster() })
   const watch = await watchNode(node)
   await ask(node, 'POST', '/segments', { key: 's0', if: { attribute: 'plan', op: 'eq', values: ['pro'] } })
   for (let i = 1; i <= 4; i++) {
@@ -32,7 +33,6 @@ test('segments that each name the next 900 times are decided once each: an evalu
 })
 
 test('flags with four references each, twelve levels deep, are evaluated once each', async () => {
-  const node = await start()
   const watch = await watchNode(node)
   for (let depth = 0; depth < 12; depth++) {
     for (let i = 0; i < 4; i++) {
@@ -47,7 +47,6 @@ test('flags with four references each, twelve levels deep, are evaluated once ea
 })
 
 test('a flag with too many steps, including its references, is rejected with the limit', async () => {
-  const node = await start()
   const values = Array.from({ length: 4_000 }, (_, i) => `part-${i}`)
   for (let i = 0; i < 3; i++) {
     const condition = { attribute: 'path', op: 'contains', values }
@@ -60,7 +59,6 @@ test('a flag with too many steps, including its references, is rejected with the
 })
 
 test('a flag with thousands of environments is rejected immediately', async () => {
-  const node = await start()
   const watch = await watchNode(node)
   const environments = Object.fromEntries(Array.from({ length: 3_000 }, (_, i) => [`e${i}`, {}]))
   const answer = await ask(node, 'PUT', '/flags/f', { environments })

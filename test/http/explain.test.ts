@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
 
 const rules = [{ id: 'de', if: { attribute: 'country', op: 'eq', values: ['DE'] }, serve: { variation: 'on' } }]
@@ -40,6 +41,17 @@ test('POST /evaluate explains where it is asked to, and answers the same', async
   expect(answer).toEqual(plain.json)
   expect(steps.length).toBeGreaterThan(1)
   expect((await send('POST', '/evaluate?explain=1', body)).status).toBe(400)
+})
+
+test('a key that may only evaluate gets no explanation, because it shows rules and segments', async () => {
+  const { as, makeKey } = await createGuardedTestbed()
+  await as(adminKey, 'POST', '/flags', { key: 'f' })
+  const secret = await makeKey({ role: 'evaluate' })
+  const body = { flagKey: 'f', context: {} }
+  expect((await as(secret, 'POST', '/evaluate', body)).status).toBe(200)
+  expect((await as(secret, 'POST', '/evaluate?explain=true', body)).status).toBe(403)
+  expect((await as(secret, 'POST', '/evaluate/batch?explain=true', { requests: [body] })).status).toBe(403)
+  expect((await as(adminKey, 'POST', '/evaluate?explain=true', body)).status).toBe(200)
 })
 
 test.each([
