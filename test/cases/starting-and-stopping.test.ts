@@ -70,14 +70,17 @@ test.each(['True', 'TRUE', '1', 'yes', 'On'])('63: FLAGS_INSECURE=%s is true', (
   expect(readConfig(['--host', '0.0.0.0'], { FLAGS_INSECURE: text }).host).toBe('0.0.0.0')
 })
 
-test.each(['SIGHUP', 'SIGTERM', 'SIGINT'] as const)(
-  '70: on %s a node drains, says goodbye and ends with 0',
-  async (signal) => {
-    const [stayer, leaver] = await startTwo([], ['--drain-ms', '200'])
-    expect(await leaver.end(signal)).toBe(0)
-    await saying(stayer, 'member left')
-  },
-)
+test('70: on SIGHUP, SIGTERM and SIGINT a node drains, says goodbye and ends with 0', async () => {
+  const cluster = uniqueCluster()
+  const stayer = await start({ cluster })
+  const goodbyes = () => stayer.log.filter(({ msg }) => msg === 'member left').length
+  for (const [i, signal] of (['SIGHUP', 'SIGTERM', 'SIGINT'] as const).entries()) {
+    const leaver = await start({ cluster, args: ['--drain-ms', '200'] })
+    await convergence([stayer, leaver])
+    expect([signal, await leaver.end(signal)]).toEqual([signal, 0])
+    await expect.poll(goodbyes, { message: signal }).toBe(i + 1)
+  }
+})
 
 test('the log names unresolved seeds, unresponsive seeds and nodes with another mesh key', async () => {
   const cluster = uniqueCluster()
