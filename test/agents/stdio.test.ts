@@ -1,17 +1,15 @@
 import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { expect, test } from 'vitest'
 import { createMeshToAsk } from '../cli/mesh-to-ask.ts'
 import { adminKey } from '../http/access-keys.ts'
+import { builtServer } from '../support/cluster/built-server.ts'
 import { type Agent, createAgent, protocols, transportTo } from './agent.ts'
-
-const program = join(import.meta.dirname, '../../src/main.ts')
 
 /** Starts `flags-mesh mcp` as an agent does. */
 async function start(agent: Agent, env: NodeJS.ProcessEnv, ...options: string[]): Promise<void> {
   const given = Object.entries({ ...process.env, ...env }).filter(([, value]) => value !== undefined)
-  const parameters = { command: process.execPath, args: [program, 'mcp', ...options], stderr: 'ignore' as const }
+  const parameters = { command: process.execPath, args: [builtServer, 'mcp', ...options], stderr: 'ignore' as const }
   await agent.client.connect(
     new StdioClientTransport({ ...parameters, env: Object.fromEntries(given) as Record<string, string> }),
   )

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process'
-import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { adminKey } from '../http/access-keys.ts'
+import { builtServer } from '../support/cluster/built-server.ts'
 import { createNodeToAsk } from './mesh-to-ask.ts'
 
 /** Runs `login` in its own process, because it reads standard input. */
 function loginWith(key: string, env: NodeJS.ProcessEnv, ...argv: readonly string[]): Promise<string> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, '../../src/main.ts'), 'login', ...argv], {
+  const child = spawn(process.execPath, [builtServer, 'login', ...argv], {
     env: { ...process.env, ...env },
   })
   child.stdin.end(key)
