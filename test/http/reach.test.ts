@@ -1,3 +1,6 @@
+import { once } from 'node:events'
+import { type AddressInfo, createConnection, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Answer } from '../../src/answers/answers.ts'
 import { confirmationIn } from '../../src/http/fast-path/confirmations.ts'
@@ -46,14 +49,17 @@ test.each([{}, { namespace: 'default', environment: 'qa' }])(
   async (scope) => {
     const bed = await startTestbed({}, {})
     const confirmed: (string | undefined)[] = []
-    bed.app.server.on('connection', (socket) =>
-      socket.on('data', (bytes: Buffer) => bytes.includes('POST /stream') && confirmed.push(confirmationIn(bytes))),
-    )
+    const proxy = createServer((socket) => {
+      socket.on('data', (bytes: Buffer) => bytes.includes('POST /stream') && confirmed.push(confirmationIn(bytes)))
+      pipeline(socket, createConnection(Number(new URL(bed.url).port), '127.0.0.1'), socket, () => undefined)
+    })
+    await once(proxy.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void proxy.close())
     await bed.send('POST', '/flags', { key: 'checkout' })
-    await connect({ urls: [bed.url], ...scope })
+    await connect({ urls: [`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`], ...scope })
     await expect
       .poll(async () => ({ clients: await clientsOf(bed), confirmed }))
-      .toMatchObject({ clients: { confirmed: 1 }, confirmed: [expect.stringMatching(/^\d+:[\d.]+$/)] })
+      .toMatchObject({ clients: { confirmed: 1 }, confirmed: [expect.stringMatching(/^\d{15}:\d+$/)] })
   },
 )
 

@@ -14,7 +14,8 @@ export interface ConfirmationParts {
 }
 
 const requestStart = Buffer.from('POST /stream')
-const [bodyStart, bodyEnd] = ['\r\n\r\n{"confirm":"', '"}']
+const bodyEnd = '"}'
+const body = /\r\n\r\n\{"confirm":"([\d:]+)"\}$/
 /** More than the longest body that answers a question. */
 const endBytes = 64
 
@@ -25,16 +26,26 @@ const endBytes = 64
  */
 export function confirmationIn(request: Buffer): string | undefined {
   for (let i = 0; i < requestStart.length; i++) if (request[i] !== requestStart[i]) return undefined
-  const end = request.toString('latin1', request.length - endBytes)
-  const bodyAt = end.indexOf(bodyStart)
-  return bodyAt >= 0 && end.endsWith(bodyEnd) ? end.slice(bodyAt + bodyStart.length, -bodyEnd.length) : undefined
+  return body.exec(request.toString('latin1', request.length - endBytes))?.[1]
 }
 
-/** Returns a function that counts the confirmation in the bytes of a request. It returns true for a new one. */
-export function noticeConfirmations(clients: ConfirmationParts['clients']): (request: Buffer) => boolean {
+/**
+ * Returns a function that counts the confirmation in the bytes of a request. For a new one, it returns the request with
+ * zeros instead of its text. Clients with equal headers share this copy, which saves the memory for thousands of them.
+ */
+export function noticeConfirmations(clients: ConfirmationParts['clients']): (request: Buffer) => Buffer | undefined {
+  let copy = Buffer.alloc(0)
+  let copyTextAt = 0
   return (request) => {
     const confirmed = confirmationIn(request)
-    return confirmed !== undefined && clients.answer(confirmed)
+    if (confirmed === undefined || !clients.answer(confirmed)) return undefined
+    const textEnd = request.length - bodyEnd.length
+    const textAt = textEnd - confirmed.length
+    if (request.length !== copy.length || request.compare(copy, 0, copyTextAt, 0, textAt) !== 0) {
+      copy = Buffer.from(request).fill('0', textAt, textEnd)
+      copyTextAt = textAt
+    }
+    return copy
   }
 }
 

@@ -169,7 +169,7 @@ export class Shortcuts {
     const { callers, isOutdated } = this.#parts
     if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
     const nowMs = nodeTime.wallMs()
-    // An open node ignores a secret, such as the one that Unleash SDKs require. Fastify knows the scope of a real key.
+    // Unleash SDKs always send a secret, which an open node ignores. Only Fastify knows the scope of a real key.
     const ignored = callers ? undefined : secretOf({ headers })
     if (ignored !== undefined && secretPattern.test(ignored)) return undefined
     const credential = callers && recall(callers, headers, route.access, nowMs)

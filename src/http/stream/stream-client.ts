@@ -1,13 +1,13 @@
 import { randomInt } from 'node:crypto'
 import type { Client } from './client.ts'
 
-/** The most that `randomInt` allows. A client must not guess the id of another one. */
-const idsMax = 2 ** 48 - 1
+/** As many ids of 15 digits as `randomInt` allows. A client must not guess the id of another one. */
+const [idMin, idMax] = [1e14, 1e14 + 2 ** 48 - 1]
 
 /** The client of a stream, with the state of its question. All times are monotonic. */
 export class StreamClient implements Client {
   /** A number, because a `Map` finds it faster than a text from a request. */
-  readonly id = randomInt(idsMax)
+  readonly id = randomInt(idMin, idMax)
   readonly description: Client['description']
   /** False if the protocol of the client has no confirmations. */
   readonly canAnswer: boolean
@@ -31,12 +31,13 @@ export class StreamClient implements Client {
     if (!this.isDue) return undefined
     this.isDue = false
     this.askedMs = performance.now()
-    return `${this.id}:${this.askedMs}`
+    // Whole microseconds, so that the requests of all clients have the same length.
+    return `${this.id}:${Math.floor(this.askedMs * 1_000)}`
   }
 }
 
 /** Returns the id of the client and the time in the text of a question. */
 export function readQuestion(text: string): readonly [id: number, askedMs: number] {
   const colonAt = text.indexOf(':')
-  return [Number(text.slice(0, colonAt)), Number(text.slice(colonAt + 1)) || 0]
+  return [Number(text.slice(0, colonAt)), Number(text.slice(colonAt + 1)) / 1_000 || 0]
 }

@@ -6,6 +6,7 @@ import { HeldAnswers, type WholeAnswer } from './held-answers.ts'
 import { connectionsCheckedMs } from './limits.ts'
 import { PatientRequests } from './patient-requests.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
+import { onInput } from './shared-input.ts'
 import { whileListening } from './while-listening.ts'
 
 /**
@@ -16,10 +17,10 @@ export type AnswerWhole = (request: ReadRequest, address: string | undefined) =>
 export interface WholeRequests {
   readonly answer: AnswerWhole
   /**
-   * Receives the bytes of each request before any check. Returns true if it has done what is urgent, and the client
-   * does not wait for the answer. The server then processes the request later.
+   * Receives the bytes of each request before any check, and must not keep them. If it has done what is urgent, and the
+   * client does not wait for the answer, it returns the request that the server processes later.
    */
-  readonly notice?: (request: Buffer) => boolean
+  readonly notice?: (request: Buffer) => Buffer | undefined
 }
 
 /** What the connections of a server share. */
@@ -111,7 +112,7 @@ function readRequests(socket: Connection, reading: Reading): void {
     else pass()
   }
 
-  socket.on('data', (bytes: Buffer) => {
+  onInput(socket, (bytes) => {
     resume()
     answers.send(socket)
     if (missingBytes > 0) {
@@ -123,14 +124,19 @@ function readRequests(socket: Connection, reading: Reading): void {
     pending = pending ? Buffer.concat([pending, bytes]) : bytes
     const isEarly = isWaiting
     isWaiting = false
-    isPostponed = reading.notice?.(pending) === true && !isEarly
-    if (isPostponed) reading.patient.add(resume)
-    else if (isEarly || !isIdle(socket, server)) pass()
+    isPostponed = false
+    const later = reading.notice?.(pending)
+    if (later && !isEarly) {
+      pending = later
+      isPostponed = true
+      reading.patient.add(resume)
+    } else if (isEarly || !isIdle(socket, server)) pass()
     else {
       holding.add(pass)
       isWaiting = true
       reading.take(socket, run)
     }
+    if (pending === bytes) pending = Buffer.from(bytes)
   })
   // `node:http` answers a request that the client leaves incomplete.
   socket.prependListener('end', pass).prependListener('end', resume)
@@ -150,7 +156,8 @@ function takeInput(socket: Connection): ((bytes: Buffer) => void) | undefined {
   socket.removeListener('data', toHttp)
   // A connection delivers its data without requests for more, which take 5 % of the time of an evaluation.
   socket._readableState.readingMore = true
-  return toHttp
+  // `node:http` may keep the bytes.
+  return (bytes) => toHttp(Buffer.from(bytes))
 }
 
 function beforeClosingIdle(server: Server, act: () => void): void {

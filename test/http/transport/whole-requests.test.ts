@@ -30,10 +30,10 @@ async function startServer(echo = (body: string) => body, slowEnds = Promise.res
     const text = echo(body.toString())
     return { status: '200 OK', headers: { 'content-length': Buffer.byteLength(text) }, body: text }
   }
-  function notice(request: Buffer): boolean {
-    const isPatient = request.includes('POST /stream ')
-    if (isPatient) noticed.push(request.toString().slice(-1))
-    return isPatient
+  function notice(request: Buffer): Buffer | undefined {
+    if (!request.includes('POST /stream ')) return undefined
+    noticed.push(request.toString().slice(-1))
+    return Buffer.from(request)
   }
   const cuts = { tooMany: 0, pipelined: 0, unread: 0 }
   const server = createHttpServer(
@@ -109,6 +109,17 @@ test('a request whose headers or body arrive in pieces takes the short way', asy
   for (let i = 0; i < 2; i++) expect(await client.ask(post('abc').slice(0, -3), 'abc')).toMatch(/\r\n\r\nabc$/)
   expect(await client.ask(post('abc').slice(0, 20), post('abc').slice(20))).toMatch(/\r\n\r\nabc$/)
   expect(ways).toEqual(['http', 'whole', 'whole'])
+})
+
+test('a request that waits for its rest keeps its bytes while other connections send', async () => {
+  const { open, server } = await startServer()
+  const [slow, other] = [open(), open()]
+  const [accepted] = (await once(server, 'connection')) as [Socket]
+  await Promise.all([slow.ask(post('1')), other.ask(post('1'))])
+  slow.write(post('mine').slice(0, -4))
+  await expect.poll(() => accepted.bytesRead).toBe(post('1').length + post('mine').length - 4)
+  await other.ask(post('of another length', '/other'))
+  expect(await slow.ask('mine')).toMatch(/content-length: 4\r\n.*\r\n\r\nmine$/s)
 })
 
 test('pipelined requests are answered in their order', async () => {
