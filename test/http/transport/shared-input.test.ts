@@ -40,8 +40,8 @@ test('a paused connection delivers nothing, and later all data in order', async 
   onInput(accepted, (bytes) => {
     if (accepted.isPaused()) whilePaused++
     received += bytes.toString()
-    // After this sequence, Node.js reads although the connection is paused.
-    accepted.pause().resume().pause()
+    // Node.js reads although the connection is paused, as it does after a late event `resume`.
+    accepted.pause().read(0)
     void setImmediate()
       .then(() => setImmediate())
       .then(() => accepted.resume())
