@@ -261,6 +261,18 @@ test('the document is OpenAPI 3.1, and all that it refers to is there', async ()
   for (const [, $ref] of text.matchAll(/"\$ref":"([^"]+)"/g)) expect(() => api.resolve({ $ref })).not.toThrow()
 })
 
+test('the document has the error for an emergency change without a reason', async () => {
+  const { send } = await createTestbed()
+  expect((await send('DELETE', '/environments/qa?emergency=true')).status).toBe(422)
+  type Described = { parameters?: { name: string }[]; responses: object }
+  const { paths } = (await send('GET', '/openapi.json')).json as { paths: Record<string, Record<string, Described>> }
+  const urgent = Object.values(paths)
+    .flatMap((methods) => Object.values(methods))
+    .filter(({ parameters }) => parameters?.some(({ name }) => name === 'emergency'))
+  expect(urgent.length).toBeGreaterThan(10)
+  expect(urgent.filter(({ responses }) => !(422 in responses))).toEqual([])
+})
+
 test('the documentation is a page that takes everything from this node', async () => {
   const { send } = await createTestbed()
   const page = await send('GET', '/docs')

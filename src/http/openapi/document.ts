@@ -60,6 +60,7 @@ function describe(
 ): object {
   const { body = schema.body, querystring = schema.querystring, params = schema.params ?? paramsOf(url) } = operation
   const { tag, summary, headers } = operation
+  const takes = (parameter: string) => querystring instanceof z.ZodObject && parameter in querystring.shape
   return {
     tags: [tag],
     summary,
@@ -77,7 +78,8 @@ function describe(
     ...(querystring !== undefined && { querystring }),
     response: {
       ...answersOf(operation),
-      ...(querystring instanceof z.ZodObject && 'propose' in querystring.shape && proposed),
+      ...(takes('propose') && proposed),
+      ...(takes('emergency') && { 422: problemAnswer('An emergency change has no reason') }),
       ...refusalsOf(operation),
       default: problemAnswer(anyError),
     },
