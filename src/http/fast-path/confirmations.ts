@@ -14,8 +14,7 @@ export interface ConfirmationParts {
 }
 
 const requestStart = Buffer.from('POST /stream')
-const bodyEnd = '"}'
-const body = /\r\n\r\n\{"confirm":"([\d:]+)"\}$/
+const [bodyStart, bodyEnd] = ['\r\n\r\n{"confirm":"', '"}']
 /** More than the longest body that answers a question. */
 const endBytes = 64
 
@@ -26,7 +25,11 @@ const endBytes = 64
  */
 export function confirmationIn(request: Buffer): string | undefined {
   for (let i = 0; i < requestStart.length; i++) if (request[i] !== requestStart[i]) return undefined
-  return body.exec(request.toString('latin1', request.length - endBytes))?.[1]
+  const end = request.toString('latin1', request.length - endBytes)
+  const bodyAt = end.indexOf(bodyStart)
+  if (bodyAt < 0 || !end.endsWith(bodyEnd)) return undefined
+  const text = end.slice(bodyAt + bodyStart.length, -bodyEnd.length)
+  return /^\d+:\d+$/.test(text) ? text : undefined
 }
 
 /**
