@@ -263,6 +263,7 @@ test('the document is OpenAPI 3.1, and all that it refers to is there', async ()
 
 test('the document has the error for an emergency change without a reason', async () => {
   const { send } = await createTestbed()
+  await send('PUT', '/environments/qa')
   expect((await send('DELETE', '/environments/qa?emergency=true')).status).toBe(422)
   type Described = { parameters?: { name: string }[]; responses: object }
   const { paths } = (await send('GET', '/openapi.json')).json as { paths: Record<string, Record<string, Described>> }
