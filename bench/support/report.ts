@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 
 /** Describes the machine, for published figures. */
@@ -37,9 +37,27 @@ export function tenth(value: number): number {
  */
 export const loadBefore = tenth(loadavg()[0] ?? 0)
 
+/** Returns the ticks in which the processors have worked, and those in which the host has kept them waiting. */
+function ticks(): { readonly busy: number; readonly stolen: number } {
+  const line = existsSync('/proc/stat') ? readFileSync('/proc/stat', 'latin1').split('\n')[0] : undefined
+  const [user = 0, nice = 0, system = 0, _idle, _disk, irq = 0, softIrq = 0, stolen = 0] =
+    line?.split(/ +/).slice(1).map(Number) ?? []
+  return { busy: user + nice + system + irq + softIrq, stolen }
+}
+
+const ticksBefore = ticks()
+
+/** The share of the wanted processor time that the host of a virtual machine gave to others during the benchmark. */
+function stolenPercent(): number {
+  const { busy, stolen } = ticks()
+  const lost = stolen - ticksBefore.stolen
+  return lost > 0 ? tenth((100 * lost) / (lost + busy - ticksBefore.busy)) : 0
+}
+
 /** Stores the result and the description of the machine in `bench/results/NAME.json`. Returns the stored text. */
 export function keep(name: string, result: object): string {
-  const text = JSON.stringify({ ...result, machine: machine(), loadBefore, at: new Date().toISOString() }, null, 2)
+  const conditions = { machine: machine(), loadBefore, stolenPercent: stolenPercent(), at: new Date().toISOString() }
+  const text = JSON.stringify({ ...result, ...conditions }, null, 2)
   const folder = new URL('../results/', import.meta.url)
   mkdirSync(folder, { recursive: true })
   writeFileSync(new URL(`${name}.json`, folder), `${text}\n`)
