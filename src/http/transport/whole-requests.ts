@@ -110,6 +110,8 @@ function readRequests(socket: Connection, reading: Reading): void {
     if (!isPostponed) return
     if (isIdle(socket, server)) run()
     else pass()
+    // Writing takes most of the time, so it must count towards the turn of the patient requests.
+    answers.send(socket)
   }
 
   onInput(socket, (bytes) => {
