@@ -6,7 +6,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 /**
  * Sends evaluations to the node at `workerData` one after another, 10 ms apart. Answers each message with the latencies
  * since the previous one, in milliseconds. It runs in its own thread, so that the work of the benchmark does not delay
- * it. It uses a plain connection, because `fetch` would take more processor time than the node.
+ * it. It uses a plain connection, because `fetch` would double the latencies.
  */
 const { hostname, port, pathname, search } = new URL(workerData as string)
 const socket = connect({ host: hostname, port: Number(port), noDelay: true }).setEncoding('latin1')
