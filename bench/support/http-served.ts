@@ -12,6 +12,9 @@ export const evaluatePath = '/api/v1/flags/flag-500/evaluate?user_id=user-1&coun
 export const benchOptions = { actor: { id: 'bench', name: 'bench', from: '' } }
 const flagsCount = 1_000
 
+// A server ends with its driver. The listener also keeps it alive during imports, whose timers do not.
+process.on('disconnect', () => process.exit())
+
 /** Returns the parts of an app with a healthy node without peers and a full catalog. */
 export async function fullAppParts(): Promise<Omit<AppParts, 'settings'>> {
   const { catalog } = createMemoryCatalog()
@@ -42,10 +45,9 @@ export function originOf(server: Pick<Server, 'address'>): string {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-/** Reports to the driver that the server is listening, and then its processor time on request. Ends with the driver. */
+/** Reports to the driver that the server is listening, and then its processor time on request. */
 export function tellDriver(ready: object): void {
   process.on('message', () => process.send?.({ cpuUs: cpuUs() }))
-  process.on('disconnect', () => process.exit())
   process.send?.(ready)
 }
 
