@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { adminKey } from '../../http/access-keys.ts'
 import { createPeopleTestbed } from '../../http/signed-in.ts'
-import { createTestbed } from '../../http/testbed.ts'
+import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
+import { untilTrue } from '../../support/cluster/until.ts'
 import { openPage } from './open-page.ts'
 
 test('the list of segments has all of more than a thousand', async () => {
@@ -12,7 +13,7 @@ test('the list of segments has all of more than a thousand', async () => {
   await page.text('s-1000')
 })
 
-test('the history of a flag continues beyond the first page', async () => {
+test('the history of a flag continues beyond the first page, and keeps the older changes after a new one', async () => {
   const node = await createTestbed()
   await node.send('POST', '/flags', { key: 'checkout' })
   for (let i = 0; i <= 200; i++)
@@ -21,6 +22,32 @@ test('the history of a flag continues beyond the first page', async () => {
   await page.text('change-200')
   await page.click('Older changes')
   await page.text(/“change-0”/)
+  await node.send('PATCH', '/flags/checkout?reason=newest', { enabled: false })
+  await page.text(/“newest”.*“change-0”/)
+})
+
+test('recent changes appear if the flags change faster than the node answers', async () => {
+  const node = await createNewTestbed()
+  await node.send('POST', '/flags?reason=first', { key: 'checkout' })
+  const page = await openPage(node, '/ui/now')
+  await page.text('“first”')
+  await page.text('0 of 0 nodes in sync')
+  const send = fetch
+  let [changes, looks] = [0, 0]
+  async function delayed(path: string, init: RequestInit): Promise<Response> {
+    const response = await send(path, init)
+    if (path.endsWith('/mesh')) looks++
+    // The page learns of a further change before it receives the list.
+    for (let i = 0; i < 3 && path.includes('/audit?') && fetch === delayed; i++) {
+      const before = looks
+      await node.send('POST', '/flags', { key: `f${changes++}` })
+      await untilTrue('the page has asked for the state of the mesh', () => looks > before || fetch !== delayed)
+    }
+    return response
+  }
+  vi.stubGlobal('fetch', delayed)
+  await node.send('POST', '/flags?reason=second', { key: 'search' })
+  await page.text('“second”')
 })
 
 test('the undo of an import says that the list shows only a part of it, and includes all namespaces', async () => {

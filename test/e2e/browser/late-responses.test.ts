@@ -118,7 +118,6 @@ test('older changes that arrive late do not hide a new one', async () => {
   const newest = page.getByRole('link', { name: 'newest' })
   await newest.waitFor()
   await late.release()
-  await older.click()
   await older.waitFor({ state: 'detached' })
   expect(await newest.count()).toBe(1)
 })
