@@ -10,10 +10,13 @@ have() { command -v "$1" >/dev/null; }
 install() { timeout 300 "$@" >"$work/${log:-install}.log" 2>&1; }
 lastly() { tail -n 1 "$work/${log:-install}.log"; }
 
-# python_with REQUIREMENTS: creates a virtual environment in $work/venv. Python compiles only the modules that run.
+# python_with REQUIREMENTS: creates a virtual environment in $work/venv. uv takes a fourth of the processor time of
+# venv and pip, including its own installation. It reads the URL of a mirror from UV_DEFAULT_INDEX.
 python_with() {
-  install python3 -m venv "$work/venv" &&
-    install "$work/venv/bin/pip" install --no-compile --disable-pip-version-check --requirement "$1"
+  local uv=("$work/uv/bin/uv" --no-cache)
+  install python3 -m pip install --disable-pip-version-check --target "$work/uv" uv==0.13.15 &&
+    install "${uv[@]}" venv --python "$(command -v python3)" "$work/venv" &&
+    install "${uv[@]}" pip install --python "$work/venv/bin/python" --requirement "$1"
 }
 
 # classpath_of POM: prints the class path with the dependencies.
