@@ -41,6 +41,15 @@ test('senders do not share a window, and the least recently heard is forgotten f
   expect(window.see('b', 2)).toBe('new')
 })
 
+test('a window remembers at least half of its senders, and at most all', () => {
+  const afterOthers = (count: number) => {
+    const window = new ReplayWindow(10)
+    for (let sender = 0; sender <= count; sender++) window.see(String(sender), 1)
+    return window.see('0', 1)
+  }
+  expect([afterOthers(5), afterOthers(10)]).toEqual(['repeated', 'new'])
+})
+
 test('a jump of less than the window forgets the counters one window ago, and no others', () => {
   const window = new ReplayWindow(10)
   for (let counter = 0; counter < 2_048; counter++) window.see('a', counter)
