@@ -3,7 +3,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /scripts/mutate]
     schedule: { interval: weekly }
     versioning-strategy: increase
     groups:
