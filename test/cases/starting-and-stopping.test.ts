@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { ask, convergence } from '../support/cluster/api.ts'
+import { unknownHost } from '../support/cluster/hosts-file.ts'
 import { type NodeProcess, whenReady } from '../support/cluster/launch.ts'
 import { runMain, spawnForTest, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { until } from '../support/cluster/until.ts'
@@ -85,9 +86,9 @@ test('70: on SIGHUP, SIGTERM and SIGINT a node drains, says goodbye and ends wit
 test('the log names unresolved seeds, unresponsive seeds and nodes with another mesh key', async () => {
   const cluster = uniqueCluster()
   const key = () => randomBytes(32).toString('base64')
-  const args = ['--seeds', 'no-such-host.invalid:7946,127.0.0.1:9', '--new-mesh', '--mesh-key', key()]
+  const args = ['--seeds', `${unknownHost}:7946,127.0.0.1:9`, '--new-mesh', '--mesh-key', key()]
   const [node] = await Promise.all([start({ cluster, args }), start({ cluster, args: ['--mesh-key', key()] })])
-  await saying(node, 'cannot resolve the seed no-such-host.invalid:7946')
+  await saying(node, `cannot resolve the seed ${unknownHost}:7946`)
   await saying(node, 'no answer from the seed 127.0.0.1:9')
   await until('the hints stand in /mesh', async () => {
     const hints = (await ask(node, 'GET', '/mesh'))?.body.hints as string[]

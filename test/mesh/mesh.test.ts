@@ -8,6 +8,7 @@ import { parseAddress } from '../../src/mesh/transport/address.ts'
 import { Drops } from '../../src/mesh/transport/drops.ts'
 import { parseKeyring } from '../../src/mesh/transport/keyring.ts'
 import { Seal } from '../../src/mesh/transport/seal.ts'
+import { unknownHost } from '../support/cluster/hosts-file.ts'
 import { seen, untilAllSee } from '../support/cluster/loopback-network.ts'
 import { untilTrue } from '../support/cluster/until.ts'
 import { networkOf } from './network-of.ts'
@@ -105,7 +106,7 @@ test("seeds are tried until they answer, by name too, and one's own address amon
   const port = await freeUdpPort()
   const seeds = [
     { host: 'localhost', port },
-    { host: 'no-such-name.invalid', port },
+    { host: unknownHost, port },
   ]
   const net = networkOf(context, { seeds })
   const early = await net.start()
