@@ -59,6 +59,7 @@ function project(
     exclude?: string[]
     env?: Record<string, string>
     setupFiles?: string[]
+    execArgv?: string[]
     isolate?: boolean
     experimental?: { viteModuleRunner: boolean; nodeLoader: boolean }
     maxWorkers?: number
@@ -78,6 +79,8 @@ const shared = {
   isolate: false,
   // Node.js loads the sources itself, as it does for users. This takes a fifth less processor time than Vite.
   experimental: { viteModuleRunner: false, nodeLoader: false },
+  // With its default sizes, the heap of a worker takes an eighth of the processor time for collections.
+  execArgv: ['--min-semi-space-size=32', '--initial-old-space-size=512'],
   testTimeout: 10 * minute,
 }
 
