@@ -1,24 +1,22 @@
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { build } from 'vite'
+import { compileFunction } from 'node:vm'
+import { build, type Rolldown } from 'vite'
 
 type PageModules = typeof import('./page-entry.ts')
 
-let bundled: Promise<string> | undefined
-let loads = 0
+let compiled: Promise<() => PageModules> | undefined
 
-/** Loads the modules of the page with a new state. One file is loaded much faster than the 200 source files. */
+/** Loads the modules of the page with a new state. All loads share the compiled code. */
 export async function loadPage(): Promise<PageModules> {
-  bundled ??= bundle()
-  loads += 1
-  return import(`${await bundled}?load=${loads}`)
+  compiled ??= compile()
+  return (await compiled)()
 }
 
-/** Bundles the page without its packages, so that all loads share Preact. Returns the URL of the file. */
-async function bundle(): Promise<string> {
-  // Packages are found only from a folder of the project. Each process writes its own file.
+/** Bundles the page into a function. It contains no packages, so that all loads and the tests share Preact. */
+async function compile(): Promise<() => PageModules> {
+  // Stack traces name the lines of this file. Each process writes its own.
   const folder = join(import.meta.dirname, `../../../node_modules/.cache/page-${process.env.VITEST_POOL_ID}`)
-  await build({
+  const built = await build({
     configFile: false,
     logLevel: 'warn',
     oxc: { jsx: { importSource: 'preact' } },
@@ -27,9 +25,15 @@ async function bundle(): Promise<string> {
       outDir: folder,
       emptyOutDir: false,
       minify: false,
-      sourcemap: 'inline',
-      rolldownOptions: { output: { codeSplitting: false, entryFileNames: 'page.mjs' } },
+      rolldownOptions: { output: { format: 'cjs', strict: true, codeSplitting: false, entryFileNames: 'page.cjs' } },
     },
   })
-  return pathToFileURL(join(folder, 'page.mjs')).href
+  const [{ code, imports, fileName }] = (built as Rolldown.RolldownOutput).output
+  const packages = new Map(await Promise.all(imports.map(async (name) => [name, await import(name)] as const)))
+  const run = compileFunction(code, ['exports', 'require'], { filename: join(folder, fileName) })
+  return () => {
+    const exports = {} as PageModules
+    run(exports, (name: string) => packages.get(name))
+    return exports
+  }
 }
