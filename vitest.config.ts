@@ -4,10 +4,9 @@ import { nodeEnv } from './scripts/runtime.ts'
 import { whyNoVirtualNetwork } from './test/support/cluster/virtual-network.ts'
 
 /*
- * `npm test` runs only the project `unit`, which takes two minutes on two cores. The other projects:
+ * `npm test` runs only the project `unit`, which takes less than two minutes on two cores. The other projects:
  *
- * - `nodes`: tests that start processes, simulate meshes, send random requests, or measure memory. Needs no special
- *   rights or programs.
+ * - `nodes`: slower tests, such as those that start processes. Needs no special rights or programs.
  * - `attacks`: overload and malformed input against real nodes. Takes two minutes.
  * - `fuzz`: the property tests with FLAGS_FUZZ_RUNS inputs, 100,000 by default.
  * - `sim`: long runs of the simulator.
@@ -37,7 +36,10 @@ const attacks = 'test/attacks/*.test.ts'
 
 const experiments = 'test/conformance/experiments/experiments.test.ts'
 
-/** Tests that start processes, simulate a mesh or many users, send random requests, or measure memory. */
+/**
+ * Tests that start processes, simulate a mesh or many users, send random requests, measure memory, or wait for a timer
+ * of several seconds.
+ */
 const nodes = [
   'test/http/{confined-fuzz,fuzz,late-routes,metrics-list,openapi-fuzz,tls-mesh,tracing,unseen-environment}.test.ts',
   'test/{catalog/imports-at-peers,mesh/faults,replica/{bounds,retention},sdk/job-memory}.test.ts',
@@ -47,6 +49,7 @@ const nodes = [
   'test/conformance/{experiments/documented-clients,launchdarkly/{browser-sdk,sdk},reach,unleash/{failover,sdk}}.test.ts',
   'test/{documented-commands,agents/stdio,cli/{login,output,types},deploy/in-git}.test.ts',
   'test/node/{little-memory,loading,prepare-flagd,setting-warnings,workers}.test.ts',
+  'test/{cli/people,http/access-limits,mesh/{bulk,claims,discovery/known-peers},node/guards}.test.ts',
   'test/usage/{outcomes/{growing-weights,unserved,verdicts},statistics/simulated}.test.ts',
 ]
 
@@ -88,6 +91,8 @@ export default defineConfig({
   test: {
     pool: 'forks',
     maxWorkers: 2,
+    // With the durations of the last run, Vitest starts all tests that wait together, and the cores are idle.
+    cache: false,
     passWithNoTests: true,
     // Timeouts end only tests that hang, so that no test depends on the speed of the machine.
     expect: { poll: { timeout: minute } },
