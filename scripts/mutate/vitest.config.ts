@@ -3,7 +3,10 @@ import { defineConfig } from 'vitest/config'
 /** The tests that StrykerJS runs for `npm run mutate`: those without processes and networks. */
 export default defineConfig({
   test: {
-    include: ['test/{crdt,replica,evaluation,http/access}/**/*.test.ts', 'test/mesh/transport/{seal,replay-window}.test.ts'],
+    include: [
+      'test/{crdt,replica,evaluation,http/access}/**/*.test.ts',
+      'test/mesh/transport/{seal,replay-window}.test.ts',
+    ],
     setupFiles: ['test/random-seed.ts'],
     env: { FUZZ_SEED: '1' },
     testTimeout: 600_000,
