@@ -18,7 +18,6 @@ declare module 'autocannon' {
     readonly requests: { readonly average: number; readonly total: number }
     readonly latency: { readonly p50: number; readonly p99: number }
     readonly errors: number
-    readonly non2xx: number
     readonly '4xx': number
     readonly '5xx': number
   }

@@ -5,22 +5,24 @@ import { ask, convergence } from '../test/support/cluster/api.ts'
 import type { NodeProcess } from '../test/support/cluster/launch.ts'
 import { MeshOfNodes } from '../test/support/cluster/mesh-of-nodes.ts'
 import { until } from '../test/support/cluster/until.ts'
-import { type Round, rounded, ServerUnderLoad } from './support/http-load.ts'
-import { keep, machine, medians, spread } from './support/report.ts'
+import { connections, ServerUnderLoad } from './support/http-load.ts'
+import { keep, machine, percentile, spread } from './support/report.ts'
 import { makeFeatures } from './support/unleash-features.ts'
+import { generator, load } from './support/wrk.ts'
 
 /**
  * Measures Unleash's server SDKs with 1,000 features. Polling: an SDK asks whether its features have changed. The node
- * alternates with a bare Fastify route that reports no change, in one process. Streaming: the time from sending a write
- * to one of 5 nodes until the SDKs of the others evaluate with it.
- * `node bench/unleash.ts [--rounds 5] [--seconds 2] [--nodes 5] [--writes 200]`
+ * alternates with a bare Fastify route that reports no change, in one process. SDKs wait for each response, so the goal
+ * does not apply to pipelined requests, which pass `node:http` and wait for their turn. Streaming: the time from
+ * sending a write to one of 5 nodes until the SDKs of the others evaluate with it.
+ * `node bench/unleash.ts [--rounds 15] [--seconds 1] [--nodes 5] [--writes 200]`
  */
 const goals = { ratio: 0.9, changeP99Ms: 100 }
 
 const { values } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '5' },
-    seconds: { type: 'string', default: '2' },
+    rounds: { type: 'string', default: '15' },
+    seconds: { type: 'string', default: '1' },
     nodes: { type: 'string', default: '5' },
     writes: { type: 'string', default: '200' },
   },
@@ -48,17 +50,28 @@ async function measurePolling() {
     'if-none-match': server.ready.etag,
     'unleash-instanceid': 'b',
   }
-  const sides = ['bare', 'features'] as const
-  const measured: Record<(typeof sides)[number], Round[]> = { bare: [], features: [] }
-  for (const side of sides) await server.measure(server.ready[side], 1, headers)
-  for (let round = 0; round < rounds; round++)
-    for (const side of sides) measured[side].push(await server.measure(server.ready[side], seconds, headers))
+  const ways = {
+    single(url: string) {
+      const { origin, pathname } = new URL(url)
+      return load(origin, { method: 'GET', headers, requests: [{ path: pathname }] }, connections, seconds)
+    },
+    pipelined: (url: string) => server.measure(url, seconds, headers),
+  }
+  /** Returns the median of the ratios of the rounds. */
+  async function ratioOf(way: keyof typeof ways): Promise<number> {
+    const ratios: number[] = []
+    for (let round = 0; round <= rounds; round++) {
+      const [bare, features] = [await ways[way](server.ready.bare), await ways[way](server.ready.features)]
+      // The first round compiles the code.
+      if (round > 0) ratios.push(features.requestsPerSecond / bare.requestsPerSecond)
+    }
+    return percentile(ratios, 50)
+  }
+  const [ratio, pipelinedRatio] = [await ratioOf('single'), await ratioOf('pipelined')]
   server.stop()
-  const [bare, features] = [medians(measured.bare), medians(measured.features)]
-  const ratio = features.requestsPerSecond / bare.requestsPerSecond
-  console.table({ 'bare route': rounded(bare), 'GET /api/client/features': rounded(features) })
-  console.log(`ratio ${ratio.toFixed(3)} (goal ${goals.ratio}), medians of ${rounds} rounds of ${seconds} s in turn`)
-  return { ratio, bare, unchanged: features }
+  console.log(`polls compared with a bare route, median of ${rounds} rounds of ${seconds} s in turn:`)
+  console.log(`${ratio.toFixed(2)} (goal ${goals.ratio}), pipelined ${pipelinedRatio.toFixed(2)}`)
+  return { ratio, pipelinedRatio, generator }
 }
 
 async function measureStreaming(): Promise<number[]> {

@@ -30,7 +30,7 @@ export function onCore(core: number): readonly string[] {
 
 export const generator = has('wrk', '--version') ? 'wrk' : 'autocannon'
 
-/** Sends requests as fast as the server answers. Throws if a request fails or its status is not 2xx. */
+/** Sends requests as fast as the server answers. Throws if a request fails or its status is 400 or above. */
 export function load(origin: string, question: Question, connections: number, seconds: number): Promise<Load> {
   return (generator === 'wrk' ? byWrk : byAutocannon)(origin, question, connections, seconds)
 }
@@ -57,7 +57,7 @@ function luaOf({ method, headers, requests }: Question): string {
     ({ path, body }) => `{${JSON.stringify(path)}, ${body === undefined ? 'nil' : `[==[${body}]==]`}}`,
   )
   return `
-local headers = { ${Object.entries({ ...contentType, ...headers }).map(([name, value]) => `["${name}"] = "${value}"`)} }
+local headers = { ${Object.entries({ ...contentType, ...headers }).map(([name, value]) => `["${name}"] = ${JSON.stringify(value)}`)} }
 local made, at = {}, 0
 function init()
   for i, one in ipairs({ ${made.join(', ')} }) do made[i] = wrk.format("${method}", one[1], headers, one[2]) end
@@ -82,7 +82,8 @@ async function byAutocannon(
 ): Promise<Load> {
   const asked = requests.map((request) => ({ method, headers: { ...contentType, ...headers }, ...request }))
   const result = await autocannon({ url, connections, duration: seconds, requests: asked })
-  if (result.errors + result.non2xx > 0) throw new Error(`${result.errors + result.non2xx} requests to ${url} failed`)
+  const errors = result.errors + result['4xx'] + result['5xx']
+  if (errors > 0) throw new Error(`${errors} requests to ${url} failed`)
   const { p50: p50Ms, p99: p99Ms } = result.latency
   return { requests: result.requests.total, requestsPerSecond: result.requests.average, p50Ms, p99Ms }
 }

@@ -113,7 +113,7 @@ const clients: readonly Row[] = [
   ],
   [
     `Unleash server SDK, ${count(unleash.features)} features: polls compared with an empty Fastify route; receives a change at another node`,
-    `${unleash.ratio.toFixed(2)}; p50 ${ms(unleash.change.p50)}, p99 ${ms(unleash.change.p99)}`,
+    `${unleash.ratio.toFixed(2)} (pipelined ${unleash.pipelinedRatio.toFixed(2)}); p50 ${ms(unleash.change.p50)}, p99 ${ms(unleash.change.p99)}`,
     '`unleash`',
   ],
 ]
