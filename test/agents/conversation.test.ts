@@ -105,3 +105,19 @@ test('answers that lead nowhere name the next step', async () => {
   const { json } = await agent.use('find_stale_flags')
   expect(json).toMatchObject({ total: 0, advice: expect.stringContaining('for 30 days') })
 })
+
+test('an agent learns that no program requests a flag', async () => {
+  const usage = createMemoryUsage(countedElsewhere([{ agoMs: 45 * dayMs, cell: { flag: 'old-banner' } }]))
+  const { app, as } = await createGuardedTestbed({}, { usage })
+  vi.setSystemTime(Date.now() - 60 * dayMs)
+  const rules = [{ if: { attribute: 'country', op: 'in', values: ['DE'] }, serve: { variation: 'off' } }]
+  for (const key of ['never-used', 'old-banner']) await as(adminKey, 'POST', '/flags', { key, enabled: true, rules })
+  vi.useRealTimers()
+  const agent = createAgent()
+  await agent.client.connect(transportTo([app], adminKey))
+  const { json } = await agent.use('find_stale_flags')
+  expect(Object.fromEntries(json.flags.map(({ key, inCode }: Record<string, string>) => [key, inCode]))).toEqual({
+    'never-used': 'No program has requested the flag. Delete code that still names it.',
+    'old-banner': expect.stringMatching(/^The last request was at \S+\. Delete code that still names it\.$/),
+  })
+})

@@ -105,3 +105,10 @@ test.each([
 ])('with the REST API at %s, rules come from %s', (api, sdk) => {
   expect(sdkAddress(api)).toBe(sdk)
 })
+
+test('an import without a project names the option', async () => {
+  const { run } = await createNodeToAsk()
+  const { url } = await startLaunchDarkly()
+  const { err } = await run('import', '--from', 'launchdarkly', '--token', 'api-1', '--api-url', url)
+  expect(err).toContain('Name the project with --project.')
+})

@@ -1,5 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
+import { createPeopleTestbed } from './signed-in.ts'
+import { createTestbed } from './testbed.ts'
 
 afterEach(() => vi.useRealTimers())
 
@@ -33,4 +35,14 @@ test('a login has the rights of its key, and ends with it', async () => {
   await node.as(adminKey, 'DELETE', `/keys/${(json as { id: string }).id}`)
   expect((await node.as(token, 'GET', '/whoami')).status).toBe(401)
   expect((await node.as(await node.makeKey({ role: 'evaluate' }), 'POST', '/login')).status).toBe(403)
+})
+
+test('sessions of people and nodes without keys get no cookie', async () => {
+  const node = await createPeopleTestbed()
+  const answers = [
+    await node.as(node.session('ada'), 'POST', '/login'),
+    await (await createTestbed()).send('POST', '/login'),
+  ]
+  expect(answers.map(({ json }) => json)).toMatchObject([{ code: 'INVALID' }, { code: 'NOT_FOUND' }])
+  expect(answers.map(({ headers }) => headers['set-cookie'])).toEqual([undefined, undefined])
 })

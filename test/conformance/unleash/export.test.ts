@@ -179,3 +179,15 @@ test('what decides no answer comes back as it was, and so does a share that gets
   }
   expect(exported(importUnleash({ features: [feature] })).features).toEqual([feature])
 })
+
+test.each([
+  ['gt', [false, false, true]],
+  ['gte', [false, true, true]],
+  ['lt', [true, false, false]],
+  ['lte', [true, true, false]],
+])('clients of Unleash compare numbers by %s', (op, expected) => {
+  const rules = [{ if: { attribute: 'age', op, values: [18] }, serve: { variation: 'on' } }]
+  const flag = { key: 'f', enabled: true, rules, fallthrough: { variation: 'off' } }
+  const client = createUnleashClient({ features: exported(rulesetOf([flag], [])).features })
+  expect(['17', '18', '19'].map((age) => client.isEnabled('f', { properties: { age } }))).toEqual(expected)
+})

@@ -3,14 +3,21 @@ import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { answerBrokenRequest } from '../../../src/http/server/errors.ts'
 import { limitSilence } from '../../../src/http/transport/limit-silence.ts'
 
 const silenceMs = 300
 
+interface Upload {
+  readonly chunks: number
+  readonly gapMs: number
+  readonly workMs?: number
+  readonly onError?: typeof answerBrokenRequest
+}
+
 /** Sends `chunks` bytes, one every `gapMs`. The server responds after `workMs`. */
-async function upload({ chunks, gapMs, workMs = 0 }: { chunks: number; gapMs: number; workMs?: number }) {
+async function upload({ chunks, gapMs, workMs = 0, onError = answerBrokenRequest }: Upload) {
   const server = createServer((request, response) => {
     void text(request)
       .then((body) => delay(workMs, body))
@@ -18,7 +25,7 @@ async function upload({ chunks, gapMs, workMs = 0 }: { chunks: number; gapMs: nu
       .catch(() => undefined)
   })
   limitSilence(server, silenceMs)
-  server.on('clientError', answerBrokenRequest)
+  server.on('clientError', onError)
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close())
@@ -49,5 +56,8 @@ test('a client that stops sending gets 408', async () => {
 })
 
 test('a response may take longer than the limit for silence', async () => {
-  expect(await upload({ chunks: 10, gapMs: 1, workMs: 2 * silenceMs })).toContain('10 bytes')
+  const onError = vi.fn(answerBrokenRequest)
+  expect(await upload({ chunks: 10, gapMs: 1, workMs: 2 * silenceMs, onError })).toContain('10 bytes')
+  // After an error, the node would still send the response, but then close the connection.
+  expect(onError).not.toHaveBeenCalled()
 })
