@@ -36,8 +36,10 @@ function versionsIn(overrides: Overrides): string[] {
   return Object.values(overrides).flatMap((value) => (typeof value === 'string' ? [value] : versionsIn(value)))
 }
 
-test('every version that package.json names is exact, overrides and aliases too', () => {
-  const manifest = readJson<Manifest>('package.json')
+const folders = ['.', 'scripts/mutate']
+
+test.each(folders)('every version in %s/package.json is exact, overrides and aliases too', (folder) => {
+  const manifest = readJson<Manifest>(`${folder}/package.json`)
   const { dependencies = {}, devDependencies = {}, optionalDependencies = {}, overrides = {} } = manifest
   const named = [dependencies, devDependencies, optionalDependencies].flatMap((group) => Object.values(group))
   const versions = [...named, ...versionsIn(overrides)]
@@ -45,8 +47,8 @@ test('every version that package.json names is exact, overrides and aliases too'
   expect(versions.filter((version) => !exact.test(version))).toEqual([])
 })
 
-test('the lock file has the integrity of everything, and names no registry', () => {
-  const { packages } = readJson<{ packages: Record<string, Locked> }>('package-lock.json')
+test.each(folders)('%s/package-lock.json has the integrity of everything, and names no registry', (folder) => {
+  const { packages } = readJson<{ packages: Record<string, Locked> }>(`${folder}/package-lock.json`)
   const locked = Object.entries(packages).filter(([path]) => path !== '')
   expect(locked.length).toBeGreaterThan(50)
   expect(locked.filter(([, { integrity }]) => !integrity?.startsWith('sha512-')).map(([path]) => path)).toEqual([])
