@@ -1,14 +1,14 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { startNode } from '../../src/node/node.ts'
 import { uniqueCluster } from '../support/cluster/node-process.ts'
-import { until } from '../support/cluster/until.ts'
+import { untilTrue } from '../support/cluster/until.ts'
 
 async function startWithWorkers() {
+  /** The workers that have started to listen, in that order. */
   const workers: Worker[] = []
-  const note = (worker: Worker) => void workers.push(worker)
+  const note = (worker: Worker) => void worker.on('message', ({ type }) => type === 'listening' && workers.push(worker))
   process.on('worker', note)
   const args = ['--port', '0', '--mesh-port', '0', '--multicast', 'off', '--data-dir', ':memory:', '--workers', '2']
   const node = await startNode(readConfig([...args, '--cluster', uniqueCluster(), '--log-level', 'error'], {}))
@@ -16,14 +16,16 @@ async function startWithWorkers() {
     process.off('worker', note)
     await node.stop()
   })
+  // Each request gets a new connection, which any worker can accept. An open one belongs to a single worker, and fetch
+  // can reuse it before it notices that this worker has died.
+  const headers = { connection: 'close' }
   const post = (path: string, body: object) =>
     fetch(`${node.url}${path}`, {
       method: 'POST',
-      headers: { 'content-type': 'application/json' },
+      headers: { ...headers, 'content-type': 'application/json' },
       body: JSON.stringify(body),
     })
-  /** Uses a new connection, which any worker can accept. */
-  const evaluate = (key: string) => fetch(`${node.url}/flags/${key}/evaluate`, { headers: { connection: 'close' } })
+  const evaluate = (key: string) => fetch(`${node.url}/flags/${key}/evaluate`, { headers })
   return { workers, post, evaluate }
 }
 
@@ -34,11 +36,10 @@ test.runIf(process.platform === 'linux')(
     await post('/flags', { key: 'f', enabled: true })
     expect(workers).toHaveLength(2)
 
-    // Each open connection belongs to one worker and closes when that worker dies.
     await workers[0]?.terminate()
     for (let i = 0; i < 50; i++) expect((await evaluate('f')).status).toBe(200)
-    await until('another is there', async () => (workers.length === 3 ? true : null))
-    await delay(0)
+    await untilTrue('the replacement listens', () => workers.length === 3)
+    await workers[1]?.terminate()
     for (let i = 0; i < 50; i++) expect((await evaluate('f')).status).toBe(200)
   },
 )
