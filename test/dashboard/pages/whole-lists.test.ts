@@ -26,7 +26,8 @@ test('the history of a flag continues beyond the first page, and keeps the older
   await page.text(/“newest”.*“change-0”/)
 })
 
-test('recent changes appear if the flags change faster than the node answers', async () => {
+/** Opens the recent changes. From then on, the flags change faster than `answer` responds to requests for that list. */
+async function openBusyPage(answer: (response: Response) => Response = (response) => response) {
   const node = await createNewTestbed()
   await node.send('POST', '/flags?reason=first', { key: 'checkout' })
   const page = await openPage(node, '/ui/now')
@@ -37,17 +38,28 @@ test('recent changes appear if the flags change faster than the node answers', a
   async function delayed(path: string, init: RequestInit): Promise<Response> {
     const response = await send(path, init)
     if (path.endsWith('/mesh')) looks++
+    if (!path.includes('/audit?')) return response
     // The page learns of a further change before it receives the list.
-    for (let i = 0; i < 3 && path.includes('/audit?') && fetch === delayed; i++) {
+    for (let i = 0; i < 3 && fetch === delayed; i++) {
       const before = looks
       await node.send('POST', '/flags', { key: `f${changes++}` })
       await untilTrue('the page has asked for the state of the mesh', () => looks > before || fetch !== delayed)
     }
-    return response
+    return answer(response)
   }
   vi.stubGlobal('fetch', delayed)
   await node.send('POST', '/flags?reason=second', { key: 'search' })
+  return page
+}
+
+test('recent changes appear if the flags change faster than the node answers', async () => {
+  const page = await openBusyPage()
   await page.text('“second”')
+})
+
+test('an error of the recent changes appears if the flags change faster than the node answers', async () => {
+  const page = await openBusyPage(() => Response.json({ detail: 'The log is not readable.' }, { status: 500 }))
+  await page.text('The log is not readable.')
 })
 
 test('the undo of an import says that the list shows only a part of it, and includes all namespaces', async () => {
