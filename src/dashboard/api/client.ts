@@ -66,6 +66,20 @@ export const awaitsApproval = 'APPROVAL_REQUIRED'
 /** The last write that requires approval. The page offers to propose it. */
 export const refusedWrite = signal<RefusedWrite | undefined>(undefined)
 
+/** The data that all screens share. */
+type Shared = 'flags' | 'mesh' | 'proposals'
+
+/** The errors of the last requests for shared data. The page shows them above every screen. */
+export const notLoaded = signal<ReadonlyMap<Shared, Problem>>(new Map())
+
+/** Records the result of a request. The connection reports failures without a response. */
+export function noteLoad(what: Shared, error?: unknown): void {
+  const all = new Map(notLoaded.peek())
+  if (error instanceof Problem) all.set(what, error)
+  else if (!all.delete(what)) return
+  notLoaded.value = all
+}
+
 /** Milliseconds to wait for a response. A slower node on the same network is not usable. */
 const answerMsMax = 1_000
 

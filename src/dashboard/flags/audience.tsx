@@ -4,28 +4,44 @@ import { pathOf } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { percent } from '../parts/format.ts'
 import { EnvironmentBadge } from '../parts/reason-dialog.tsx'
+import { NotLoaded } from '../parts/states.tsx'
 import { servedIn } from '../state/served.ts'
-import { useAnswer } from '../state/use-answer.ts'
+import { type Asked, useAnswer, useDay } from '../state/use-answer.ts'
 import { texts } from '../texts.ts'
 import { Variation } from './variation.tsx'
 
 const t = texts.switchOn
 const dayMs = 86_400_000
 
-/** Returns the evaluations of a flag in the last day. Undefined until they are loaded. */
-function useDayOf({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, environment: string): number | undefined {
+/** Returns the evaluations of a flag in the last day. */
+function useDayOf({ namespace, key }: Flag, environment: string): Asked<{ readonly evaluations: number }> {
   const from = useMemo(() => new Date(Date.now() - dayMs).toISOString(), [])
-  const query = { namespace, environment, from }
-  return useAnswer<{ readonly evaluations: number }>(`${pathOf('flags', key)}/usage`, query).body?.evaluations
+  return useAnswer(`${pathOf('flags', key)}/usage`, { namespace, environment, from })
+}
+
+interface EvaluationsProps {
+  readonly keys: readonly string[]
+  /** '' for all environments. */
+  readonly environment: string
+  /** True if the change breaks programs that still evaluate the flags. */
+  readonly isGrave?: boolean
+}
+
+/** Shows how many evaluations a day a change of several flags affects. */
+export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
+  const { body: day, problem } = useDay(environment)
+  if (problem) return <NotLoaded what="evaluations" problem={problem} />
+  const count = keys.flatMap((key) => day?.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
+  return <p class={isGrave && count > 0 ? 'bad-t' : 'quiet'}>{day ? t.evaluations(count) : t.counting}</p>
 }
 
 /** Shows how many evaluations a day the deletion of a flag affects. */
 export function StillUsed({ flag, environment }: AudienceProps) {
-  const evaluations = useDayOf(flag, environment)
-  if (!evaluations) return null
+  const { body, problem } = useDayOf(flag, environment)
+  if (!body?.evaluations) return <NotLoaded what="evaluations" problem={problem} />
   return (
     <p class="bad-t">
-      {t.evaluations(evaluations)} <EnvironmentBadge name={environment} />
+      {t.evaluations(body.evaluations)} <EnvironmentBadge name={environment} />
     </p>
   )
 }
@@ -37,7 +53,7 @@ interface AudienceProps {
 
 /** Shows the variations that users get from a flag that is on, and how many evaluations a day that affects. */
 export function Audience({ flag, environment }: AudienceProps) {
-  const evaluations = useDayOf(flag, environment)
+  const { body, problem } = useDayOf(flag, environment)
   const { rules = [], overrides = {} } = settingsIn(flag, environment).targeting
   const weights = servedIn(flag, environment, Date.now()).weights.filter(({ weight }) => weight > 0)
   const first = rules.length + Object.values(overrides).reduce((sum, one) => sum + Object.keys(one).length, 0)
@@ -58,8 +74,9 @@ export function Audience({ flag, environment }: AudienceProps) {
         ))}
       </p>
       <p class="quiet">
-        {evaluations !== undefined && t.evaluations(evaluations)} {first > 0 && t.first(first)}
+        {body && t.evaluations(body.evaluations)} {first > 0 && t.first(first)}
       </p>
+      <NotLoaded what="evaluations" problem={problem} />
     </div>
   )
 }

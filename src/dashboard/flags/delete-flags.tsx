@@ -2,9 +2,8 @@ import { ReasonDialog } from '../parts/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
 import { deleteFlags } from '../state/several.ts'
 import { showProblem } from '../state/toast.ts'
-import { useDay } from '../state/use-answer.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import { texts } from '../texts.ts'
+import { Evaluations } from './audience.tsx'
 
 const t = taskTexts.remove
 
@@ -17,8 +16,6 @@ interface DeleteFlagsProps {
 
 /** Asks before it deletes flags. */
 export function DeleteFlags({ keys, onClose, onDone }: DeleteFlagsProps) {
-  const day = useDay('')
-  const count = keys.flatMap((key) => day?.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
   return (
     <ReasonDialog
       heading={t.heading(keys)}
@@ -29,7 +26,7 @@ export function DeleteFlags({ keys, onClose, onDone }: DeleteFlagsProps) {
       onClose={onClose}
       onGo={(reason) => void deleteFlags(keys, reason).then(onDone, showProblem)}
     >
-      {count > 0 && <p class="bad-t">{texts.switchOn.evaluations(count)}</p>}
+      <Evaluations keys={keys} environment="" isGrave />
     </ReasonDialog>
   )
 }

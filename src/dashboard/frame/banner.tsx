@@ -1,6 +1,7 @@
-import { nodeUrl } from '../api/client.ts'
+import { nodeUrl, notLoaded } from '../api/client.ts'
 import { clockTime, now } from '../parts/format.ts'
 import { Icon } from '../parts/icon.tsx'
+import { NotLoaded } from '../parts/states.tsx'
 import { paths } from '../screens/paths.ts'
 import { lostSince, patienceMs } from '../state/connection.ts'
 import { cutOffSince, home, mesh } from '../state/mesh.ts'
@@ -25,6 +26,17 @@ export function Banner() {
         {t.details}
       </a>
     </div>
+  )
+}
+
+/** Warns that the page can be outdated, because the node answers with errors. */
+export function FailedRequests() {
+  return (
+    <>
+      {[...notLoaded.value].map(([what, problem]) => (
+        <NotLoaded what={what} problem={problem} />
+      ))}
+    </>
   )
 }
 

@@ -4,6 +4,7 @@ import { useLocation } from 'preact-iso/router'
 import { toggle } from '../flags/switch.tsx'
 import { Dialog } from '../parts/dialog.tsx'
 import { Icon } from '../parts/icon.tsx'
+import { NotLoaded } from '../parts/states.tsx'
 import { environment } from '../state/scope.ts'
 import { useSegments } from '../state/use-answer.ts'
 import { texts } from '../texts.ts'
@@ -21,7 +22,7 @@ function Search() {
   const { route } = useLocation()
   const [text, setText] = useState('')
   const [chosen, setChosen] = useState(0)
-  const { body: segments = [] } = useSegments()
+  const { body: segments = [], problem } = useSegments()
   const wanted = text.trim().toLowerCase()
   const groups = [
     { label: t.flags, hits: flagHits(wanted) },
@@ -73,6 +74,7 @@ function Search() {
           <Group {...group} all={hits} chosen={chosen} text={text} onOpen={open} onPoint={setChosen} />
         ))}
       </div>
+      <NotLoaded what="segments" problem={problem} />
       <footer>
         <span>↑↓ {t.choose}</span>
         <span>Enter {t.open}</span>

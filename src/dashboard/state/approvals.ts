@@ -1,6 +1,6 @@
 import { batch, computed, effect, signal } from '@preact/signals'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { ask, retryMsOf } from '../api/client.ts'
+import { ask, noteLoad, retryMsOf } from '../api/client.ts'
 import type { FlagDefinition, Proposal } from '../api/types.ts'
 import { environmentsAffected } from '../changes/affected.ts'
 import { texts } from '../texts.ts'
@@ -26,33 +26,39 @@ const usesApprovals = stored('flags.approvals', '')
 export const hasApprovals = computed(() => usesApprovals.value !== '')
 
 const root = computed(() => mesh.value?.ruleset.root)
-let reading: AbortController | undefined
+/** The number of the last request, and of the request whose result is shown. */
+let [asked, shown] = [0, 0]
 
 effect(() => {
   if (root.value !== undefined) void readApprovals(namespace.value)
 })
 
-/** Reads the protections and the proposals, which change with the ruleset. */
+/**
+ * Reads the protections and the proposals, which change with the ruleset. Lets earlier requests finish, because a busy
+ * mesh can change during every request.
+ */
 export async function readApprovals(space = namespace.peek()): Promise<void> {
-  reading?.abort()
-  const own = new AbortController()
-  reading = own
-  const { signal } = own
-  const options = { query: { namespace: space }, signal }
+  const turn = ++asked
+  const isWanted = () => turn > shown && space === namespace.peek()
+  const options = { query: { namespace: space } }
   try {
     const [held, open] = await Promise.all([
       ask<Protections>('/protections', options),
       ask<{ readonly proposals: readonly Proposal[] }>('/proposals', options),
     ])
+    if (!isWanted()) return
+    shown = turn
     batch(() => {
+      noteLoad('proposals')
       protections.value = new Map(held.body.protections.map(({ environment, approvals }) => [environment, approvals]))
       proposals.value = open.body.proposals
       usesApprovals.value = protections.value.size > 0 || proposals.value.length > 0 ? 'yes' : ''
     })
   } catch (error) {
+    if (isWanted()) noteLoad('proposals', error)
     // Without an answer, reviewers would see no proposal.
     const waitMs = retryMsOf(error)
-    if (waitMs !== undefined) setTimeout(() => signal.aborted || readApprovals(space), waitMs)
+    if (waitMs !== undefined) setTimeout(() => turn < asked || readApprovals(space), waitMs)
   }
 }
 

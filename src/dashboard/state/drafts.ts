@@ -5,7 +5,7 @@ import { changedParts, partsOf, pathIn } from '../../evaluation/model/edits/part
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { renamedVariations, withRenamed } from '../../evaluation/model/warnings/renamed-variations.ts'
-import { ask, type Fault, get, Problem, pathOf } from '../api/client.ts'
+import { ask, type Fault, get, Problem, pathOf, retryMsOf } from '../api/client.ts'
 import type { EvaluationContext, Flag, Warning } from '../api/types.ts'
 import { environmentsAffected } from '../changes/affected.ts'
 import { faultsIn } from '../changes/fault-words.ts'
@@ -162,11 +162,12 @@ export function renamedIn({ base, mine }: Draft): readonly { readonly before: Fl
 /** The result of validating a draft on the node. */
 export interface Verdict {
   readonly draft: Draft
+  readonly contexts: readonly EvaluationContext[]
   readonly problem?: Problem
   /** Faults in a valid draft that cause errors in evaluations. */
   readonly faults: readonly Fault[]
   readonly warnings: readonly Warning[]
-  /** The results for the contexts of the request. */
+  /** The results for the contexts. */
   readonly results: readonly WhatIf[]
 }
 
@@ -224,8 +225,11 @@ async function judge(
     const { fault = '', warnings = [], results } = answer
     const renamed = new Set(renamedIn(draft).map(({ before }) => joinPath('flags', before.key)))
     const left = warnings.filter(({ dependent = '' }) => !renamed.has(dependent))
-    verdict.value = { draft, faults: faultsIn(fault), warnings: left, results }
+    verdict.value = { draft, contexts, faults: faultsIn(fault), warnings: left, results }
   } catch (error) {
-    if (error instanceof Problem) verdict.value = { draft, problem: error, faults: [], warnings: [], results: [] }
+    if (error instanceof Problem)
+      verdict.value = { draft, contexts, problem: error, faults: [], warnings: [], results: [] }
+    const waitMs = retryMsOf(error)
+    if (waitMs !== undefined && !signal.aborted) timer = setTimeout(() => void judge(draft, query, contexts), waitMs)
   }
 }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { isOlder } from '../../evaluation/model/version-order.ts'
-import { get } from '../api/client.ts'
+import { get, noteLoad } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { flags, namespace } from './scope.ts'
 
@@ -88,7 +88,9 @@ async function readChanges(signal: AbortSignal): Promise<void> {
     isListOld = false
     try {
       await (isMuch ? loadFlags(signal) : readFlags(keys, signal))
-    } catch {
+      noteLoad('flags')
+    } catch (error) {
+      noteLoad('flags', error)
       // The request failed, so the flags are still to load.
       isListOld = isMuch
       for (const key of keys) waiting.add(key)

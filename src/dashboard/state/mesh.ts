@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals'
-import { get, nodeUrl } from '../api/client.ts'
+import { get, nodeUrl, noteLoad } from '../api/client.ts'
 import type { Member, MeshView } from '../api/types.ts'
 
 /** The mesh as seen by the connected node. Undefined before the first response. */
@@ -66,8 +66,9 @@ async function look(): Promise<void> {
     const seen = await get<MeshView>('/mesh')
     if (turn > shown) take(seen)
     shown = Math.max(shown, turn)
-  } catch {
-    // The connection reports its own failure.
+    noteLoad('mesh')
+  } catch (error) {
+    if (turn > shown) noteLoad('mesh', error)
   }
   if (isSoon) return
   clearTimeout(timer)

@@ -16,6 +16,19 @@ export const commonTexts = {
   on: 'on',
   loading: 'Loading',
 
+  notLoaded: {
+    flags: 'Cannot load the flags.',
+    mesh: 'Cannot load the state of the nodes.',
+    proposals: 'Cannot load the proposals.',
+    changes: 'Cannot load the changes.',
+    evaluations: 'Cannot load the evaluations.',
+    guards: 'Cannot load the state of the guards.',
+    omitted: 'Cannot check which SDKs receive the flag.',
+    preview: 'Cannot preview the change.',
+    segments: 'Cannot load the segments.',
+    stale: 'Cannot check which flags are stale.',
+  },
+
   broken: {
     heading: 'Something went wrong',
     text: 'Nothing was saved. If you edited the flag as JSON, fix it on the JSON tab.',

@@ -26,8 +26,8 @@ test('the history of a flag continues beyond the first page, and keeps the older
   await page.text(/“newest”.*“change-0”/)
 })
 
-/** Opens the recent changes. From then on, the flags change faster than `answer` responds to requests for that list. */
-async function openBusyPage(answer: (response: Response) => Response = (response) => response) {
+/** Opens the recent changes. From then on, the flags change faster than `answer` responds to requests for `list`. */
+async function openBusyPage(list: string, answer: (response: Response) => Response = (response) => response) {
   const node = await createNewTestbed()
   await node.send('POST', '/flags?reason=first', { key: 'checkout' })
   const page = await openPage(node, '/ui/now')
@@ -38,13 +38,14 @@ async function openBusyPage(answer: (response: Response) => Response = (response
   async function delayed(path: string, init: RequestInit): Promise<Response> {
     const response = await send(path, init)
     if (path.endsWith('/mesh')) looks++
-    if (!path.includes('/audit?')) return response
+    if (!path.includes(`${list}?`)) return response
     // The page learns of a further change before it receives the list.
     for (let i = 0; i < 3 && fetch === delayed; i++) {
       const before = looks
       await node.send('POST', '/flags', { key: `f${changes++}` })
       await untilTrue('the page has asked for the state of the mesh', () => looks > before || fetch !== delayed)
     }
+    init.signal?.throwIfAborted()
     return answer(response)
   }
   vi.stubGlobal('fetch', delayed)
@@ -53,13 +54,22 @@ async function openBusyPage(answer: (response: Response) => Response = (response
 }
 
 test('recent changes appear if the flags change faster than the node answers', async () => {
-  const page = await openBusyPage()
+  const page = await openBusyPage('/audit')
   await page.text('“second”')
 })
 
 test('an error of the recent changes appears if the flags change faster than the node answers', async () => {
-  const page = await openBusyPage(() => Response.json({ detail: 'The log is not readable.' }, { status: 500 }))
+  const page = await openBusyPage('/audit', () =>
+    Response.json({ detail: 'The log is not readable.' }, { status: 500 }),
+  )
   await page.text('The log is not readable.')
+})
+
+test('protections appear if the flags change faster than the node answers', async () => {
+  const page = await openBusyPage('/protections', () =>
+    Response.json({ protections: [{ environment: 'a', approvals: 1 }] }),
+  )
+  await page.text('Proposals')
 })
 
 test('the undo of an import says that the list shows only a part of it, and includes all namespaces', async () => {

@@ -3,7 +3,7 @@ import { Entry } from '../../flags/entry.tsx'
 import { Button } from '../../parts/button.tsx'
 import { exactTime } from '../../parts/format.ts'
 import { Card } from '../../parts/layout.tsx'
-import { Empty, Skeleton } from '../../parts/states.tsx'
+import { Empty, NotLoaded, Skeleton } from '../../parts/states.tsx'
 import { useAnswer, useAudit } from '../../state/use-answer.ts'
 import { texts } from '../../texts.ts'
 import { paths } from '../paths.ts'
@@ -16,7 +16,8 @@ const aroundMs = 2_000
 
 /** Shows a proposal that is no longer stored, from the audit log: who decided, when, and the applied changes. */
 export function ClosedProposal({ id }: { readonly id: string }) {
-  const { body } = useAnswer<Audit>('/audit', { key: id, limit: 100 })
+  const { body, problem } = useAnswer<Audit>('/audit', { key: id, limit: 100 })
+  if (problem) return <NotLoaded what="changes" problem={problem} />
   if (!body) return <Skeleton />
   const entries = body.entries.filter(({ kind }) => kind === 'proposal')
   const [last] = entries
@@ -78,10 +79,11 @@ function isLastApproval({ actor, approval }: AuditEntry): boolean {
 /** The applied changes, each with an Undo button. */
 function Applied({ entry: { version, at } }: { readonly entry: AuditEntry }) {
   const [from, to] = [-aroundMs, aroundMs].map((ms) => new Date(Date.parse(at) + ms).toISOString())
-  const { entries = [], more } = useAudit({ from, to, limit: 200 })
+  const { entries = [], problem, more } = useAudit({ from, to, limit: 200 })
   const changes = entries.filter((one) => one.version === version && one.kind !== 'proposal')
   return (
     <div class="stack">
+      <NotLoaded what="changes" problem={problem} />
       <ul class="card">
         {changes.map((one) => (
           <Entry key={`${one.kind} ${one.namespace} ${one.key}`} entry={one} showsKey hasDetails />

@@ -1,5 +1,6 @@
 import { differences, inWords } from '../../changes/lines.ts'
 import { EnvironmentBadge } from '../../parts/reason-dialog.tsx'
+import { NotLoaded } from '../../parts/states.tsx'
 import { proposals } from '../../state/approvals.ts'
 import { useAnswer } from '../../state/use-answer.ts'
 import { texts } from '../../texts.ts'
@@ -12,9 +13,9 @@ const t = texts.proposals
 /** Summarizes the first change of a proposal: `Everyone else: 50% → 75% on`. */
 export function ProposedChange({ proposal: { id, environments } }: { readonly proposal: Proposal }) {
   // The content of a proposal never changes.
-  const { body } = useAnswer<Proposal>(`/proposals/${id}`)
+  const { body, problem } = useAnswer<Proposal>(`/proposals/${id}`)
   const [change] = body?.changes ?? []
-  if (!change) return null
+  if (!change) return <NotLoaded what="changes" problem={problem} />
   const [first, ...more] = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
   return (
     <>

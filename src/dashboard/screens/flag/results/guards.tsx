@@ -9,6 +9,7 @@ import { SelectField } from '../../../parts/fields.tsx'
 import { now } from '../../../parts/format.ts'
 import { Card } from '../../../parts/layout.tsx'
 import { ReasonDialog } from '../../../parts/reason-dialog.tsx'
+import { NotLoaded } from '../../../parts/states.tsx'
 import { environment, may, namespace } from '../../../state/scope.ts'
 import { showProblem } from '../../../state/toast.ts'
 import { showWritten } from '../../../state/undo.ts'
@@ -77,7 +78,7 @@ export function Guards({ flag }: { readonly flag: Flag }) {
   const { fallthrough } = settingsIn(flag, name).targeting
   const rollout = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
   const guards = rollout?.guards ?? []
-  const { body } = useAnswer<GuardsAnswer>(
+  const { body, problem } = useAnswer<GuardsAnswer>(
     `${pathOf('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
     `${flag.version} ${Math.floor(now.value / minuteMs)}`,
@@ -85,7 +86,8 @@ export function Guards({ flag }: { readonly flag: Flag }) {
   const isOf = (guard: Guard) => (one: Evidence) => one.event === guard.event && one.against === guard.against
   // Guards in the rollouts of targeting rules.
   const others = body?.guards.filter((one) => !guards.some((guard) => isOf(guard)(one))) ?? []
-  if (guards.length + others.length === 0 && !(rollout && may('write'))) return null
+  if (guards.length + others.length === 0 && !(rollout && may('write')))
+    return <NotLoaded what="guards" problem={problem} />
   return (
     <Card
       heading={t.heading}
@@ -101,6 +103,7 @@ export function Guards({ flag }: { readonly flag: Flag }) {
         </>
       }
     >
+      <NotLoaded what="guards" problem={problem} />
       {rollout &&
         guards.map((guard) => (
           <GuardRow

@@ -12,6 +12,7 @@ import { operatorWords } from '../../../changes/sentences.ts'
 import { RemoveButton } from '../../../parts/button.tsx'
 import { SelectField, TextField } from '../../../parts/fields.tsx'
 import { ListField } from '../../../parts/list-field.tsx'
+import { NotLoaded } from '../../../parts/states.tsx'
 import { Suggestions } from '../../../parts/suggestions.tsx'
 import { useSegments } from '../../../state/use-answer.ts'
 import { texts } from '../../../texts.ts'
@@ -61,11 +62,14 @@ interface SegmentFieldProps {
 
 function SegmentField({ segment, onChange }: SegmentFieldProps) {
   const id = useId()
-  const { body: segments = [] } = useSegments()
+  const { body: segments = [], problem } = useSegments()
   return (
-    <TextField label={t.segment} list={id} value={segment} onText={onChange}>
-      <Suggestions id={id} values={segments.map(({ key }) => key)} />
-    </TextField>
+    <>
+      <TextField label={t.segment} list={id} value={segment} onText={onChange}>
+        <Suggestions id={id} values={segments.map(({ key }) => key)} />
+      </TextField>
+      <NotLoaded what="segments" problem={problem} />
+    </>
   )
 }
 

@@ -4,6 +4,7 @@ import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../parts/button.tsx'
 import { now } from '../../../parts/format.ts'
 import { Card } from '../../../parts/layout.tsx'
+import { NotLoaded } from '../../../parts/states.tsx'
 import { askedUsers } from '../../../state/asked-user.ts'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, flags, may } from '../../../state/scope.ts'
@@ -75,11 +76,12 @@ function Step({ heading, text, children }: StepProps) {
 /** Reports the first evaluation without a reload. */
 function Connection({ flag }: { readonly flag: Flag }) {
   const query = { namespace: flag.namespace, environment: environment.value }
-  const { body } = useAnswer<{ readonly evaluations: number; readonly clients: readonly string[] }>(
+  const { body, problem } = useAnswer<{ readonly evaluations: number; readonly clients: readonly string[] }>(
     `${pathOf('flags', flag.key)}/usage`,
     query,
     now.value,
   )
+  if (problem) return <NotLoaded what="evaluations" problem={problem} />
   if (!body?.evaluations) return <span role="status">{t.waiting}</span>
   return (
     <b class="ok-t" role="status">

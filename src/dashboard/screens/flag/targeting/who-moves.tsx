@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { isObject } from '../../../../base/is-object.ts'
 import type { EvaluationContext, Flag } from '../../../api/types.ts'
 import { Variation } from '../../../flags/variation.tsx'
+import { NotLoaded } from '../../../parts/states.tsx'
 import { draft, subjects, verdict } from '../../../state/drafts.ts'
 import { texts } from '../../../texts.ts'
 
@@ -13,14 +14,13 @@ const shownMax = 50
 /** Shows which users of a list would get another variation with the draft. */
 export function WhoMoves({ flag }: { readonly flag: Flag }) {
   const [text, setText] = useState('')
-  const moved = (verdict.value?.results ?? []).filter(({ changes }) => changes)
+  const isCurrent = verdict.value?.draft === draft.value && verdict.value?.contexts === subjects.value
+  const current = isCurrent ? verdict.value : undefined
+  const moved = (current?.results ?? []).filter(({ changes }) => changes)
+  const summary = current ? t.moved(moved.length, subjects.value.length) : t.previewing
   function ask(next: string): void {
     setText(next)
-    subjects.value = next
-      .split('\n')
-      .filter((line) => line.trim() !== '')
-      .slice(0, askedMax)
-      .map(contextOf)
+    subjects.value = linesOf(next).slice(0, askedMax).map(contextOf)
   }
   return (
     <details>
@@ -36,8 +36,17 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
         />
       </label>
       {subjects.value.length > 0 && (
-        <p aria-live="polite">{draft.value ? t.moved(moved.length, subjects.value.length) : t.nothingChanged}</p>
+        <p aria-live="polite">
+          {current?.problem ? (
+            <NotLoaded what="preview" problem={current.problem} />
+          ) : draft.value ? (
+            summary
+          ) : (
+            t.nothingChanged
+          )}
+        </p>
       )}
+      {linesOf(text).length > askedMax && <p class="note">{t.onlyFirst(askedMax)}</p>}
       <ul class="moved">
         {moved.slice(0, shownMax).map(({ context, before, after }) => (
           <li>
@@ -51,6 +60,10 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
       </ul>
     </details>
   )
+}
+
+function linesOf(text: string): readonly string[] {
+  return text.split('\n').filter((line) => line.trim() !== '')
 }
 
 /** Reads a line with a user key, or with a context as JSON. */

@@ -1,6 +1,7 @@
 import type { Audit, AuditEntry, Flag } from '../../../api/types.ts'
 import { differences, inWords } from '../../../changes/lines.ts'
 import { clockTime, dayOf } from '../../../parts/format.ts'
+import { NotLoaded } from '../../../parts/states.tsx'
 import { environment } from '../../../state/scope.ts'
 import { useAnswer } from '../../../state/use-answer.ts'
 import { texts } from '../../../texts.ts'
@@ -14,11 +15,12 @@ const markersMax = 12
 export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bars: readonly Bar[] }) {
   const [startMs, endMs] = [bars[0]?.fromMs ?? 0, bars.at(-1)?.toMs ?? 0]
   const from = new Date(startMs).toISOString()
-  const { body } = useAnswer<Audit>(
+  const { body, problem } = useAnswer<Audit>(
     '/audit',
     { namespace: flag.namespace, key: flag.key, from, limit: 100 },
     flag.version,
   )
+  if (problem) return <NotLoaded what="changes" problem={problem} />
   const placeOf = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
   const markers = new Map<number, AuditEntry[]>()
   for (const entry of body?.entries.filter(isVisibleHere) ?? []) {
