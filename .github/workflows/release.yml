@@ -21,6 +21,7 @@ jobs:
   test:
     needs: version
     uses: ./.github/workflows/ci.yml
+    permissions: { contents: read, actions: read }
     with: { all: true }
 
   image:

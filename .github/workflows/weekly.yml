@@ -21,6 +21,7 @@ jobs:
 
   everything:
     uses: ./.github/workflows/ci.yml
+    permissions: { contents: read, actions: read }
     with: { all: true }
 
   container:

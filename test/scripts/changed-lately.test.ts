@@ -22,11 +22,13 @@ function makeRepository() {
     git(['add', '.'])
     git(['commit', '--quiet', '--message', file], hour)
   }
-  const changed = (...paths: string[]) => spawnSync(join(root, script), paths, { encoding: 'utf8' })
+  const changedSince = (passed: string | undefined, ...paths: string[]) =>
+    spawnSync(join(root, script), paths, { encoding: 'utf8', env: { ...process.env, LAST_PASSED_COMMIT: passed } })
+  const changed = (...paths: string[]) => changedSince(undefined, ...paths)
   git(['init', '--quiet', '--initial-branch', 'main'])
   commit('a', 0)
   commit('b', 0)
-  return { root, git, commit, changed }
+  return { root, git, commit, changed, changedSince }
 }
 
 test('files have changed lately if a commit within a day before the newest one changed them', () => {
@@ -38,6 +40,16 @@ test('files have changed lately if a commit within a day before the newest one c
   expect(changed('a').status).toBe(1)
   writeFileSync(join(root, 'a'), 'not committed')
   expect(changed('a').status).toBe(0)
+})
+
+test('files that changed since the last commit that passed count as changed, however old the change is', () => {
+  const { git, commit, changedSince } = makeRepository()
+  git(['tag', 'passed'])
+  commit('a', 1)
+  commit('other', 500)
+  expect([changedSince('passed', 'a').status, changedSince('passed', 'b').status]).toEqual([0, 1])
+  // No run has passed, or its commit is no longer in the repository.
+  expect([changedSince('', 'b').status, changedSince('1'.repeat(40), 'b').status]).toEqual([0, 0])
 })
 
 test('a merge counts as a change at the time of the merge', () => {
