@@ -83,9 +83,9 @@ export class AntiEntropy {
     this.#isNew = values + tombstones === 0
   }
 
-  /** True while a session is open, or a peer is sending records. Another peer would send the same records again. */
+  /** True while a session is open, or a peer sends records or is about to. Another peer would send the same ones. */
   get isBusy(): boolean {
-    return this.#opened !== null || this.#isFilling() || this.#parts.isMerging()
+    return this.#opened !== null || this.#hasEnoughToTake() || this.#parts.isMerging()
   }
 
   /** A peer has the same root. */
