@@ -42,3 +42,15 @@ test('schedules follow the clock of the node, not of the device', async () => {
   const client = await connect({ urls: [bed.url] })
   expect(client.isEnabled('sale')).toBe(false)
 })
+
+test('an evaluation reads the clock once, so that its answer and its reports agree', async () => {
+  vi.useRealTimers()
+  const bed = await startTestbed()
+  await bed.send('PUT', '/flags/sale', { enabled: true })
+  const client = await connect({ urls: [bed.url] })
+  const now = vi.spyOn(NodeClock.prototype, 'now')
+  client.isEnabled('sale', { targetingKey: 'ada' })
+  const reads = now.mock.calls.length
+  now.mockRestore()
+  expect(reads).toBe(1)
+})
