@@ -40,8 +40,15 @@ const all = [
 /** Benchmarks that support `--compare`. */
 const comparing = ['http-limit', 'new-connections']
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { compare: { type: 'string' } } })
-const { compare } = values
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { compare: { type: 'string' }, help: { type: 'boolean' } },
+})
+const { compare, help } = values
+if (help) {
+  console.log(`npm run bench -- [NAME...] [--compare REV]\nRuns these benchmarks, by default: ${all.join(', ')}.`)
+  process.exit(0)
+}
 const wanted = positionals.length > 0 ? positionals : compare === undefined ? all : comparing
 const unknown = wanted.filter((name) => !existsSync(join(import.meta.dirname, `${name}.ts`)))
 if (unknown.length > 0) {
