@@ -72,11 +72,11 @@ type Shared = 'flags' | 'mesh' | 'proposals'
 /** The errors of the last requests for shared data. The page shows them above every screen. */
 export const notLoaded = signal<ReadonlyMap<Shared, Problem>>(new Map())
 
-/** Records the result of a request. The connection reports failures without a response. */
+/** Records the result of a request. Only a success removes an error. */
 export function noteLoad(what: Shared, error?: unknown): void {
   const all = new Map(notLoaded.peek())
   if (error instanceof Problem) all.set(what, error)
-  else if (!all.delete(what)) return
+  else if (error !== undefined || !all.delete(what)) return
   notLoaded.value = all
 }
 

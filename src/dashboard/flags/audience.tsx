@@ -29,16 +29,23 @@ interface EvaluationsProps {
 
 /** Shows how many evaluations a day a change of several flags affects. */
 export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
-  const { body: day, problem } = useDay(environment)
+  const { body: day, problem, partial } = useDay(environment)
   if (problem) return <NotLoaded what="evaluations" problem={problem} />
-  const count = keys.flatMap((key) => day?.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
-  return <p class={isGrave && count > 0 ? 'bad-t' : 'quiet'}>{day ? t.evaluations(count) : t.counting}</p>
+  if (!day) return <p class="quiet">{t.counting}</p>
+  const count = keys.flatMap((key) => day.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
+  return (
+    <p class={isGrave && count > 0 ? 'bad-t' : 'quiet'}>
+      {t.evaluations(count)} {partial && t.partial}
+    </p>
+  )
 }
 
 /** Shows how many evaluations a day the deletion of a flag affects. */
 export function StillUsed({ flag, environment }: AudienceProps) {
   const { body, problem } = useDayOf(flag, environment)
-  if (!body?.evaluations) return <NotLoaded what="evaluations" problem={problem} />
+  if (problem) return <NotLoaded what="evaluations" problem={problem} />
+  if (!body) return <p class="quiet">{t.counting}</p>
+  if (body.evaluations === 0) return null
   return (
     <p class="bad-t">
       {t.evaluations(body.evaluations)} <EnvironmentBadge name={environment} />

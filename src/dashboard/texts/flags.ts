@@ -67,6 +67,7 @@ export const flagsTexts = {
       count === 1 ? '1 rule or target applies first.' : `${counted(count, 'rule')} and targets apply first.`,
     evaluations: (count: number) =>
       count === 0 ? 'No evaluations in the last 24 hours.' : `${counted(count, 'evaluation')} in the last 24 hours.`,
+    partial: 'The counts are incomplete, so there can be more.',
     counting: 'Counting evaluations…',
     go: 'Turn on',
   },

@@ -61,6 +61,45 @@ test('the errors of shared data disappear when the node answers again', async ()
   await expect.poll(alerts).toEqual([])
 })
 
+test('the error of shared data stays if the next request gets no response', async () => {
+  await openPage(await createNode(), '/ui/flags', adminKey)
+  const send = fetch
+  let requests = 0
+  vi.stubGlobal('fetch', async (path: string, init: RequestInit) => {
+    if (!path.includes('/flags?')) return send(path, init)
+    if (++requests === 1) return Response.json({ detail: cause }, { status: 503 })
+    throw new TypeError('Failed to fetch')
+  })
+  await expect.poll(() => requests).toBeGreaterThan(2)
+  expect(alerts()).toContain(`Cannot load the flags. ${cause}`)
+})
+
+test('the reviewer of a deletion sees that the evaluations have not arrived yet', async () => {
+  const node = await createNode()
+  await node.as(adminKey, 'PUT', '/protections/default', { approvals: 1 })
+  const { json } = await node.as(node.session('ada'), 'DELETE', '/flags/checkout?propose=true&reason=sale')
+  const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
+  const send = fetch
+  const { promise: released, resolve: release } = Promise.withResolvers<void>()
+  vi.stubGlobal('fetch', async (path: string, init: RequestInit) => {
+    if (path.includes('/usage?')) await released
+    return send(path, init)
+  })
+  await page.text('Counting evaluations…')
+  release()
+  await page.text('1 evaluation in the last 24 hours.')
+})
+
+test('the dialog to delete a flag says that the counts are incomplete', async () => {
+  const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
+  const send = fetch
+  vi.stubGlobal('fetch', async (path: string, init: RequestInit) =>
+    /\/usage\?.*hours=24/.test(path) ? Response.json({ partial: true, flags: [] }) : send(path, init),
+  )
+  await page.click('Delete')
+  await page.text('No evaluations in the last 24 hours. The counts are incomplete, so there can be more.')
+})
+
 test('the dialog to delete a flag does not present it as unused if its evaluations are missing', async () => {
   const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
   refuse(/^[^?]*\/usage\?.*hours=24/)

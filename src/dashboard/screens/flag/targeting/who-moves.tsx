@@ -17,7 +17,12 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
   const isCurrent = verdict.value?.draft === draft.value && verdict.value?.contexts === subjects.value
   const current = isCurrent ? verdict.value : undefined
   const moved = (current?.results ?? []).filter(({ changes }) => changes)
-  const summary = current ? t.moved(moved.length, subjects.value.length) : t.previewing
+  function summary() {
+    if (!draft.value) return t.nothingChanged
+    if (!current) return t.previewing
+    if (current.problem) return <NotLoaded what="preview" problem={current.problem} />
+    return t.moved(moved.length, subjects.value.length)
+  }
   function ask(next: string): void {
     setText(next)
     subjects.value = linesOf(next).slice(0, askedMax).map(contextOf)
@@ -35,17 +40,7 @@ export function WhoMoves({ flag }: { readonly flag: Flag }) {
           onInput={(event) => ask(event.currentTarget.value)}
         />
       </label>
-      {subjects.value.length > 0 && (
-        <p aria-live="polite">
-          {current?.problem ? (
-            <NotLoaded what="preview" problem={current.problem} />
-          ) : draft.value ? (
-            summary
-          ) : (
-            t.nothingChanged
-          )}
-        </p>
-      )}
+      {subjects.value.length > 0 && <p aria-live="polite">{summary()}</p>}
       {linesOf(text).length > askedMax && <p class="note">{t.onlyFirst(askedMax)}</p>}
       <ul class="moved">
         {moved.slice(0, shownMax).map(({ context, before, after }) => (
