@@ -35,7 +35,8 @@ export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
   const count = keys.flatMap((key) => day.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
   return (
     <p class={isGrave && count > 0 ? 'bad-t' : 'quiet'}>
-      {t.evaluations(count)} {partial && t.partial}
+      {t.evaluations(count)}
+      {partial && ` ${t.partial}`}
     </p>
   )
 }
