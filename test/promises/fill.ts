@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { runCli } from '../../src/cli/cli.ts'
 import { createSeals } from '../../src/http/sign-in/seals.ts'
+import { recordingTerminal } from '../cli/recording-terminal.ts'
 import { flags, foreign, segments } from './data-set.ts'
 import type { Recording } from './questions.ts'
 import { signIn } from './recordings.ts'
 
-type Filled = Pick<Recording, 'keys' | 'at'>
+type Filled = Pick<Recording, 'keys' | 'at' | 'alerts'>
 
 interface Reply {
   readonly key?: string
@@ -28,7 +30,7 @@ const apiKeys: Readonly<Record<string, object>> = {
 /** Milliseconds between writes that must have different times. */
 const apartMs = 20
 
-/** Stores everything that users can store in a node, over HTTP alone. Throws if the node refuses a request. */
+/** Stores everything that users can store in a node. Throws if the node rejects a request. */
 export async function fill(url: string, admin: string): Promise<Filled> {
   async function send(method: string, path: string, body?: unknown, key = admin): Promise<Reply> {
     const response = await fetch(url + path, {
@@ -57,7 +59,12 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillLongSegment(send)
   await fillExistingUsers(send)
   Object.assign(keys, await fillProposals(send, admin))
-  return { keys, at }
+  await fillCreatedEnvironments(send)
+  await fillFreezes(send)
+  await fillKeyPatterns(send)
+  const alerts = await fillAlerts(send)
+  await fillRenames(send, { FLAGS_URL: url, FLAGS_API_KEY: admin })
+  return { keys, at, alerts }
 }
 
 type Send = (method: string, path: string, body?: unknown, key?: string) => Promise<Reply>
@@ -172,4 +179,83 @@ function sessionOf(name: string, adminKey: string): string {
   const provenMs = Date.now()
   const session = { id: `person:${name}`, name, claims: { groups: ['shop'] }, provenMs, untilMs: provenMs + 86_400_000 }
   return `flags_session_${createSeals({ meshKeyring: [], adminKey, context }).seal('session', session)}`
+}
+
+/** Creates environments in which flags start off: a new one, one that a flag had before, and one that is deleted. */
+async function fillCreatedEnvironments(send: Send): Promise<void> {
+  const create = (flag: object) => send('POST', '/flags?namespace=stages', { enabled: true, ...flag })
+  await create({ key: 'before', environments: { production: { rolloutPercentage: 50 }, old: { enabled: false } } })
+  for (const name of ['qa', 'production']) await send('PUT', `/environments/${name}?namespace=stages`)
+  await create({ key: 'after' })
+  await create({ key: 'after-on', environments: { qa: { enabled: true } } })
+  await send('PUT', '/environments/old?namespace=stages')
+  await send('DELETE', '/environments/old?namespace=stages')
+}
+
+/** Creates a freeze with an emergency change, one that begins later, and one that is removed. */
+async function fillFreezes(send: Send): Promise<void> {
+  const [on, until] = [{ enabled: true }, '2099-01-01T00:00:00Z']
+  const environments = { production: on, qa: on, staging: on }
+  await send('POST', '/flags?namespace=frozen', { key: 'sale', enabled: true, environments })
+  await send('PUT', '/freezes/production?namespace=frozen&reason=sale', { until })
+  await send('PUT', '/freezes/qa?namespace=frozen', { from: '2098-01-01T00:00:00Z', until })
+  await send('PUT', '/freezes/staging?namespace=frozen', { until })
+  await send('DELETE', '/freezes/staging?namespace=frozen')
+  const emergency = '/flags/sale?namespace=frozen&environment=production&emergency=true&reason=overload'
+  await send('PATCH', emergency, { rolloutPercentage: 50 })
+}
+
+/** Creates a pattern that an earlier key does not match, and a pattern that is removed. */
+async function fillKeyPatterns(send: Send): Promise<void> {
+  await send('POST', '/flags?namespace=tidy', { key: 'Before_Pattern', enabled: true })
+  await send('PUT', '/key-patterns/tidy?reason=order', { pattern: '^[a-z]+(-[a-z0-9]+)*$' })
+  await send('PUT', '/key-patterns/untidy', { pattern: '^a' })
+  await send('DELETE', '/key-patterns/untidy')
+}
+
+/** Creates URLs for alerts: one has fired, two have not, and one is revoked. Returns their secrets. */
+async function fillAlerts(send: Send): Promise<Readonly<Record<string, string>>> {
+  const environments = { production: { enabled: true, rolloutPercentage: 60 } }
+  for (const key of ['fired', 'off', 'back'])
+    await send('POST', '/flags?namespace=watched', { key, enabled: true, environments })
+  const alerts = {
+    fired: { flag: 'fired' },
+    off: { flag: 'off' },
+    back: { flag: 'back', action: 'back' },
+    revoked: { flag: 'off' },
+  }
+  const secrets: Record<string, string> = {}
+  for (const [name, alert] of Object.entries(alerts)) {
+    const key = { name: `alert-${name}`, role: 'alert', alert, namespaces: ['watched'], environments: ['production'] }
+    const { id, secret } = await send('POST', '/keys', key)
+    secrets[name] = String(secret)
+    if (name === 'revoked') await send('DELETE', `/keys/${id}`)
+  }
+  await send('POST', `/alerts/${secrets.fired}`, { status: 'firing', title: 'Error rate' })
+  return secrets
+}
+
+/** Renames two flags and removes a user, with the command line. */
+async function fillRenames(send: Send, env: NodeJS.ProcessEnv): Promise<void> {
+  const create = (flag: object) => send('POST', '/flags?namespace=renamed', { enabled: true, ...flag })
+  await create({
+    key: 'old-name',
+    rolloutPercentage: 40,
+    overrides: { targetingKey: { 'user-3': 'on', leaver: 'on' } },
+  })
+  await create({ key: 'needs-it', prerequisites: [{ flag: 'old-name', variations: ['on'] }] })
+  const shares = { red: 2_000, green: 4_000, blue: 4_000 }
+  await create({
+    key: 'old-colors',
+    type: 'string',
+    variations: { red: 'r', green: 'g', blue: 'b' },
+    offVariation: 'red',
+    fallthrough: { rollout: { weights: Object.entries(shares).map(([variation, weight]) => ({ variation, weight })) } },
+  })
+  await send('POST', '/segments?namespace=renamed', { key: 'people', included: ['user-1', 'leaver'] })
+  for (const command of ['rename old-name new-name', 'rename old-colors new-colors', 'user leaver --remove --yes']) {
+    const { terminal, output } = recordingTerminal()
+    const code = await runCli([...command.split(' '), '-n', 'renamed'], env, async () => undefined, terminal)
+    if (code !== 0) throw new Error(`flags-mesh ${command} returned ${code}: ${output.err}`)
+  }
 }

@@ -5,6 +5,8 @@ export interface Recording {
   /** Secrets of API keys, by their name. */
   readonly keys: Readonly<Record<string, string>>
   readonly admin: string
+  /** Secrets of URLs for alerts, by their name. Since 8042f97. */
+  readonly alerts?: Readonly<Record<string, string>>
   /** A time at which the flag "storied" had an earlier version. */
   readonly at: string
   /** When the answers were recorded. */
@@ -22,7 +24,7 @@ export interface Answer {
 export type Answers = Record<string, Answer>
 
 interface Request {
-  readonly method: 'GET' | 'POST'
+  readonly method: 'GET' | 'POST' | 'PATCH'
   readonly path: string
   readonly body?: unknown
   /** By default those of the administrator. */
@@ -59,7 +61,7 @@ const ignoredFields = new Set([
 
 const encode = encodeURIComponent
 
-/** Sends a node every question about the data set of fill.ts. Add new questions at the end of the list in `askAll`. */
+/** Sends a node every question about the data set of fill.ts. Add new questions before those that write. */
 export async function askAll(url: string, recording: Recording): Promise<Answers> {
   const questioner = new Questioner(url, recording)
   if (!recording.first) await questioner.askUsage()
@@ -69,6 +71,10 @@ export async function askAll(url: string, recording: Recording): Promise<Answers
   await questioner.askAccess()
   if (!recording.first) await questioner.askSecondRelease()
   await questioner.askThirdRelease()
+  if (recording.alerts) {
+    await questioner.askStoredRules()
+    await questioner.askWrites(recording.alerts)
+  }
   return questioner.answers
 }
 
@@ -244,6 +250,70 @@ class Questioner {
       const body = { percentage: 10, environment }
       await this.#post(`a change of ${environment}`, '/flags/same-key/rollout?namespace=shop', body)
     }
+  }
+
+  /** Requests created environments, freezes, key patterns, alerts and renamed flags. */
+  async askStoredRules(): Promise<void> {
+    for (const namespace of ['stages', 'frozen', 'tidy', 'watched', 'renamed']) {
+      await this.#get(`/export?namespace=${namespace}`)
+      await this.#get(`/environments?namespace=${namespace}`)
+    }
+    await this.#get('/freezes?namespace=frozen')
+    await this.#get('/key-patterns')
+    await this.#get('/flags/sale/history?namespace=frozen')
+    await this.#get('/flags/fired/history?namespace=watched')
+    await this.#get('/flags/new-name/history?namespace=renamed')
+    await this.#get(`/export?at=${encode(this.#recording.at)}`)
+    for (const environment of ['default', 'qa', 'production', 'old'])
+      await this.#evaluateIn('stages', environment, ['before', 'after', 'after-on'])
+    await this.#evaluateIn('frozen', 'production', ['sale'])
+    await this.#evaluateIn('watched', 'production', ['fired', 'off', 'back'])
+    await this.#evaluateIn('renamed', 'default', ['old-name', 'new-name', 'needs-it', 'old-colors', 'new-colors'])
+  }
+
+  /** Finds out what the stored rules do with writes. Runs last, because it changes the data. */
+  async askWrites(alerts: Readonly<Record<string, string>>): Promise<void> {
+    for (const environment of ['production', 'qa', 'staging']) {
+      const path = `/flags/sale?namespace=frozen&environment=${environment}`
+      await this.#write(`a change in ${environment} of frozen`, {
+        method: 'PATCH',
+        path,
+        body: { rolloutPercentage: 70 },
+      })
+    }
+    for (const [namespace, key] of [
+      ['tidy', 'Not_Allowed'],
+      ['tidy', 'allowed-1'],
+      ['untidy', 'Not_Allowed'],
+      ['stages', 'newest'],
+    ]) {
+      const path = `/flags?namespace=${namespace}`
+      await this.#write(`the new flag ${key} in ${namespace}`, { method: 'POST', path, body: { key, enabled: true } })
+    }
+    const path = '/flags/Before_Pattern?namespace=tidy'
+    await this.#write('a change of a flag from before the pattern', { method: 'PATCH', path, body: { enabled: false } })
+    for (const environment of ['qa', 'production', 'old']) await this.#evaluateIn('stages', environment, ['newest'])
+    for (const name of ['off', 'back', 'revoked']) {
+      const body = { status: 'firing' }
+      await this.#write(`the alert ${name}`, { method: 'POST', path: `/alerts/${alerts[name]}`, body, headers: {} })
+    }
+    await this.#evaluateIn('watched', 'production', ['off', 'back'], ' after the alerts')
+  }
+
+  async #evaluateIn(namespace: string, environment: string, keys: readonly string[], when = ''): Promise<void> {
+    const path = `/evaluate/batch?namespace=${namespace}&environment=${environment}`
+    for (const flagKey of keys) {
+      const body = { requests: users.map((context) => ({ flagKey, context })) }
+      const { status, json } = await this.#call({ method: 'POST', path, body })
+      const question = `200 people in ${environment} of ${namespace}${when}: ${flagKey}`
+      this.answers[question] = { status, body: squeeze(json.results ?? [json]) }
+    }
+  }
+
+  /** Keeps only whether a write was accepted, because its version and time differ in each run. */
+  async #write(name: string, request: Request): Promise<void> {
+    const { status, json } = await this.#call(request)
+    this.answers[name] = { status, body: { code: json.code, changed: json.changed } }
   }
 
   #get(path: string, caller?: { readonly as: string; readonly key?: string }): Promise<Reply> {
