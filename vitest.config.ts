@@ -23,10 +23,10 @@ const properties = [
   'test/evaluation/properties.test.ts',
   'test/evaluation/compile/conditions/rule-index.test.ts',
   'test/evaluation/model/{values/value-schema,warnings/warnings}.test.ts',
-  'test/importers/{flagd/flagd,flagd/export-flagd,goff/export-goff,launchdarkly/same-results}.test.ts',
-  'test/catalog/{gossip-order,history-model,past-document,protected-effects}.test.ts',
+  'test/{features/flagd/model/flagd,features/flagd/model/export-flagd,features/goff/model/export-goff,features/launchdarkly/model/same-results}.test.ts',
+  'test/{catalog/gossip-order,catalog/history-model,catalog/past-document,features/approvals/protected-effects}.test.ts',
   'test/http/{one-answer,sent-and-stored}.test.ts',
-  'test/importers/foreign-import.test.ts',
+  'test/formats/foreign-import.test.ts',
   'test/conformance/unleash/{unleash-client,frontend,export}.test.ts',
   'test/conformance/launchdarkly/{export,round-trip}.test.ts',
   'test/sdk/same-answers.test.ts',
@@ -47,10 +47,10 @@ const nodes = [
   'test/{e2e,promises,scripts,simulator}/*.test.ts',
   'test/cases/{starting-and-stopping,unsuitable-directories}.test.ts',
   'test/conformance/{experiments/documented-clients,launchdarkly/{browser-sdk,sdk},reach,unleash/{failover,sdk}}.test.ts',
-  'test/{documented-commands,agents/stdio,cli/{login,output,types},deploy/in-git}.test.ts',
-  'test/node/{little-memory,loading,prepare-flagd,setting-warnings,workers}.test.ts',
-  'test/{cli/people,http/access-limits,mesh/{bulk,claims,discovery/known-peers},node/guards}.test.ts',
-  'test/usage/{outcomes/{growing-weights,unserved,verdicts},statistics/simulated}.test.ts',
+  'test/{documented-commands,features/mcp/stdio,cli/login,deploy/in-git,cli/output,features/codegen/cli}.test.ts',
+  'test/{node/little-memory,node/loading,features/flagd/prepare-flagd,node/setting-warnings,node/workers}.test.ts',
+  'test/{features/sign-in/cli,http/access-limits,mesh/bulk,features/experiments/guards,mesh/claims,mesh/discovery/known-peers}.test.ts',
+  'test/{features/experiments/model/growing-weights,features/experiments/model/statistics/simulated,features/experiments/model/unserved,features/experiments/model/verdicts}.test.ts',
 ]
 
 const minute = 60_000

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
-import { experimentTightestAt } from '../src/usage/statistics/confidence-sequence.ts'
-import { isEnough, stratifiedRateDifference } from '../src/usage/statistics/difference.ts'
+import { experimentTightestAt } from '../src/features/experiments/model/statistics/confidence-sequence.ts'
+import { isEnough, stratifiedRateDifference } from '../src/features/experiments/model/statistics/difference.ts'
 import { keep, percentile } from './support/report.ts'
 import { lostBy } from './support/simulated-bandit.ts'
 import { type Look, type Rates, type Rollout, runRollout } from './support/simulated-rollouts.ts'

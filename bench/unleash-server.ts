@@ -1,6 +1,6 @@
 import { fastify } from 'fastify'
+import { foreignToDocument } from '../src/formats/foreign-import.ts'
 import { createApp } from '../src/http/app.ts'
-import { foreignToDocument } from '../src/importers/foreign-import.ts'
 import { benchOptions, fullAppParts, originOf, tellDriver } from './support/http-served.ts'
 import { makeFeatures } from './support/unleash-features.ts'
 

@@ -1,7 +1,7 @@
 import type { AddressInfo, Server } from 'node:net'
 import { pino } from 'pino'
+import { KeyUses } from '../../src/counters/key-uses.ts'
 import type { AppParts } from '../../src/http/shared-parts.ts'
-import { KeyUses } from '../../src/usage/key-uses.ts'
 import { createMemoryCatalog } from '../../test/support/in-memory/catalog.ts'
 import { loneNode } from '../../test/support/in-memory/node-view.ts'
 import { createMemoryOutcomes } from '../../test/support/in-memory/outcomes.ts'

@@ -1,9 +1,9 @@
 import { seededRandom, unit } from '../../src/base/random.ts'
-import { armOf, firstServed, type Subjects } from '../../src/usage/outcomes/compare.ts'
-import { ComparisonSample } from '../../src/usage/outcomes/comparison-sample.ts'
-import { pooled } from '../../src/usage/outcomes/stratum.ts'
-import { subjectHash } from '../../src/usage/outcomes/subject-hash.ts'
-import { thompsonWeights } from '../../src/usage/statistics/thompson.ts'
+import { armOf, firstServed, type Subjects } from '../../src/features/experiments/model/compare.ts'
+import { ComparisonSample } from '../../src/features/experiments/model/comparison-sample.ts'
+import { thompsonWeights } from '../../src/features/experiments/model/statistics/thompson.ts'
+import { pooled } from '../../src/features/experiments/model/stratum.ts'
+import { subjectHash } from '../../src/features/experiments/model/subject-hash.ts'
 import { sha256 } from '../../test/support/outcome-mesh.ts'
 
 export interface BanditRun {

@@ -1,8 +1,8 @@
 import { murmur32 } from '../../src/base/hash.ts'
 import { type Random, seededRandom, unit } from '../../src/base/random.ts'
-import type { ExperimentReport } from '../../src/usage/outcomes/experiment-report.ts'
-import type { GuardReport } from '../../src/usage/outcomes/guard-report.ts'
-import type { Arms, Outcomes } from '../../src/usage/statistics/difference.ts'
+import type { ExperimentReport } from '../../src/features/experiments/model/experiment-report.ts'
+import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'
+import type { Arms, Outcomes } from '../../src/features/experiments/model/statistics/difference.ts'
 import { meshOf, startMs } from '../../test/support/outcome-mesh.ts'
 
 /** The fraction of subjects with an event, by variation. */

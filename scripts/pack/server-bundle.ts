@@ -10,7 +10,7 @@ const workers = {
   worker: 'src/storage/worker',
   'evaluation-worker': 'src/node/workers/evaluation-worker',
   'yaml-worker': 'src/http/server/yaml-worker',
-  driver: 'src/cli/flood/driver',
+  driver: 'src/features/flood/cli/driver',
 } as const
 
 /**

@@ -1,7 +1,7 @@
 import { FlagsError } from '../base/errors.ts'
 import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
-import type { Freezes } from './approvals/freezes.ts'
-import type { Protections } from './approvals/protections.ts'
+import type { Protections } from '../features/approvals/protections.ts'
+import type { Freezes } from '../features/freezes/freezes.ts'
 import { type Origin, RegisterTable, type RegisterTableParts } from './writes/register-table.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 

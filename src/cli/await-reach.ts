@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import type { Answer } from '../answers/answers.ts'
 import { printable } from '../base/printable.ts'
+import type { Answer } from '../schemas/answers.ts'
 import { CommandError, RefusedError } from './command-error.ts'
 import { pathOf } from './connection/api-client.ts'
 import type { Session } from './connection/session.ts'

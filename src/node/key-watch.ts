@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import type { ApiKey } from '../catalog/access/api-keys.ts'
 import type { Catalog } from '../catalog/ports.ts'
-import type { KeyUses } from '../usage/key-uses.ts'
+import type { KeyUses } from '../counters/key-uses.ts'
 
 const dayMs = 86_400_000
 /** Time before and after the end of a key in which the node warns. */

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isSafe } from 'redos-detector'
 import { expect, test } from 'vitest'
 import { parseAst } from 'vitest/node'
-import { foreignToDocument } from '../../src/importers/foreign-import.ts'
+import { foreignToDocument } from '../../src/formats/foreign-import.ts'
 
 /*
  * Some regular expressions take quadratic time or worse, because several repetitions can match the same part of the

@@ -2,7 +2,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, onTestFinished, test } from 'vitest'
 import { connectSdk, type Mode } from '../../scripts/unleash/sdk.ts'
-import type { Answer } from '../../src/answers/answers.ts'
+import type { Answer } from '../../src/schemas/answers.ts'
 import { connectServerSdk } from './launchdarkly/server-sdk.ts'
 import { type RealNode, startRealNode } from './real-node.ts'
 

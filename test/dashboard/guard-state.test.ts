@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { guardState } from '../../src/dashboard/screens/flag/results/guard-state.ts'
+import { guardState } from '../../src/features/experiments/page/guard-state.ts'
 
 const guard = { event: 'error', against: 'off', variation: 'on', needed: 100, fires: false }
 

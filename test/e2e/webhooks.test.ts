@@ -1,8 +1,8 @@
 import { Webhook } from 'standardwebhooks'
 import { expect, test } from 'vitest'
+import { receive } from '../features/webhooks/receiver.ts'
 import { ask, convergence } from '../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
-import { receive } from '../webhooks/receiver.ts'
 
 test('a webhook receives changes by writes and by schedules at any node', async () => {
   const { received, url } = await receive(() => [204])

@@ -1,7 +1,7 @@
 import { createSecretKey, randomBytes } from 'node:crypto'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
-import { createSeals } from '../../src/http/sign-in/seals.ts'
-import { createSessions } from '../../src/http/sign-in/sessions.ts'
+import { createSessions } from '../../src/features/sign-in/sessions.ts'
+import { createSeals } from '../../src/http/access/seals.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 
 /** Settings of a node with sign-in. No provider is running, because sessions need none. */

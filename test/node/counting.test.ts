@@ -2,11 +2,11 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Now } from '../../src/base/clock.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
+import { type CounterSource, parseCounterKey, type RunId } from '../../src/counters/counter-register.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
 import { Counting } from '../../src/node/counting.ts'
 import type { Collection } from '../../src/replica/ports.ts'
-import { type CounterSource, parseCounterKey, type RunId } from '../../src/usage/counter-register.ts'
 
 /** Counts of a node whose collection is a map. */
 async function startCounting() {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { sharedSettings } from '../../src/config/shared-settings.ts'
+import { NodeVitals } from '../../src/counters/vitals.ts'
 import { differingSettings } from '../../src/node/status.ts'
-import { NodeVitals } from '../../src/usage/vitals.ts'
 
 const settingsWith = (...options: string[]) => sharedSettings(readConfig(options, {}))
 

@@ -2,8 +2,8 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { startEventExport } from '../../src/node/telemetry/event-export.ts'
 import { evaluationEvent, attributes as names } from '../conformance/contracts/opentelemetry.ts'
+import { receive } from '../features/webhooks/receiver.ts'
 import { createTestbed } from '../http/testbed.ts'
-import { receive } from '../webhooks/receiver.ts'
 
 interface Attribute {
   readonly key: string

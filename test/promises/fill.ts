@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { runCli } from '../../src/cli/cli.ts'
-import { createSeals } from '../../src/http/sign-in/seals.ts'
+import { createSeals } from '../../src/http/access/seals.ts'
 import { recordingTerminal } from '../cli/recording-terminal.ts'
 import { flags, foreign, segments } from './data-set.ts'
 import type { Recording } from './questions.ts'

@@ -3,7 +3,7 @@ import { flagdFlag } from '../../bench/peers/flagd.ts'
 import { goffFlag } from '../../bench/peers/relay-proxy.ts'
 import { unleashFeature } from '../../bench/peers/unleash-edge.ts'
 import { decidedByRule, flagsAsked, subjects } from '../../bench/support/questions.ts'
-import { type ForeignFormat, foreignToDocument } from '../../src/importers/foreign-import.ts'
+import { type ForeignFormat, foreignToDocument } from '../../src/formats/foreign-import.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
 
 const key = 'flag-0'

@@ -3,8 +3,8 @@ import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
-import { OutcomeTracker, type TrackedOutcome } from '../../src/usage/outcomes/outcome-tracker.ts'
-import { Samples } from '../../src/usage/outcomes/samples.ts'
+import { OutcomeTracker, type TrackedOutcome } from '../../src/features/experiments/model/outcome-tracker.ts'
+import { Samples } from '../../src/features/experiments/model/samples.ts'
 
 export const startMs = Date.UTC(2026, 0, 1)
 const scope = { namespace: 'default', environment: 'default' }

@@ -1,6 +1,6 @@
+import { createEndedSessions, type EndedSessions } from '../../features/sign-in/ended-sessions.ts'
+import { createGrants, type Grants } from '../../features/sign-in/grants.ts'
 import { type ApiKeys, type ApiKeysParts, createApiKeys } from './api-keys.ts'
-import { createEndedSessions, type EndedSessions } from './ended-sessions.ts'
-import { createGrants, type Grants } from './grants.ts'
 
 /** All registers that decide who may do what. */
 export interface AccessRights {

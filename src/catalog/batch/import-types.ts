@@ -1,6 +1,6 @@
 import type { InputFault } from '../../base/errors.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-import type { Protection } from '../approvals/protections.ts'
+import type { Protection } from '../../features/approvals/protections.ts'
 import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport } from '../model/resource-change.ts'
 

@@ -6,7 +6,6 @@ import { flagDependents, referenceFinder, segmentDependents } from '../../evalua
 import { clashes, merged } from '../../evaluation/model/edits/merge-edits.ts'
 import { changedParts, partsOf, placeOf } from '../../evaluation/model/edits/parts.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { isRecentUndo, type RecentUndoParts } from '../approvals/recent-undo.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { stampAheadMsMax } from '../audit-log/log-index.ts'
@@ -17,6 +16,7 @@ import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type BatchParts, createApplyBatch } from './apply.ts'
 import { untouched, within } from './faults.ts'
+import { isRecentUndo, type RecentUndoParts } from './recent-undo.ts'
 import type { BatchWrites, Undo, UndoRequest } from './types.ts'
 
 export function createBatchWrites(parts: BatchParts & RecentUndoParts): BatchWrites {

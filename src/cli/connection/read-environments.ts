@@ -1,6 +1,6 @@
-import type { Answer } from '../../answers/answers.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
+import type { Answer } from '../../schemas/answers.ts'
 import { RefusedError } from '../command-error.ts'
 import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'

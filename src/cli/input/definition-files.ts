@@ -2,8 +2,8 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { FlagsError, type InputFault } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
-import { isCollection } from '../../importers/combine-documents.ts'
-import { detectFormat } from '../../importers/detect-format.ts'
+import { isCollection } from '../../formats/combine-documents.ts'
+import { detectFormat } from '../../formats/detect-format.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'
 
@@ -82,7 +82,7 @@ export async function parseText(content: string, file: string, warn?: (warning: 
   try {
     const json = /\.json$/i.test(file) ? parseDefinition(content, warn) : undefined
     if (json !== undefined && !isCollection(json)) return [checked(json)]
-    const { readDocuments } = await import('../../importers/read-documents.ts')
+    const { readDocuments } = await import('../../formats/read-documents.ts')
     return readDocuments(content).map(checked)
   } catch (error) {
     throw new CommandError(`${sourceName(file)} cannot be parsed (${error instanceof Error ? error.message : error}).`)
@@ -105,7 +105,7 @@ interface Origin {
 async function translated(part: unknown, { file, namespace, warn }: Origin): Promise<unknown> {
   const format = detectFormat(part)
   if (format === 'flags') return part
-  const { foreignToDocument } = await import('../../importers/foreign-import.ts')
+  const { foreignToDocument } = await import('../../formats/foreign-import.ts')
   try {
     const { document, warnings } = foreignToDocument(format, part, namespace)
     for (const { path, message } of warnings) warn(`${path} ${message}`)

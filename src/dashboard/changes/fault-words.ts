@@ -1,5 +1,5 @@
 import type { InputFault } from '../../base/errors.ts'
-import { count } from '../parts/format.ts'
+import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 

@@ -1,6 +1,6 @@
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
-import { percent } from '../parts/format.ts'
+import { percent } from '../components/format.ts'
 import { onOf, rolledOut, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 

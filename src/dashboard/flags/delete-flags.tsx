@@ -1,4 +1,4 @@
-import { ReasonDialog } from '../parts/reason-dialog.tsx'
+import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
 import { deleteFlags } from '../state/several.ts'
 import { showProblem } from '../state/toast.ts'

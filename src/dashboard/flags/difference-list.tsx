@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { Difference } from '../changes/lines.ts'
-import { Button } from '../parts/button.tsx'
-import { EnvironmentBadge } from '../parts/reason-dialog.tsx'
+import { Button } from '../components/button.tsx'
+import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { texts } from '../texts.ts'
 
 /** Added and removed lines per part before the reader asks for more, such as the users of a long segment. */

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { ask, type RefusedWrite, refusedWrite } from '../api/client.ts'
-import { ReasonDialog } from '../parts/reason-dialog.tsx'
+import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { may } from '../state/scope.ts'
 import { show, showProblem } from '../state/toast.ts'
 import { showProposed } from '../state/writes.ts'

@@ -1,5 +1,5 @@
 import type { Flag } from '../api/types.ts'
-import { ReasonDialog } from '../parts/reason-dialog.tsx'
+import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
 import { flip } from '../state/flip.ts'
 import { isProduction } from '../state/scope.ts'

@@ -1,5 +1,5 @@
 import type { Flag } from '../api/types.ts'
-import { percent } from '../parts/format.ts'
+import { percent } from '../components/format.ts'
 import { flagPath } from '../screens/paths.ts'
 import { draftIn, stateIn } from '../state/drafts.ts'
 import { texts } from '../texts.ts'

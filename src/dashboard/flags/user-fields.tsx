@@ -1,6 +1,6 @@
 import { useId } from 'preact/hooks'
-import { TextField } from '../parts/fields.tsx'
-import { Suggestions } from '../parts/suggestions.tsx'
+import { TextField } from '../components/fields.tsx'
+import { Suggestions } from '../components/suggestions.tsx'
 import { type AskedUser, askedUsers, userOf } from '../state/asked-user.ts'
 import { texts } from '../texts.ts'
 

@@ -1,6 +1,6 @@
 import type { FlagType } from '../api/types.ts'
-import { Button, RemoveButton } from '../parts/button.tsx'
-import { SelectField, TextField } from '../parts/fields.tsx'
+import { Button, RemoveButton } from '../components/button.tsx'
+import { SelectField, TextField } from '../components/fields.tsx'
 import { taskTexts } from '../texts/tasks.ts'
 import { faultOf, type TypedVariation } from './typed-variations.ts'
 

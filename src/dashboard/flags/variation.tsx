@@ -1,5 +1,5 @@
 import type { FlagDefinition, Weight } from '../api/types.ts'
-import { percent } from '../parts/format.ts'
+import { percent } from '../components/format.ts'
 import { lookOf } from '../state/served.ts'
 
 type Flag = Pick<FlagDefinition, 'variations' | 'offVariation'>

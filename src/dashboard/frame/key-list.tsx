@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { Dialog } from '../parts/dialog.tsx'
+import { Dialog } from '../components/dialog.tsx'
 import { areLettersOn } from '../state/shortcuts.ts'
 import { texts } from '../texts.ts'
 

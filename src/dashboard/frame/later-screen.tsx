@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import type { ComponentChildren, ComponentType } from 'preact'
-import { Skeleton } from '../parts/states.tsx'
+import { Skeleton } from '../components/states.tsx'
 
 type Screens = typeof import('../screens/other-screens.ts')
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { apiKey, refusedKey, refusedReason } from '../api/client.ts'
-import { Icon } from '../parts/icon.tsx'
+import { Icon } from '../components/icon.tsx'
 import { self } from '../state/scope.ts'
 import { isSignedIn, logIn, provider, readProvider, signIn, signInProblem } from '../state/session.ts'
 import { texts } from '../texts.ts'

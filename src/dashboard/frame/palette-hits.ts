@@ -1,6 +1,6 @@
 import type { Flag, Segment } from '../api/types.ts'
-import { percent } from '../parts/format.ts'
-import type { IconName } from '../parts/icon.tsx'
+import { percent } from '../components/format.ts'
+import type { IconName } from '../components/icon.tsx'
 import { flagPath, paths, segmentPath, userPath } from '../screens/paths.ts'
 import { environment, flags } from '../state/scope.ts'
 import { rolledOut, servedIn } from '../state/served.ts'

@@ -5,7 +5,7 @@ import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.t
 import { pathOf } from '../api/client.ts'
 import type { Flag, Serve } from '../api/types.ts'
 import { environmentsAffected } from '../changes/affected.ts'
-import { exactTime } from '../parts/format.ts'
+import { exactTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 import { environments } from './scope.ts'
 import { show, showProblem } from './toast.ts'

@@ -1,7 +1,7 @@
 import { type Fault, Problem } from '../api/client.ts'
 import type { AuditEntry } from '../api/types.ts'
 import { changeWords } from '../changes/lines.ts'
-import { exactTime } from '../parts/format.ts'
+import { exactTime } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { namespace } from './scope.ts'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { createSeals } from '../sign-in/seals.ts'
 import type { HttpSettings } from '../transport/limits.ts'
+import { createSeals } from './seals.ts'
 
 /** A login on the web page with an API key. Its token replaces the key for a day, so the browser need not store it. */
 export interface Login {

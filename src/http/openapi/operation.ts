@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { answers } from '../../answers/answers.ts'
+import type { answers } from '../../schemas/answers.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads'
-import { combineDocuments } from '../../importers/combine-documents.ts'
-import { readDocuments } from '../../importers/read-documents.ts'
+import { combineDocuments } from '../../formats/combine-documents.ts'
+import { readDocuments } from '../../formats/read-documents.ts'
 
 /** Parses each YAML text that it receives. Posts its value as one document, or the error message. */
 parentPort?.on('message', (text: string) => {

@@ -2,9 +2,9 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
-import type { NodeReach } from '../../answers/reach.ts'
 import { murmur32 } from '../../base/hash.ts'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
+import type { NodeReach } from '../../schemas/reach.ts'
 import {
   type Client,
   type ClientDescription,

@@ -17,7 +17,7 @@ import {
   type Warning,
   warningsOf,
 } from '../../evaluation/model/warnings/warnings.ts'
-import type { OutcomeTracker } from '../../usage/outcomes/outcome-tracker.ts'
+import type { OutcomeTracker } from '../../features/experiments/model/outcome-tracker.ts'
 import { yieldEvery } from '../transport/in-turns.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 

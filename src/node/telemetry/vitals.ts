@@ -1,7 +1,7 @@
 import manifest from '../../../package.json' with { type: 'json' }
 import type { Config } from '../../config/config.ts'
 import { sharedSettings } from '../../config/shared-settings.ts'
-import { NodeVitals } from '../../usage/vitals.ts'
+import { NodeVitals } from '../../counters/vitals.ts'
 import type { Counting } from '../counting.ts'
 
 export interface VitalsParts {

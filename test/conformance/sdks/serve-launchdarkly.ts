@@ -1,6 +1,6 @@
 import type { LDContext } from '@launchdarkly/node-server-sdk'
 import fc from 'fast-check'
-import { context, environment } from '../../importers/launchdarkly/launchdarkly-arbitraries.ts'
+import { context, environment } from '../../features/launchdarkly/model/launchdarkly-arbitraries.ts'
 import { createMemorySdk } from '../launchdarkly/memory-sdk.ts'
 import { variationIndex } from '../launchdarkly/server-sdk.ts'
 

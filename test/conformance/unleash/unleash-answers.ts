@@ -1,7 +1,7 @@
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { foreignToDocument } from '../../../src/importers/foreign-import.ts'
+import { foreignToDocument } from '../../../src/formats/foreign-import.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 
 /** The result of Unleash's `getVariant`. */

@@ -61,7 +61,7 @@ test('the screen of a rollout has dates below its steps, and a button to turn th
   await node.send('POST', '/flags', running)
   const page = await openPage(node, '/ui/rollouts/checkout')
   await expect.poll(() => document.querySelector('svg time, svg text')?.textContent).toBeTruthy()
-  const { weekdayTime } = await import('../../../src/dashboard/parts/format.ts')
+  const { weekdayTime } = await import('../../../src/dashboard/components/format.ts')
   expect([...document.querySelectorAll('svg text')].map((one) => one.textContent)).toEqual(
     expect.arrayContaining([weekdayTime(soon), expect.stringMatching(/^1 Jan 2099 \d\d:\d\d/)]),
   )

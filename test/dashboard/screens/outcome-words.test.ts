@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest'
-import {
-  differenceText,
-  type OutcomeEvent,
-  winnerOf,
-} from '../../../src/dashboard/screens/flag/results/outcome-words.ts'
+import { differenceText, type OutcomeEvent, winnerOf } from '../../../src/features/experiments/page/outcome-words.ts'
 
 const event = (low: number, high: number, better: 'up' | 'down' = 'up'): OutcomeEvent => ({
   name: 'purchase',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { barsOf, boundariesOf } from '../../../src/dashboard/screens/flag/usage/usage-bars.ts'
+import { barsOf, boundariesOf } from '../../../src/features/usage/page/usage-bars.ts'
 
 const hourMs = 3_600_000
 const nowMs = Date.parse('2026-12-22T14:20:00Z')

@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Answer } from '../../../src/answers/answers.ts'
+import type { Answer } from '../../../src/schemas/answers.ts'
 import { ask, convergence } from '../../support/cluster/api.ts'
 import { WireMesh, type WireNode } from '../../support/cluster/wire-mesh.ts'
 

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { BulkTable } from '../../../src/evaluation/compile/bulk-table.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
+import { clientReason } from '../../../src/features/usage/model/cells.ts'
 import { AnswerCounts } from '../../../src/http/metering/buffered-counts.ts'
 import { createEvaluationMeter } from '../../../src/http/metering/evaluation-meter.ts'
-import { clientReason } from '../../../src/usage/cells.ts'
 
 test('evaluations that are counted together are reported once, with their clients', () => {
   const flag = createRuleset().draft(parseFlag('default', { key: 'f', enabled: false }), 'default')

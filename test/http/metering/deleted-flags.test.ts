@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { meteredFlagsMax, usageFlagsMax } from '../../../src/base/limits.ts'
+import { clientReason } from '../../../src/features/usage/model/cells.ts'
 import { createEvaluationMeter } from '../../../src/http/metering/evaluation-meter.ts'
-import { clientReason } from '../../../src/usage/cells.ts'
 
 /** Counts evaluations of flags in one namespace. `existing` has the keys of the flags that are not deleted. */
 function meterOf() {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { Catalog } from '../../../src/catalog/ports.ts'
-import { OutcomeTracker } from '../../../src/usage/outcomes/outcome-tracker.ts'
-import { Samples } from '../../../src/usage/outcomes/samples.ts'
+import { OutcomeTracker } from '../../../src/features/experiments/model/outcome-tracker.ts'
+import { Samples } from '../../../src/features/experiments/model/samples.ts'
 
 /** Creates the experiments of a node without a mesh. */
 export function createMemoryOutcomes({ ruleset }: Pick<Catalog, 'ruleset'>): OutcomeTracker {

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
-import type { Answer } from '../../../answers/answers.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { parseCount, type Start, talking } from '../../connection/session.ts'
 import { ago } from '../../output/ago.ts'

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import type { Answer } from '../../../answers/answers.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { remarksOf } from '../../output/remarks.ts'

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
-import type { Answer } from '../../../answers/answers.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { RefusedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'

@@ -1,4 +1,4 @@
-import type { Answer } from '../../../answers/answers.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { CommandError } from '../../command-error.ts'
 import type { Session } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'

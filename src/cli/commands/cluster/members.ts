@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import type { Answer } from '../../../answers/answers.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { ago, clockOffset } from '../../output/ago.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
-import type { Answer } from '../../../answers/answers.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { CommandError } from '../../command-error.ts'
 import { type Session, type Start, talking } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { withMarks } from '../../../importers/export-marks.ts'
+import { withMarks } from '../../../formats/export-marks.ts'
 import { type Start, talking, yamlOf } from '../../connection/session.ts'
 import { replaceFile } from '../../output/replace-file.ts'
 

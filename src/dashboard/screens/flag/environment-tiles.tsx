@@ -1,7 +1,7 @@
 import type { Flag } from '../../api/types.ts'
 import { stateWords } from '../../changes/state-words.ts'
+import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
-import { now } from '../../parts/format.ts'
 import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
 import { chooseEnvironment, environment, environments, isProduction } from '../../state/scope.ts'
 import { servedIn } from '../../state/served.ts'

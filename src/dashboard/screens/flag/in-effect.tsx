@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer } from '../../../answers/answers.ts'
+import type { Answer } from '../../../schemas/answers.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
-import { lasting } from '../../parts/format.ts'
+import { lasting } from '../../components/format.ts'
 import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 

@@ -1,5 +1,5 @@
-import { Menu } from '../../parts/menu.tsx'
-import { isNarrow, widthPx } from '../../parts/use-window.ts'
+import { Menu } from '../../components/menu.tsx'
+import { isNarrow, widthPx } from '../../components/use-window.ts'
 import { environment, environments, isProduction } from '../../state/scope.ts'
 import { stored } from '../../state/stored.ts'
 import { texts } from '../../texts.ts'

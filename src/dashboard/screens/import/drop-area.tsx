@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import { type DecodedText, decodeText } from '../../../base/decode-text.ts'
-import { Icon } from '../../parts/icon.tsx'
+import { Icon } from '../../components/icon.tsx'
 import { texts } from '../../texts.ts'
 
 const t = texts.import

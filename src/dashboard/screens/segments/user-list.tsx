@@ -3,7 +3,7 @@ import { findColumnName } from '../../../base/column-name.ts'
 import { formatList, parseList } from '../../../base/list-text.ts'
 import { findRoundedId } from '../../../base/rounded-id.ts'
 import { findJoined } from '../../../evaluation/model/warnings/value-warnings.ts'
-import { ListField } from '../../parts/list-field.tsx'
+import { ListField } from '../../components/list-field.tsx'
 import { texts } from '../../texts.ts'
 
 const t = texts.segments

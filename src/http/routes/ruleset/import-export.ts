@@ -5,8 +5,8 @@ import { refusalOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
-import { isCollection, wholeDocument, withoutEmpty } from '../../../importers/combine-documents.ts'
-import { detectFormat } from '../../../importers/detect-format.ts'
+import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/combine-documents.ts'
+import { detectFormat } from '../../../formats/detect-format.ts'
 import { overviewing, writing } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -163,6 +163,6 @@ async function readDocument(
 ): Promise<Pick<ImportOptions, 'origins' | 'skipped' | 'skippedKeys' | 'warnings'> & { readonly document: unknown }> {
   if (format === 'flags') return { document: withoutEmpty(wholeDocument(body)) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
-  const { foreignSteps } = await import('../../../importers/foreign-import.ts')
+  const { foreignSteps } = await import('../../../formats/foreign-import.ts')
   return yieldEvery(foreignSteps(format, body, namespace, { skipInvalid }))
 }

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { warnings } from '../../../answers/answers.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import type { KeyView } from '../../../catalog/audit-log/key-view.ts'
 import { placed } from '../../../catalog/model/broken-dependents.ts'
@@ -9,6 +8,7 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
+import { warnings } from '../../../schemas/answers.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, stale } from '../../openapi/operation.ts'
 import { key, trueOrFalse } from '../../schemas.ts'

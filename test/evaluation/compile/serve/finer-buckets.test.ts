@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { FlagDefinition, Rollout, Rule } from '../../../../src/evaluation/model/model.ts'
-import { foreignToDocument } from '../../../../src/importers/foreign-import.ts'
+import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
 import { rulesetOf } from '../../testbed.ts'
 
 const targeting = {

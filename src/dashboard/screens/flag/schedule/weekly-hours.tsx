@@ -2,7 +2,7 @@ import { withWeeklyHours } from '../../../../evaluation/model/edits/weekly-hours
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Rule, TimeWindow } from '../../../../evaluation/model/model.ts'
 import { hoursWords } from '../../../changes/sentences.ts'
-import { Button } from '../../../parts/button.tsx'
+import { Button } from '../../../components/button.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
 import { environment } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'

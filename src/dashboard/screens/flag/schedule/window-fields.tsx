@@ -1,5 +1,5 @@
 import type { TimeWindow } from '../../../api/types.ts'
-import { TextInput } from '../../../parts/text-input.tsx'
+import { TextInput } from '../../../components/text-input.tsx'
 import { texts } from '../../../texts.ts'
 
 const t = texts.window

@@ -1,5 +1,5 @@
 import type { Condition } from '../../../api/types.ts'
-import { Button } from '../../../parts/button.tsx'
+import { Button } from '../../../components/button.tsx'
 import { texts } from '../../../texts.ts'
 import { JsonField } from '../json-tab.tsx'
 import { newWindow } from '../schedule/window-fields.tsx'

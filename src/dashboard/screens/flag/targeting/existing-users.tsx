@@ -7,7 +7,7 @@ import {
 } from '../../../../evaluation/model/edits/existing-users.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
-import { SelectField, TextField } from '../../../parts/fields.tsx'
+import { SelectField, TextField } from '../../../components/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { servedIn } from '../../../state/served.ts'

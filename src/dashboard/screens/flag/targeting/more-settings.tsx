@@ -1,7 +1,7 @@
 import { weeklyHours } from '../../../../evaluation/model/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
-import { Button } from '../../../parts/button.tsx'
+import { Button } from '../../../components/button.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, flags, may } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'

@@ -1,6 +1,6 @@
 import type { Flag, Prerequisite } from '../../../api/types.ts'
-import { Button, RemoveButton } from '../../../parts/button.tsx'
-import { SelectField } from '../../../parts/fields.tsx'
+import { Button, RemoveButton } from '../../../components/button.tsx'
+import { SelectField } from '../../../components/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { flags } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'

@@ -1,5 +1,5 @@
 import type { Flag, Rule } from '../../../api/types.ts'
-import { Button } from '../../../parts/button.tsx'
+import { Button } from '../../../components/button.tsx'
 import { texts } from '../../../texts.ts'
 import { ConditionEditor } from './condition-editor.tsx'
 import { ServeEditor } from './serve-editor.tsx'

@@ -4,7 +4,7 @@ import { parseTyped } from '../../../../evaluation/model/values/typed-values.ts'
 import { joinPath } from '../../../../evaluation/model/values/well-formed.ts'
 import type { Flag, Json } from '../../../api/types.ts'
 import { fieldFault } from '../../../changes/fault-words.ts'
-import { TextInput } from '../../../parts/text-input.tsx'
+import { TextInput } from '../../../components/text-input.tsx'
 import { verdict } from '../../../state/drafts.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 

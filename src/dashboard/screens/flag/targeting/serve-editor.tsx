@@ -1,8 +1,8 @@
 import { formatList, parseList } from '../../../../base/list-text.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
-import { SelectField } from '../../../parts/fields.tsx'
-import { PercentField } from '../../../parts/percent-field.tsx'
-import { TextInput } from '../../../parts/text-input.tsx'
+import { SelectField } from '../../../components/fields.tsx'
+import { PercentField } from '../../../components/percent-field.tsx'
+import { TextInput } from '../../../components/text-input.tsx'
 import { texts } from '../../../texts.ts'
 
 const t = texts.targeting

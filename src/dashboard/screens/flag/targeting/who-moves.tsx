@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks'
 import { isObject } from '../../../../base/is-object.ts'
 import type { EvaluationContext, Flag } from '../../../api/types.ts'
+import { NotLoaded } from '../../../components/states.tsx'
 import { Variation } from '../../../flags/variation.tsx'
-import { NotLoaded } from '../../../parts/states.tsx'
 import { draft, subjects, verdict } from '../../../state/drafts.ts'
 import { texts } from '../../../texts.ts'
 

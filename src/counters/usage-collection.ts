@@ -1,0 +1,52 @@
+import { usageRegistersMax } from '../base/limits.ts'
+import type { RegisterRecord } from '../crdt/register.ts'
+import { countsKeptMs, isCovered, sliceOf } from '../features/usage/model/slice.ts'
+import { deliveryKind } from '../features/webhooks/delivery-marks.ts'
+import type { CollectionDeclaration } from '../replica/collection-parts.ts'
+import { countersProfile } from '../replica/gossip/gossip-profile.ts'
+import type { CollectionEffects } from '../replica/ports.ts'
+import type { Retention } from '../replica/retention.ts'
+import { type GetRegister, parseCounterKey } from './counter-register.ts'
+
+export const usageName = 'usage'
+
+/**
+ * Counter registers are never deleted. They expire: slices after their time if a longer one contains them, and others a
+ * fixed time after the last write. Kinds with another time are in `keptMsByKind`.
+ */
+const usageRetention: Retention = {
+  tombstoneMs: Number.POSITIVE_INFINITY,
+  keptMsOf,
+  isCounted: () => true,
+  newestMax: usageRegistersMax,
+  newestBytesMax: Number.POSITIVE_INFINITY,
+  isGenuine: () => true,
+}
+
+const dayMs = 86_400_000
+/**
+ * Cells are published again every day, so they outlive the slices that refer to them. Webhooks report a stale flag once
+ * a month.
+ */
+const keptMsByKind: Readonly<Record<string, number>> = {
+  cells: countsKeptMs + 2 * dayMs,
+  [deliveryKind]: 35 * dayMs,
+}
+
+/**
+ * Declares the collection of counters. It has its own database, which opens after the node has started to answer.
+ * - To write a counter, implement a `CounterSource` and add it in `src/node/counting.ts`.
+ * - To read one, select its kind with `parseCounterKey` from `collection.records()`, and add up the runs.
+ * - `keptMsByKind` sets a retention other than 90 days.
+ *
+ * Readers skip slices that a longer one covers, so lost or late slices do not change the totals.
+ */
+export function usageCollection(effects: CollectionEffects): CollectionDeclaration {
+  return { name: usageName, effects, retention: usageRetention, profile: countersProfile }
+}
+
+function keptMsOf({ key }: RegisterRecord, get: GetRegister): number {
+  const slice = sliceOf(key)
+  if (slice === undefined) return keptMsByKind[parseCounterKey(key).kind] ?? countsKeptMs
+  return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
+}

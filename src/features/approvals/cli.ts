@@ -1,0 +1,164 @@
+import { type Command, Option } from 'commander'
+import { printable } from '../../base/printable.ts'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { parseCount, reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
+import { ago } from '../../cli/output/ago.ts'
+import { describeReport } from '../../cli/output/import-report.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import { UsageError } from '../../config/option-parser.ts'
+import type { Answer } from '../../schemas/answers.ts'
+
+type Proposal = Answer<'proposal'>
+
+type Protection = Answer<'protection'>
+
+interface ProtectOptions {
+  readonly approvals?: number
+  readonly remove?: boolean
+  readonly reason?: string
+}
+
+/** `protect`, which requires approval for the changes of an environment. */
+export function addProtectCommand(program: Command, start: Start): void {
+  const protect = program
+    .command('protect')
+    .description('require approval for changes of an environment; without one, list those that do')
+    .argument('[environment]', 'such as production')
+    .option('--approvals <number>', 'people who must approve, in addition to the author (default: 1)', parseCount)
+    .addOption(new Option('--remove', 'allow changes without approval').conflicts('approvals'))
+    .addOption(reasonOption())
+  talking(protect, 'namespace').action(
+    start(async ({ api, print, namespace }, environment: string | undefined, options: ProtectOptions) => {
+      const { approvals, remove, reason } = options
+      if (environment === undefined) {
+        if (remove || approvals !== undefined) throw new UsageError('Name the environment, such as production.')
+        const answer = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
+        return print(answer, () => protectionsTable((answer as { protections: readonly Protection[] }).protections))
+      }
+      const target = { path: pathOf('protections', environment), query: { namespace, reason } }
+      if (remove) {
+        await api.request({ method: 'DELETE', ...target })
+        return print({ removed: environment }, () => `Changes of ${environment} need no approval.\n`)
+      }
+      const answer = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
+      const made = answer as Protection
+      const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
+      await print(made, () => `Changes of ${environment} need the approval of ${people}.\n`)
+    }),
+  )
+}
+
+/** `proposals list`, `show`, `approve`, `decline`, `apply` and `withdraw`. */
+export function addProposalCommands(program: Command, start: Start): void {
+  const proposals = program.command('proposals').description('changes that wait for approval')
+
+  talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespace').action(
+    start(async ({ api, print, namespace }) => {
+      const answer = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
+      await print(answer, () => proposalsTable((answer as { proposals: readonly Proposal[] }).proposals))
+    }),
+  )
+
+  const withId = (name: string, description: string) =>
+    talking(proposals.command(name).description(description).argument('<id>', 'id from flags-mesh proposals list'))
+
+  withId('show', 'show the changes and opinions').action(
+    start(async ({ api, print }, id: string) => {
+      const proposal = (await api.request({ method: 'GET', path: pathOf('proposals', id) })) as Proposal
+      await print(proposal, () => describeProposal(proposal))
+    }),
+  )
+
+  for (const [verb, description] of [
+    ['approve', 'approve a proposal; the last approval applies it'],
+    ['decline', 'decline a proposal'],
+  ] as const)
+    withId(verb, `${description}; requires flags-mesh login --sign-in`)
+      .option('--comment <text>', 'comment for the author')
+      .action(
+        start(async (session, id: string, { comment }: { readonly comment?: string }) => {
+          await decide(session, pathOf('proposals', id, verb), { body: JSON.stringify({ comment }) })
+          if (verb === 'decline' && !comment?.trim())
+            session.warn('the author does not learn what to change. Repeat the command with --comment')
+        }),
+      )
+
+  withId('apply', 'apply an approved proposal')
+    .option('--emergency', 'apply it without approval; requires the role admin and a reason')
+    .addOption(reasonOption('reason of the emergency, stored in the history'))
+    .action(
+      start((session, id: string, options: { readonly emergency?: boolean; readonly reason?: string }) => {
+        const emergency = options.emergency ? 'true' : undefined
+        return decide(session, pathOf('proposals', id, 'apply'), { query: { emergency, reason: options.reason } })
+      }),
+    )
+
+  withId('withdraw', 'delete a proposal').action(
+    start(async ({ api, print }, id: string) => {
+      await api.request({ method: 'DELETE', path: pathOf('proposals', id) })
+      await print({ withdrawn: id }, () => `Withdrew ${id}.\n`)
+    }),
+  )
+}
+
+async function decide(
+  { api, print }: Session,
+  path: string,
+  request: { readonly body?: string; readonly query?: Readonly<Record<string, string | undefined>> },
+): Promise<void> {
+  const proposal = (await api.request({ method: 'POST', path, ...request })) as Proposal
+  const { state, required, opinions } = proposal
+  const approvals = `${opinions.filter(({ agrees, counts }) => agrees && counts).length} of ${required} approvals`
+  await print(proposal, () => (state === 'applied' ? 'Applied.\n' : `The proposal is ${state}, with ${approvals}.\n`))
+}
+
+function protectionsTable(protections: readonly Protection[]): string {
+  return formatTable([
+    ['ENVIRONMENT', 'NAMESPACE', 'APPROVALS', 'BY'],
+    ...protections.map((one) => [one.environment, one.namespace, String(one.approvals), one.createdBy]),
+  ])
+}
+
+function proposalsTable(proposals: readonly Proposal[]): string {
+  return formatTable([
+    ['ID', 'STATE', 'CHANGES', 'ENVIRONMENTS', 'REASON', 'PROPOSED'],
+    ...proposals.map(({ id, state, changes, environments, reason = '', createdAt, author }) => [
+      id,
+      state,
+      changes.length > 3 ? `${changes.length} flags and segments` : changes.map(({ key }) => key).join(),
+      [...new Set(environments.map(({ environment }) => environment))].join(),
+      reason,
+      `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`,
+    ]),
+  ])
+}
+
+/** People approve what they see, so the settings of new flags are differences too. */
+function complete(change: Proposal['changes'][number]) {
+  return change.change === 'created' ? { ...change, before: {} } : change
+}
+
+function describeProposal(proposal: Proposal): string {
+  const { url, state, author, reason, changes, warnings, opinions, required } = proposal
+  const countsOf = (kind: string) => {
+    const count = (change: string) => changes.filter((one) => one.kind === kind && one.change === change).length
+    return { created: count('created'), updated: count('updated'), unchanged: 0, deleted: count('deleted') }
+  }
+  const said = opinions.map(({ by, agrees, comment, counts }) => {
+    const verb = `${agrees ? 'approved' : 'declined'}${counts ? '' : ' (no longer counts)'}`
+    return `${printable(by.name)} ${verb}${comment === undefined ? '' : `: ${printable(comment)}`}\n`
+  })
+  return [
+    `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
+    describeReport({
+      flags: countsOf('flag'),
+      segments: countsOf('segment'),
+      changes: changes.map(complete),
+      warnings,
+    }),
+    required === 0
+      ? 'needs no approval, because it no longer affects a protected environment\n'
+      : `needs ${required === 1 ? '1 approval' : `${required} approvals`}\n`,
+    ...said,
+  ].join('')
+}

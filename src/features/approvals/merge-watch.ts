@@ -1,0 +1,32 @@
+import type { Logger } from 'pino'
+import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
+import { yieldEvery } from '../../http/transport/in-turns.ts'
+import { unapprovedChanges } from './unapproved-changes.ts'
+import { unseenMerges } from './unseen-merges.ts'
+
+/**
+ * Reports and counts merges in protected environments without approval of the result, and changes by nodes that did not
+ * know that an environment is protected or frozen.
+ */
+export function watchMerges(
+  catalog: Pick<Catalog, 'approvalCounts' | 'flags' | 'freezes' | 'log' | 'onChange' | 'protections' | 'ruleset'>,
+  logger: Pick<Logger, 'warn'>,
+  nodeId: string,
+): void {
+  catalog.onChange((change) => {
+    for (const merge of unseenMerges(catalog, change)) {
+      catalog.approvalCounts.concurrent++
+      logger.warn(merge, 'concurrent changes combined without approval')
+    }
+    reportUnapproved(change).catch((error) =>
+      logger.warn({ err: error }, 'failed to check the changes of a separated node'),
+    )
+  })
+
+  async function reportUnapproved(change: CatalogChange): Promise<void> {
+    for (const place of await yieldEvery(unapprovedChanges({ ...catalog, nodeId }, change))) {
+      catalog.approvalCounts.concurrent++
+      logger.warn(place, 'a separated node changed a protected or frozen environment')
+    }
+  }
+}

@@ -1,0 +1,185 @@
+import { useRef, useState } from 'preact/hooks'
+import { useLocation } from 'preact-iso/router'
+import type { Flag } from '../../../dashboard/api/types.ts'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { Card } from '../../../dashboard/components/layout.tsx'
+import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { Fault } from '../../../dashboard/components/states.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { flagPath } from '../../../dashboard/screens/paths.ts'
+import { setDraft } from '../../../dashboard/state/drafts.ts'
+import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { clashes, merged } from '../../../evaluation/model/edits/merge-edits.ts'
+import { missingApprovals } from './proposed-change.tsx'
+import type { Proposal } from './types.ts'
+
+const t = texts.proposals
+
+interface DecisionProps {
+  readonly proposal: Proposal
+  /** True if the time of a scheduled step has passed, so that the approval takes effect immediately. */
+  readonly isLate: boolean
+  readonly refusal: Error | undefined
+  /** `approve`, `decline`, `apply`, or '' to withdraw the proposal. */
+  readonly onSend: (action: string, comment?: string) => void
+  readonly onEmergency: (reason: string) => void
+}
+
+/** Shows the opinions about a proposal, and the actions that the user can take. */
+export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: DecisionProps) {
+  const { state, required, opinions, mayDecide, author } = proposal
+  const [isEmergency, setEmergency] = useState(false)
+  const isApplicable = state === 'approved' || (state === 'open' && required === 0)
+  const isPending = !isApplicable && (state === 'open' || state === 'declined')
+  const isOwn = author.id === self.value?.id
+  return (
+    <Card
+      heading={t.approvals}
+      head={
+        <span class="quiet">
+          {required === 0 ? t.notRequired : t.progress(required - missingApprovals(proposal), required)}
+        </span>
+      }
+    >
+      <div class="body form">
+        {opinions.map((opinion) => (
+          <Opinion key={opinion.by.id} opinion={opinion} />
+        ))}
+        {refusal && <Fault problem={refusal} />}
+        {state === 'outdated' && <p>{t.outdated}</p>}
+        {isPending && !mayDecide && <p class="quiet">{t.mayNot}</p>}
+        {isPending && mayDecide && <OpinionForm proposal={proposal} isLate={isLate} onSend={onSend} />}
+        {isApplicable && may('write') && (
+          <Button look="primary wide" onClick={() => onSend('apply')}>
+            {t.apply}
+          </Button>
+        )}
+        {(state === 'outdated' || (state === 'declined' && isOwn)) && <ProposeAgain proposal={proposal} />}
+        {(isOwn || may('admin')) && (
+          <Button look="ghost wide" onClick={() => onSend('')}>
+            {t.withdraw}
+          </Button>
+        )}
+        {isPending && may('admin') && (
+          <Button look="ghost wide" onClick={() => setEmergency(true)}>
+            {t.emergency}
+          </Button>
+        )}
+        {isEmergency && (
+          <ReasonDialog
+            heading={t.emergency}
+            action={t.applyNow}
+            isGrave
+            needsReason
+            onClose={() => setEmergency(false)}
+            onGo={onEmergency}
+          />
+        )}
+      </div>
+    </Card>
+  )
+}
+
+/** Approves a proposal, or declines it with a comment. The button says whether the approval applies the change. */
+function OpinionForm({ proposal, isLate, onSend }: Pick<DecisionProps, 'proposal' | 'isLate' | 'onSend'>) {
+  const { opinions, required, environments } = proposal
+  const [comment, setComment] = useState('')
+  const [isDeclined, setDeclined] = useState(false)
+  const field = useRef<HTMLTextAreaElement>(null)
+  // The opinion of the user replaces their earlier one.
+  const others = opinions.filter(({ by, counts }) => counts && by.id !== self.value?.id)
+  const isLast = others.every(({ agrees }) => agrees) && others.length + 1 >= required
+  const isReleased = isLast && environments.some(({ environment }) => isProduction(environment))
+  const needsComment = isDeclined && comment.trim() === ''
+  function decline(): void {
+    setDeclined(true)
+    if (comment.trim() === '') field.current?.focus()
+    else onSend('decline', comment)
+  }
+  return (
+    <form
+      class="form"
+      onSubmit={(event) => {
+        event.preventDefault()
+        onSend('approve', comment)
+      }}
+    >
+      <label class="field">
+        <span>{t.comment}</span>
+        <textarea
+          class="input"
+          dir="auto"
+          rows={3}
+          maxLength={1_000}
+          ref={field}
+          aria-invalid={needsComment}
+          value={comment}
+          onInput={(event) => setComment(event.currentTarget.value)}
+        />
+        {needsComment && <small class="bad-t">{t.declineNeeds}</small>}
+      </label>
+      <footer>
+        <Button look="danger" onClick={decline}>
+          {t.decline}
+        </Button>
+        <button type="submit" class={isReleased ? 'btn prod' : 'btn primary'}>
+          {isLast ? (isLate ? t.approveNow : t.approveAndApply) : t.approve}
+        </button>
+      </footer>
+    </form>
+  )
+}
+
+export function Opinion({
+  opinion: { by, agrees, comment, at, counts },
+}: {
+  readonly opinion: Proposal['opinions'][number]
+}) {
+  return (
+    <div>
+      <p>
+        <b dir="auto">{by.name}</b>{' '}
+        <span class={agrees ? 'badge accent' : 'badge bad'}>{agrees ? t.agreed : t.disagreed}</span>{' '}
+        <span class="quiet">
+          <Ago at={at} />
+        </span>
+      </p>
+      {comment && <p dir="auto">{comment}</p>}
+      {!counts && <p class="warn-t">{t.noRight}</p>}
+    </div>
+  )
+}
+
+/**
+ * Opens the proposed version of a flag as a draft. If its settings have changed since, saving it opens the comparison
+ * with the newer version.
+ */
+function ProposeAgain({ proposal: { changes, environments } }: { readonly proposal: Proposal }) {
+  const { route } = useLocation()
+  const [change] = changes
+  const isOneFlag = changes.length === 1 && change?.kind === 'flag' && change.change === 'updated'
+  if (!isOneFlag || change.namespace !== namespace.value) return null
+  return (
+    <Button
+      look="primary wide"
+      onClick={() => {
+        // Without a version, the draft counts as outdated.
+        const { namespace, key } = change
+        const [before, after] = [change.before, change.after].map(
+          (flag) => ({ ...flag, namespace, key, version: '' }) as Flag,
+        ) as [Flag, Flag]
+        const current = flags.peek().get(key)
+        const isSame = current && clashes(before, after, current).length === 0
+        setDraft(
+          isSame ? { base: current, mine: merged(before, after, current, new Set()) } : { base: before, mine: after },
+        )
+        // The draft affects the protected environment, so its screen shows that one.
+        if (environments[0]) chooseEnvironment(environments[0].environment)
+        route(flagPath(key))
+      }}
+    >
+      {t.again}
+    </Button>
+  )
+}

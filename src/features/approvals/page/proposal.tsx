@@ -1,0 +1,210 @@
+import { useState } from 'preact/hooks'
+import { useRoute } from 'preact-iso/router'
+import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
+import type { Flag } from '../../../dashboard/api/types.ts'
+import { environmentsAffected } from '../../../dashboard/changes/affected.ts'
+import { differences } from '../../../dashboard/changes/lines.ts'
+import { addedStepsMs, servedWords } from '../../../dashboard/changes/served-words.ts'
+import { now, weekdayTime } from '../../../dashboard/components/format.ts'
+import { Fault, Skeleton } from '../../../dashboard/components/states.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { Audience, StillUsed } from '../../../dashboard/flags/audience.tsx'
+import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
+import { PlannedChange, type Planned as PlannedOne } from '../../../dashboard/flags/planned-change.tsx'
+import { paths } from '../../../dashboard/screens/paths.ts'
+import { mesh } from '../../../dashboard/state/mesh.ts'
+import { flags, namespace } from '../../../dashboard/state/scope.ts'
+import { usersOf } from '../../../dashboard/state/segment-users.ts'
+import { show } from '../../../dashboard/state/toast.ts'
+import { undoWrite } from '../../../dashboard/state/undo.ts'
+import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { ClosedProposal } from './closed.tsx'
+import { Decision } from './decision.tsx'
+import { titleOf } from './proposals.tsx'
+import { StateBadge } from './state-badge.tsx'
+import type { Proposal } from './types.ts'
+
+const t = texts.proposals
+
+/** Shows a proposed change, its effect and the opinions about it. A closed one is in the audit log. */
+export function ProposalScreen() {
+  const { id = '' } = useRoute().params
+  const moveOn = useMoveOn()
+  const path = `/proposals/${encodeURIComponent(id)}`
+  const { body: proposal, problem, again } = useAnswer<Proposal>(path, {}, mesh.value?.ruleset.root)
+  const [refusal, setRefusal] = useState<Error>()
+  async function send(action: string, options: Options = {}): Promise<void> {
+    setRefusal(undefined)
+    try {
+      if (action === '') {
+        await ask(path, { method: 'DELETE', warnings: 'toast' })
+        return moveOn(paths.proposals)
+      }
+      const reviewed = proposal?.warnings
+      const { body } = await ask<Proposal>(`${path}/${action}`, {
+        method: 'POST',
+        reviewed,
+        ...options,
+        warnings: 'toast',
+      })
+      if (body.applied) showApplied(body, body.applied)
+      again()
+    } catch (error) {
+      setRefusal(error as Error)
+    }
+  }
+  return (
+    <section class="screen" aria-labelledby="heading">
+      <div class="head">
+        <h1 id="heading" dir="auto">
+          {proposal ? titleOf(proposal) : texts.screens.proposals}
+        </h1>
+        {proposal && <Summary proposal={proposal} />}
+      </div>
+      {!proposal && !problem && <Skeleton />}
+      {problem && (isMissing(problem) ? <ClosedProposal id={id} /> : <Fault problem={problem} />)}
+      {proposal && (
+        <div class="two">
+          <div class="stack">
+            <Planned proposal={proposal} />
+            {proposal.warnings?.map(({ path, message }) => (
+              <p key={message} class="note">
+                <bdi>{path}</bdi>: {message}
+              </p>
+            ))}
+            <ul class="card planned">
+              {proposal.changes.map((change) => (
+                <PlannedChange key={`${change.kind} ${change.namespace} ${change.key}`} change={change}>
+                  {change.change === 'created' && (
+                    <DifferenceList differences={differences(null, change.after ?? null)} />
+                  )}
+                  {proposal.state === 'outdated' && <ChangedSince change={change} />}
+                  <Effect change={change} environments={proposal.environments} />
+                </PlannedChange>
+              ))}
+            </ul>
+          </div>
+          <Decision
+            key={id}
+            proposal={proposal}
+            isLate={stepsOf(proposal).some(({ atMs }) => atMs <= now.value)}
+            refusal={refusal}
+            onSend={(action, comment) =>
+              void send(action, comment === undefined ? {} : { body: { comment: comment || undefined } })
+            }
+            onEmergency={(reason) => void send('apply', { query: { emergency: 'true', reason } })}
+          />
+        </div>
+      )}
+    </section>
+  )
+}
+
+function isMissing(problem: Error): boolean {
+  return problem instanceof Problem && problem.status === 404
+}
+
+interface AddedStep {
+  readonly atMs: number
+  /** What users get after the step. */
+  readonly words: string
+}
+
+/** Returns the scheduled steps that a proposal adds in its protected environments. */
+function stepsOf({ changes, environments }: Proposal): readonly AddedStep[] {
+  return changes.flatMap(({ kind, namespace, before, after }: PlannedOne) => {
+    if (kind !== 'flag' || !after) return []
+    const [was, is] = [before as Flag | undefined, after as Flag]
+    return environments
+      .filter((one) => one.namespace === namespace)
+      .flatMap(({ environment }) =>
+        addedStepsMs(was, is, environment).map((atMs) => ({ atMs, words: servedWords(is, environment, atMs) })),
+      )
+  })
+}
+
+/** States what users get at the times of the proposal, and warns if one has passed. */
+function Planned({ proposal }: { readonly proposal: Proposal }) {
+  const steps = stepsOf(proposal)
+  const passed = steps.findLast(({ atMs }) => atMs <= now.value)
+  return (
+    <>
+      {passed && <p class="note">{t.passed(passed.words)}</p>}
+      {steps
+        .filter(({ atMs }) => atMs > now.value)
+        .map(({ atMs, words }) => (
+          <p>{t.planned(weekdayTime(new Date(atMs).toISOString()), words)}</p>
+        ))}
+    </>
+  )
+}
+
+/** Shows what others have changed since an outdated proposal was made. */
+function ChangedSince({ change: { kind, namespace: at, key, before } }: { readonly change: PlannedOne }) {
+  const current = kind === 'flag' && at === namespace.value ? flags.value.get(key) : undefined
+  if (!current || !before) return null
+  return (
+    <>
+      <p>{t.changedSince}</p>
+      <DifferenceList differences={differences(before, current)} />
+    </>
+  )
+}
+
+/** Shows what users get after the last approval, with an Undo button. */
+function showApplied({ changes, environments }: Proposal, version: string): void {
+  const [change]: readonly PlannedOne[] = changes
+  const after = change?.kind === 'flag' ? (change.after as Flag | undefined) : undefined
+  const words = after && environments.map(({ environment }) => servedWords(after, environment, Date.now())).join('. ')
+  show({
+    text: words || t.states.applied,
+    undo: () => void undoWrite({ version }),
+  })
+}
+
+function Summary({ proposal: { state, author, reason, createdAt } }: { readonly proposal: Proposal }) {
+  return (
+    <>
+      <StateBadge state={state} />
+      <span class="quiet">
+        <bdi>{t.by(author.name)}</bdi>
+        {reason && (
+          <>
+            , “<bdi>{reason}</bdi>”
+          </>
+        )}
+        , <Ago at={createdAt} />
+      </span>
+    </>
+  )
+}
+
+/**
+ * Shows the affected users in each protected environment where the flag is on after the change, or the flags that use a
+ * segment. For a deleted flag, it shows the evaluations that it affects.
+ */
+function Effect({ change, environments }: { readonly change: PlannedOne } & Pick<Proposal, 'environments'>) {
+  if (change.kind === 'segment' && change.namespace === namespace.value)
+    return (
+      <p class="quiet">
+        {texts.segments.usedBy} <bdi>{usersOf(change.key).join(', ') || texts.none}</bdi>
+      </p>
+    )
+  if (change.kind !== 'flag') return null
+  const [before, after] = [change.before as Flag | undefined, change.after as Flag | undefined]
+  const names = environments.filter(({ namespace }) => namespace === change.namespace).map((one) => one.environment)
+  if (!after) return <>{before && names.map((name) => <StillUsed flag={before} environment={name} />)}</>
+  const affected = before ? environmentsAffected(before, after, names) : names
+  return (
+    <>
+      {affected
+        .filter((name) => settingsIn(after, name).enabled)
+        .map((name) => (
+          <Audience flag={after} environment={name} />
+        ))}
+    </>
+  )
+}

@@ -1,0 +1,81 @@
+import { KeyLink } from '../../../dashboard/components/item-table.tsx'
+import { Card, Screen } from '../../../dashboard/components/layout.tsx'
+import { Empty, Skeleton } from '../../../dashboard/components/states.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { Moment } from '../../../dashboard/flags/entry.tsx'
+import { paths, proposalPath } from '../../../dashboard/screens/paths.ts'
+import { proposals } from '../../../dashboard/state/approvals.ts'
+import { self } from '../../../dashboard/state/scope.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { ProposedChange } from './proposed-change.tsx'
+import { StateBadge } from './state-badge.tsx'
+import type { Proposal } from './types.ts'
+
+const t = texts.proposals
+
+/** Lists the changes that wait for approval, first those that the user can decide. */
+export function ProposalsScreen() {
+  const all = proposals.value
+  const me = self.value?.id
+  const groupOf = ({ author, mayDecide, state, required, opinions }: Proposal) =>
+    author.id === me
+      ? 'own'
+      : mayDecide && state === 'open' && required > 0 && opinions.every(({ by }) => by.id !== me)
+        ? 'mine'
+        : 'others'
+  const groups = Object.groupBy(all ?? [], groupOf)
+  return (
+    <Screen heading={texts.screens.proposals}>
+      {!all && <Skeleton />}
+      {all?.length === 0 && (
+        <Empty icon="proposals" heading={t.emptyHeading} text={t.emptyText}>
+          <a class="btn" href={paths.environments}>
+            {texts.screens.environments}
+          </a>
+        </Empty>
+      )}
+      <div class="stack">
+        {(['mine', 'own', 'others'] as const).map(
+          (name) =>
+            groups[name] && (
+              <Card heading={t.groups[name]}>
+                <ul>
+                  {groups[name].map((proposal) => (
+                    <Row key={proposal.id} proposal={proposal} />
+                  ))}
+                </ul>
+              </Card>
+            ),
+        )}
+      </div>
+    </Screen>
+  )
+}
+
+function Row({ proposal }: { readonly proposal: Proposal }) {
+  const { id, createdAt, author, reason, state } = proposal
+  return (
+    <li class="event">
+      <Moment at={createdAt} />
+      <div class="about">
+        <p class="what">
+          <KeyLink name={titleOf(proposal)} to={proposalPath(id)} /> <ProposedChange proposal={proposal} />
+        </p>
+        <p class="who">
+          <bdi>{author.name}</bdi>
+          {reason && (
+            <>
+              , “<bdi>{reason}</bdi>”
+            </>
+          )}
+          , <Ago at={createdAt} />
+        </p>
+      </div>
+      <StateBadge state={state} />
+    </li>
+  )
+}
+
+export function titleOf({ changes }: Pick<Proposal, 'changes'>): string {
+  return t.changes(changes[0]?.key ?? '', changes.length - 1)
+}

@@ -1,0 +1,58 @@
+import { differences, inWords } from '../../../dashboard/changes/lines.ts'
+import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
+import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import { proposalPath } from '../../../dashboard/screens/paths.ts'
+import { proposals } from '../../../dashboard/state/approvals.ts'
+import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { StateBadge } from './state-badge.tsx'
+import type { Proposal } from './types.ts'
+
+const t = texts.proposals
+
+/** Summarizes the first change of a proposal: `Everyone else: 50% → 75% on`. */
+export function ProposedChange({ proposal: { id, environments } }: { readonly proposal: Proposal }) {
+  // The content of a proposal never changes.
+  const { body, problem } = useAnswer<Proposal>(`/proposals/${id}`)
+  const [change] = body?.changes ?? []
+  if (!change) return <NotLoaded what="changes" problem={problem} />
+  const [first, ...more] = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
+  return (
+    <>
+      <bdi>{first ? inWords(first) : texts.import.changes[change.change]}</bdi>{' '}
+      {more.length > 0 && <span class="quiet">{texts.entry.more(more.length)} </span>}
+      {environments.map(({ environment }) => (
+        <EnvironmentBadge name={environment} />
+      ))}
+    </>
+  )
+}
+
+/** Returns the number of people who still have to approve. */
+export function missingApprovals({ required, opinions }: Proposal): number {
+  return required - opinions.filter(({ agrees, counts }) => agrees && counts).length
+}
+
+/** Shows the open proposals of a flag. */
+export function ProposalsOf({ flagKey }: { readonly flagKey: string }) {
+  const found = proposals.value?.filter(({ changes }) =>
+    changes.some((one) => one.kind === 'flag' && one.key === flagKey),
+  )
+  return (
+    <>
+      {found?.map((proposal) => (
+        <p key={proposal.id} class="strip">
+          <bdi>{t.strip(proposal.author.name)}</bdi> <ProposedChange proposal={proposal} />
+          {proposal.state === 'open' ? (
+            <span class="quiet">{proposal.required === 0 ? t.notRequired : t.waiting(missingApprovals(proposal))}</span>
+          ) : (
+            <StateBadge state={proposal.state} />
+          )}
+          <a class="link" href={proposalPath(proposal.id)}>
+            {t.review}
+          </a>
+        </p>
+      ))}
+    </>
+  )
+}

@@ -1,0 +1,63 @@
+import { useEffect } from 'preact/hooks'
+import { ask, warningsOf } from '../../../dashboard/api/client.ts'
+import { withWarnings } from '../../../dashboard/changes/fault-words.ts'
+import { SelectField } from '../../../dashboard/components/fields.tsx'
+import { Card } from '../../../dashboard/components/layout.tsx'
+import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
+import { Fault } from '../../../dashboard/components/states.tsx'
+import { environments, may, namespace } from '../../../dashboard/state/scope.ts'
+import { provider, readProvider } from '../../../dashboard/state/session.ts'
+import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { texts } from '../../../dashboard/texts.ts'
+
+const t = texts.protection
+const choices = [0, 1, 2, 3]
+
+interface Protections {
+  readonly protections: readonly { readonly environment: string; readonly approvals: number }[]
+}
+
+/** Sets how many people must approve a change of an environment. Hidden on nodes without sign-in. */
+export function Protection() {
+  const query = { namespace: namespace.value }
+  const { body, problem, again } = useAnswer<Protections>('/protections', query)
+  useEffect(() => void readProvider(), [])
+  const required = new Map(body?.protections.map(({ environment, approvals }) => [environment, approvals]))
+  if (required.size === 0 && !provider.value?.issuer) return null
+  async function set(environment: string, approvals: number): Promise<void> {
+    const path = `/protections/${encodeURIComponent(environment)}`
+    try {
+      const options = approvals === 0 ? { method: 'DELETE', query } : { method: 'PUT', query, body: { approvals } }
+      const answer = await ask(path, { ...options, warnings: 'caller' })
+      show({ text: withWarnings(t.saved(environment), warningsOf(answer)) })
+    } catch (error) {
+      showProblem(error)
+    }
+    again()
+  }
+  return (
+    <Card heading={t.heading} head={<span class="quiet">{t.text}</span>}>
+      {problem && <Fault problem={problem} />}
+      <div class="body fields">
+        {environments.value.map((name) => {
+          const count = required.get(name) ?? 0
+          return (
+            <SelectField
+              key={name}
+              label={<EnvironmentBadge name={name} />}
+              aria-label={t.label(name)}
+              disabled={!may('admin')}
+              value={count}
+              onChoose={(text) => void set(name, Number(text))}
+            >
+              {[...new Set([...choices, count])].map((one) => (
+                <option value={one}>{one === 0 ? t.none : t.people(one)}</option>
+              ))}
+            </SelectField>
+          )
+        })}
+      </div>
+    </Card>
+  )
+}

@@ -1,0 +1,1 @@
+export type { Proposal } from '../../../dashboard/api/types.ts'

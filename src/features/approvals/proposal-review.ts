@@ -1,0 +1,150 @@
+import type { Now } from '../../base/clock.ts'
+import { FlagsError } from '../../base/errors.ts'
+import { wallMsOf } from '../../base/register.ts'
+import { roles } from '../../base/roles.ts'
+import { KeyView } from '../../catalog/audit-log/key-view.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import { withoutProvenance } from '../../catalog/model/resource-change.ts'
+import { type ResourceModel, registersOf } from '../../catalog/model/resource-model.ts'
+import { checkWrite } from '../../catalog/writes/resource-writer.ts'
+import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { Grants } from '../sign-in/grants.ts'
+import type { Person, ProposalStatus } from './ports.ts'
+import type { Opinion, Proposal, ProposalRecords } from './proposal-records.ts'
+import type { Protections } from './protections.ts'
+import { rebased, segmentsBehind } from './rebase.ts'
+import { approvalsRequired, type WriteCheck } from './write-check.ts'
+
+export interface ProposalReviewParts {
+  readonly flags: ResourceModel<FlagDefinition, Flag>
+  readonly segments: ResourceModel<SegmentDefinition, Segment>
+  readonly ruleset: Pick<Ruleset, 'flags' | 'flag' | 'segment'>
+  readonly protections: Pick<Protections, 'of'>
+  readonly approvals: Pick<WriteCheck, 'needed' | 'finder'>
+  readonly grants: Pick<Grants, 'rightsOf'>
+  readonly now: () => Now
+}
+
+/** Milliseconds after its first planned step during which people can still approve a change. */
+const lateMsMax = 3_600_000
+
+/** Decides whether a proposal can be applied. */
+export class ProposalReview {
+  readonly #parts: ProposalReviewParts
+  readonly #records: ProposalRecords
+
+  constructor(parts: ProposalReviewParts, records: ProposalRecords) {
+    this.#parts = parts
+    this.#records = records
+  }
+
+  async statusOf(proposal: Proposal, find = this.#parts.approvals.finder()): Promise<ProposalStatus> {
+    const environments = await this.#parts.approvals.needed(proposal.changes, find)
+    const required = approvalsRequired(environments, proposal.author)
+    const opinions = this.#records.opinionsOf(proposal).map((one) => ({ ...one, counts: this.#counts(proposal, one) }))
+    const valid = opinions.filter(({ counts }) => counts)
+    const state = this.#isOutdated(proposal)
+      ? 'outdated'
+      : !valid.every(({ agrees }) => agrees)
+        ? 'declined'
+        : valid.length >= Math.max(required, 1)
+          ? 'approved'
+          : 'open'
+    return { ...proposal, state, environments, required, opinions }
+  }
+
+  /** Returns why a person cannot decide about a proposal, or undefined. */
+  refusalOf(proposal: Proposal, { id, view }: Person): string | undefined {
+    if (id === proposal.author.id) return 'You proposed this change. Another person must decide.'
+    return this.covers(view, proposal) ? undefined : 'Your rights do not include all changes of this proposal.'
+  }
+
+  /** Returns whether a view includes all changes of a proposal. */
+  covers(view: KeyView, { changes }: Pick<Proposal, 'changes'>): boolean {
+    if (!view.isRestricted) return true
+    try {
+      for (const change of changes) {
+        if (change.kind === 'flag') checkChange(this.#parts.flags, change, view)
+        else checkChange(this.#parts.segments, change, view)
+      }
+      return true
+    } catch (error) {
+      if (error instanceof FlagsError && error.code === 'FORBIDDEN') return false
+      throw error
+    }
+  }
+
+  /** Returns the current definition with the proposed change. Throws VERSION_MISMATCH. */
+  revise(change: ResourceChange, held: object | undefined): object | null {
+    const next = this.#rebased(change, held)
+    if (next === 'outdated') throw outdated()
+    return next
+  }
+
+  /** Throws VERSION_MISMATCH if a segment behind the changed flags has another version. */
+  checkSegments(proposal: Proposal): void {
+    if (this.#haveSegmentsChanged(proposal)) throw outdated()
+  }
+
+  #haveSegmentsChanged({ changes, segments }: Proposal): boolean {
+    return segmentsBehind(changes, this.#parts.ruleset).join() !== segments.join()
+  }
+
+  #isOutdated(proposal: Proposal): boolean {
+    const { ruleset } = this.#parts
+    const isChanged = (change: ResourceChange) => {
+      const { kind, namespace, key } = change
+      const held = kind === 'flag' ? ruleset.flag(namespace, key) : ruleset.segment(namespace, key)
+      return this.#rebased(change, held && withoutProvenance<Flag | Segment>(held)) === 'outdated'
+    }
+    return this.#isLate(proposal) || proposal.changes.some(isChanged) || this.#haveSegmentsChanged(proposal)
+  }
+
+  /** True if a proposed step of a schedule was in the future, and is more than an hour old. */
+  #isLate({ changes, stamp }: Proposal): boolean {
+    const endMs = this.#parts.now().wallMs - lateMsMax
+    return changes.some(({ kind, before, after }) => {
+      if (kind !== 'flag' || !after) return false
+      const known = new Set(before ? stepTimesOf(before as FlagDefinition) : [])
+      return stepTimesOf(after as FlagDefinition).some(
+        (atMs) => !known.has(atMs) && atMs > wallMsOf(stamp) && atMs < endMs,
+      )
+    })
+  }
+
+  #rebased(change: ResourceChange, held: object | undefined): ReturnType<typeof rebased> {
+    const environments = this.#parts.protections.of(change.namespace).map(({ environment }) => environment)
+    return rebased(change, held, environments)
+  }
+
+  /** A person whose rights were removed no longer counts. */
+  #counts(proposal: Proposal, { claims }: Opinion): boolean {
+    const rights = this.#parts.grants.rightsOf(claims)
+    if (!rights || roles.indexOf(rights.role) < roles.indexOf('write')) return false
+    return this.covers(new KeyView(rights), proposal)
+  }
+}
+
+export function outdated(): FlagsError {
+  const message =
+    'The flags or segments have changed since the proposal. Nothing was changed. Propose the change again.'
+  return new FlagsError('VERSION_MISMATCH', message)
+}
+
+/** Returns the times of all scheduled steps of a flag as wall clock ms, without those within a linear ramp. */
+function stepTimesOf(flag: FlagDefinition): readonly number[] {
+  return scheduledInstants(flag).flatMap(({ atMs, registers }) => (registers.length > 0 ? atMs : []))
+}
+
+/** Throws FORBIDDEN if the view does not include the change. */
+function checkChange<D, T extends D & (Flag | Segment)>(
+  model: ResourceModel<D, T>,
+  { namespace, key, after }: ResourceChange,
+  view: KeyView,
+): void {
+  const definition = after as D | null
+  const changes = registersOf(model, model.get(namespace, key), definition, model.generation(namespace, key))
+  checkWrite(model, { namespace, key, after: definition }, changes, { view })
+}

@@ -1,0 +1,168 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { type Access, overviewing, watchingNode } from '../../http/access/access.ts'
+import { requireRole } from '../../http/access/guard.ts'
+import { addWarning } from '../../http/add-warning.ts'
+import { invalid } from '../../http/openapi/operation.ts'
+import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
+import type { App } from '../../http/types.ts'
+import { writeOptions } from '../../http/writes/writing.ts'
+import type { Decided, Person, ProposalStatus } from './ports.ts'
+import { type ProposalAnswerParts, personOf, proposalAnswer, wholeProposalAnswer } from './proposing.ts'
+
+const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
+const decisionQuery = z.strictObject(ackFields)
+const applyQuery = z.strictObject({ ...ackFields, emergency: approvalFields.emergency, reason })
+const decisionBody = z.strictObject({ comment: reason }).nullish()
+const idParams = z.object({ id: z.string() })
+
+/** Proposals can contain several namespaces. The handlers check the access. */
+const readingProposal: Access = watchingNode
+const deciding: Access = { ...readingProposal, role: 'write' }
+
+const missing = { 404: 'There is no open proposal with this id' } as const
+const refusals = { ...missing, 412: 'The flags or segments have changed since the proposal', ...invalid } as const
+
+/** Adds `/proposals`: list, read, approve, decline, apply and withdraw. Writes with `?propose=true` create them. */
+export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
+  const { proposals } = parts.catalog
+
+  app.route({
+    method: 'GET',
+    url: '/proposals',
+    config: {
+      access: overviewing,
+      operation: {
+        tag: 'Approvals',
+        summary: 'List open proposals',
+        answers: { 200: 'proposals' },
+      },
+    },
+    schema: { querystring: listQuery },
+    async handler(request) {
+      const { namespace } = request.query
+      const isAsked = ({ changes }: ProposalStatus) =>
+        namespace === undefined || changes.some((change) => change.namespace === namespace)
+      const shown = (await proposals.list()).filter((one) => isAsked(one) && proposals.covers(request.view, one))
+      return { proposals: shown.map((status) => proposalAnswer(request, parts, status, false)) }
+    },
+  })
+
+  app.route({
+    method: 'GET',
+    url: '/proposals/:id',
+    config: {
+      access: readingProposal,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Read a proposal with its changes',
+        refusals: missing,
+        answers: { 200: 'proposal' },
+      },
+    },
+    schema: { params: idParams },
+    handler: async (request) => answerOf(request, parts, { status: await visible(request, parts) }),
+  })
+
+  opinionRoutes(app, parts)
+  endingRoutes(app, parts)
+}
+
+/** Throws NOT_FOUND for proposals that the caller may not see. */
+async function visible({ view, params }: FastifyRequest, { catalog }: ProposalAnswerParts): Promise<ProposalStatus> {
+  const { id } = params as z.infer<typeof idParams>
+  const status = await catalog.proposals.get(id)
+  if (catalog.proposals.covers(view, status)) return status
+  throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}".`)
+}
+
+async function answerOf(request: FastifyRequest, parts: ProposalAnswerParts, { status, applied }: Decided) {
+  const shown = await wholeProposalAnswer(request, parts, status)
+  return applied === undefined ? shown : { ...shown, state: 'applied', applied }
+}
+
+function opinionRoutes(app: App, parts: ProposalAnswerParts): void {
+  for (const verb of ['approve', 'decline'] as const) {
+    app.route({
+      method: 'POST',
+      url: `/proposals/:id/${verb}`,
+      config: {
+        access: deciding,
+        operation: {
+          tag: 'Approvals',
+          summary: verb === 'approve' ? 'Approve a proposal. The last approval applies it' : 'Decline a proposal',
+          example: { comment: 'looks good' },
+          refusals,
+          answers: { 200: 'proposal' },
+        },
+      },
+      schema: { params: idParams, querystring: decisionQuery, body: decisionBody },
+      async handler(request) {
+        const { id } = await visible(request, parts)
+        const person = requirePerson(request)
+        const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
+        return answerOf(request, parts, await parts.catalog.proposals.decide(id, opinion, person, optionsOf(request)))
+      },
+    })
+  }
+}
+
+function endingRoutes(app: App, parts: ProposalAnswerParts): void {
+  const { proposals } = parts.catalog
+
+  app.route({
+    method: 'POST',
+    url: '/proposals/:id/apply',
+    config: {
+      access: deciding,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Apply a proposal that needs no further approval, or any in an emergency',
+        refusals,
+        answers: { 200: 'proposal' },
+      },
+    },
+    schema: { params: idParams, querystring: applyQuery },
+    async handler(request, reply) {
+      const { id } = await visible(request, parts)
+      const decided = await proposals.apply(id, optionsOf(request))
+      const { state, required } = decided.status
+      if (state === 'open' && required === 0)
+        addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
+      return answerOf(request, parts, decided)
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/proposals/:id',
+    config: {
+      access: deciding,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Withdraw a proposal. Only its author and administrators can',
+        refusals: missing,
+        answers: { 204: null },
+      },
+    },
+    schema: { params: idParams, querystring: decisionQuery },
+    async handler(request, reply) {
+      const { id, author } = await visible(request, parts)
+      if (author.id !== request.caller?.id) requireRole(request, 'admin', 'Withdrawing the proposal of another author')
+      await proposals.withdraw(id, optionsOf(request))
+      return reply.code(204).send()
+    },
+  })
+}
+
+function optionsOf(request: FastifyRequest) {
+  return writeOptions(request, { ...(request.query as z.infer<typeof applyQuery>), namespace: '' })
+}
+
+/** Throws FORBIDDEN for API keys and CI jobs. Several of them can belong to one person. */
+function requirePerson(request: FastifyRequest): Person {
+  const person = personOf(request)
+  if (person) return person
+  throw new FlagsError('FORBIDDEN', 'Only people who sign in can approve or decline, not API keys or CI jobs.')
+}

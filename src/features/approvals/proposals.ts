@@ -1,0 +1,229 @@
+import type { Now } from '../../base/clock.ts'
+import { FlagsError } from '../../base/errors.ts'
+import {
+  proposalCharactersMax,
+  proposalsCharactersMax,
+  proposalsMax,
+  registerValueBytesMax,
+} from '../../base/limits.ts'
+import type { RegisterChange } from '../../base/register.ts'
+import { proposalRegisterKey } from '../../base/register-keys.ts'
+import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
+import type { Approval, LoggedChange } from '../../catalog/audit-log/log-entry.ts'
+import type { ResourceChange, Revision } from '../../catalog/model/resource-change.ts'
+import { withoutProvenance } from '../../catalog/model/resource-change.ts'
+import type { Pause } from '../../catalog/run-with-pauses.ts'
+import type { DurableWrites } from '../../catalog/writes/durable-writes.ts'
+import type { KeyLocks } from '../../catalog/writes/key-locks.ts'
+import type { ApplyBatch } from '../../catalog/writes/types.ts'
+import type { WriteApproval, WriteOptions } from '../../catalog/writes/write-options.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
+import {
+  type Opinion,
+  type Proposal,
+  type ProposalData,
+  ProposalRecords,
+  type ProposalRecordsParts,
+} from './proposal-records.ts'
+import { outdated, ProposalReview, type ProposalReviewParts } from './proposal-review.ts'
+import { segmentsBehind } from './rebase.ts'
+import { ServedBefore } from './served-before.ts'
+
+export interface ProposalsParts extends ProposalRecordsParts, ProposalReviewParts {
+  readonly applyBatch: ApplyBatch
+  readonly writes: DurableWrites
+  readonly locks: KeyLocks
+  readonly log: ChangeLog
+  readonly pause: Pause
+  readonly now: () => Now
+}
+
+export function createProposals(parts: ProposalsParts): Proposals {
+  const records = new ProposalRecords(parts)
+  const review = new ProposalReview(parts, records)
+  const store = new ProposalStore(parts, records, review)
+  /** Runs one decision at a time, so that each sees the previous ones. */
+  const alone = <R>(id: string, work: () => Promise<R>) => parts.locks.run([proposalRegisterKey(id)], work)
+
+  return {
+    refusalOf: (proposal, person) => review.refusalOf(proposal, person),
+    covers: (view, proposal) => review.covers(view, proposal),
+    shownChanges: (proposal) => new ServedBefore(parts, proposal).changes(),
+    onChanged: (registerKeys) => records.onChanged(registerKeys),
+    expired: () => records.expired(parts.now().wallMs),
+    get: async (id) => review.statusOf(store.existing(id)),
+
+    async list() {
+      const found: ProposalStatus[] = []
+      // Finding the segments in use takes long for thousands of flags.
+      const find = parts.approvals.finder()
+      for (const proposal of records.all(parts.now().wallMs)) {
+        found.push(await review.statusOf(proposal, find))
+        await parts.pause()
+      }
+      return found
+    },
+
+    propose(changes, options) {
+      const data = store.dataOf(changes, options)
+      return alone(records.idOf(data), () => store.create(data, options))
+    },
+
+    decide: (id, opinion, person, options) => alone(id, () => store.decide(id, opinion, person, options)),
+
+    apply: (id, options) =>
+      alone(id, async () => {
+        const status = await review.statusOf(store.existing(id))
+        const { state, required } = status
+        if (state === 'outdated') throw outdated()
+        const valid = status.opinions.filter(({ counts }) => counts)
+        if (options.approval) return store.apply(status, options.approval, options)
+        if (state === 'approved') return store.apply(status, approvalOf(status, valid), options)
+        if (state === 'open' && required === 0)
+          return store.apply(status, undefined, { ...options, reason: options.reason ?? status.reason })
+        const why = state === 'declined' ? 'was declined' : `has ${valid.length} of ${required} approvals`
+        throw new FlagsError('FORBIDDEN', `The proposal ${why}. Nothing was changed.`)
+      }),
+
+    withdraw: (id, options) => alone(id, () => store.withdraw(id, options)),
+  }
+}
+
+/** Writes proposals and opinions. The caller holds the lock of the proposal. */
+class ProposalStore {
+  readonly #parts: ProposalsParts
+  readonly #records: ProposalRecords
+  readonly #review: ProposalReview
+
+  constructor(parts: ProposalsParts, records: ProposalRecords, review: ProposalReview) {
+    this.#parts = parts
+    this.#records = records
+    this.#review = review
+  }
+
+  existing(id: string): Proposal {
+    const found = this.#records.get(id, this.#parts.now().wallMs)
+    if (found) return found
+    throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}". It was applied or withdrawn, or has expired.`)
+  }
+
+  dataOf(proposed: readonly ResourceChange[], { actor, reason }: WriteOptions): ProposalData {
+    const changes = proposed.map(({ before, after, ...change }) => {
+      return { ...change, before: before && withoutProvenance(before as Flag), after }
+    })
+    const segments = segmentsBehind(changes, this.#parts.ruleset)
+    return { author: { id: actor.id, name: actor.name }, reason, changes, segments }
+  }
+
+  async create(data: ProposalData, options: WriteOptions): Promise<ProposalStatus> {
+    const { wallMs } = this.#parts.now()
+    const id = this.#records.idOf(data)
+    const held = this.#records.get(id, wallMs)
+    if (held) return this.#review.statusOf(held)
+    const register = this.#records.register(data, options.actor.from, wallMs)
+    checkRoom(this.#records.all(wallMs), { ...data, size: JSON.stringify(data).length }, register)
+    const after = summaryOf(data.changes)
+    const entry = this.#entryOf({ id, before: null, change: 'created', after }, options)
+    await this.#write([register, ...this.#records.outlived(wallMs), entry], options)
+    return this.#review.statusOf(this.existing(id))
+  }
+
+  async decide(id: string, { agrees, comment }: NewOpinion, person: Person, options: WriteOptions): Promise<Decided> {
+    const proposal = this.existing(id)
+    const refusal = this.#review.refusalOf(proposal, person)
+    if (refusal !== undefined) throw new FlagsError('FORBIDDEN', `${refusal} Nothing was changed.`)
+    const status = await this.#review.statusOf(proposal)
+    if (agrees && status.state === 'outdated') throw outdated()
+    const others = status.opinions.filter(({ by, counts }) => counts && by.id !== person.id)
+    const isLast = agrees && others.every((one) => one.agrees) && others.length + 1 >= status.required
+    const by = { id: person.id, name: person.name }
+    const said = { ...options, reason: comment }
+    if (isLast) return this.apply(status, approvalOf(status, [...others, { by, comment }]), said)
+    const register = this.#records.opinionRegister(proposal, { by, agrees, comment, claims: person.claims })
+    const after = { ...summaryOf(proposal.changes), agrees }
+    const entry = this.#entryOf({ id, before: proposal.stamp, change: 'updated', after }, said)
+    await this.#write([register, entry], options)
+    return { status: await this.#review.statusOf(this.existing(id)) }
+  }
+
+  /**
+   * Writes the changes, and deletes the proposal and its opinions, in one step. Without `approval`, they are an
+   * ordinary write of the caller, which a protection or freeze rejects.
+   */
+  async apply(status: ProposalStatus, approval: WriteApproval | undefined, options: WriteOptions): Promise<Decided> {
+    const { id, stamp, author, from, reason, changes, segments } = status
+    const revisions = changes.map((change): Revision => {
+      const { kind, namespace, key } = change
+      return { kind, namespace, key, revise: (held) => this.#review.revise(change, held) }
+    })
+    // Locks the segments, which could otherwise change without approval until a protected environment uses them.
+    const unchanged = segments.map((segment): Revision => {
+      const [namespace = '', key = ''] = segment.split('|')
+      return { kind: 'segment', namespace, key, revise: () => this.#review.checkSegments(status) }
+    })
+    // A caller who can write without approval is responsible for the change.
+    const authored = approval && 'by' in approval ? { actor: { ...author, from }, reason } : {}
+    // Without `approval`, the entry would be that of a withdrawal.
+    const ending = { id, before: stamp, change: 'deleted', after: null, approval: approval ?? unprotected } as const
+    const entry = this.#entryOf(ending, options)
+    const written = await this.#parts.applyBatch([...revisions, ...unchanged], {
+      ...{ ...options, ...authored, approval, change: 'updated' },
+      also: [...this.#records.removal(id), entry],
+    })
+    return { status, applied: written.stamp }
+  }
+
+  async withdraw(id: string, options: WriteOptions): Promise<void> {
+    const { stamp } = this.existing(id)
+    const entry = this.#entryOf({ id, before: stamp, change: 'deleted', after: null }, options)
+    await this.#write([...this.#records.removal(id), entry], options)
+  }
+
+  #entryOf(
+    { id, ...change }: Pick<LoggedChange, 'before' | 'change' | 'after' | 'approval'> & { readonly id: string },
+    { actor, reason, requestId }: WriteOptions,
+  ): RegisterChange {
+    const resource = { namespace: '', kind: 'proposal', key: id, registers: ['proposal'] } as const
+    return this.#parts.log.register({ ...resource, ...change, actor, reason, requestId })
+  }
+
+  async #write(registers: readonly RegisterChange[], { ack }: WriteOptions): Promise<void> {
+    await (await this.#parts.writes.write(registers, ack)).spread
+  }
+}
+
+const unprotected: Approval = { because: 'unprotected' }
+
+function approvalOf({ id }: Proposal, opinions: readonly Pick<Opinion, 'by' | 'comment'>[]): WriteApproval {
+  return { proposal: id, by: opinions.map(({ by, comment }) => ({ ...by, comment })) }
+}
+
+/** Changes that the audit log lists for a proposal. The proposal has all. */
+const summarizedMax = 100
+
+/** Returns the changed flags and segments for the audit log, which shows them to keys for these namespaces. */
+function summaryOf(changes: readonly ResourceChange[]): object {
+  const namespaces = [...new Set(changes.map(({ namespace }) => namespace))]
+  const named = changes.slice(0, summarizedMax).map(({ kind, namespace, key }) => ({ kind, namespace, key }))
+  return { namespaces, changes: named }
+}
+
+/** Throws LIMIT_EXCEEDED. One author can use half of the limits. */
+function checkRoom(
+  open: readonly Proposal[],
+  { author, size }: Pick<Proposal, 'author' | 'size'>,
+  { value }: RegisterChange,
+): void {
+  if (size > proposalCharactersMax || (value?.length ?? 0) > registerValueBytesMax) {
+    const message = 'The change is too large for a proposal. Nothing was stored. Split it, or use a reviewed API key.'
+    throw new FlagsError('LIMIT_EXCEEDED', message)
+  }
+  const own = open.filter((one) => one.author.id === author.id)
+  const fits = (proposals: readonly Proposal[], share: number) =>
+    proposals.length < share * proposalsMax &&
+    proposals.reduce((sum, one) => sum + one.size, size) <= share * proposalsCharactersMax
+  if (fits(open, 1) && fits(own, 0.5)) return
+  const message = 'There are too many open proposals. Nothing was stored. Apply or withdraw some first.'
+  throw new FlagsError('LIMIT_EXCEEDED', message)
+}

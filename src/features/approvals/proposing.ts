@@ -1,0 +1,84 @@
+import type { FastifyRequest } from 'fastify'
+import { wallMsOf } from '../../base/register.ts'
+import { roles } from '../../base/roles.ts'
+import { ChangeSummary } from '../../catalog/model/change-summary.ts'
+import { takeBodyWarnings } from '../../http/server/json-body.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { shownWarnings } from '../../http/writes/change-warnings.ts'
+import type { Person, ProposalStatus } from './ports.ts'
+import { expiryMsOf } from './proposal-records.ts'
+import { ApprovalRequired } from './write-check.ts'
+
+export type ProposalAnswerParts = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'>
+
+/** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
+export function personOf({ caller, view }: FastifyRequest): Person | undefined {
+  const { session, role = 'read' } = caller ?? {}
+  if (!session || session.issuer !== undefined || roles.indexOf(role) < roles.indexOf('write')) return undefined
+  return { id: session.id, name: session.name, claims: session.claims, view }
+}
+
+/** Returns the URL of the page that shows a proposal. */
+function pageOf({ settings, node }: ProposalAnswerParts, { id }: Pick<ProposalStatus, 'id'>): string {
+  return `${(settings.signIn?.url ?? node.url).replace(/\/$/, '')}/ui/proposals/${id}`
+}
+
+/** Returns a proposal as the caller sees it. `isWhole` adds the definitions. */
+export function proposalAnswer(
+  request: FastifyRequest,
+  parts: ProposalAnswerParts,
+  status: ProposalStatus,
+  isWhole: boolean,
+): object {
+  const { view } = request
+  const { id, state, author, reason, required, stamp } = status
+  const person = personOf(request)
+  const seen = (definition: object | null) => (definition ? view.flag(definition) : undefined)
+  // Complete, because people approve what they see.
+  const { proposals, ruleset } = parts.catalog
+  const listed = isWhole ? proposals.shownChanges(status) : new ChangeSummary(status.changes, ruleset.segment).list()
+  const changes = listed.map(({ before, after, ...change }) => {
+    const common = { ...change, change: before === null ? 'created' : after === null ? 'deleted' : 'updated' }
+    return isWhole ? { ...common, before: seen(before), after: seen(after) } : common
+  })
+  return {
+    ...{ id, url: pageOf(parts, status), state, author, reason, required },
+    createdAt: new Date(wallMsOf(stamp)).toISOString(),
+    expiresAt: new Date(expiryMsOf(stamp)).toISOString(),
+    environments: status.environments.map(({ namespace, environment, approvals }) => {
+      return { namespace, environment, approvals }
+    }),
+    opinions: status.opinions.map(({ by, agrees, comment, counts, stamp }) => {
+      return { by, agrees, comment, counts, at: new Date(wallMsOf(stamp)).toISOString() }
+    }),
+    changes,
+    mayDecide: person !== undefined && proposals.refusalOf(status, person) === undefined,
+  }
+}
+
+/** Returns a proposal with its definitions and the warnings about them, as the caller sees it. */
+export async function wholeProposalAnswer(
+  request: FastifyRequest,
+  parts: ProposalAnswerParts,
+  status: ProposalStatus,
+): Promise<object> {
+  const found = await parts.warner.ofChanges(status.changes, request.view)
+  const warnings = shownWarnings([...takeBodyWarnings(request), ...found])
+  return { ...proposalAnswer(request, parts, status, true), ...(warnings.length > 0 && { warnings }) }
+}
+
+/**
+ * Stores a write that requires approval as a proposal, if the request has `?propose=true`. Covers all routes of the
+ * scope that are added later.
+ */
+export function proposeWrites(app: App, parts: ProposalAnswerParts): void {
+  app.setErrorHandler(async (error, request, reply) => {
+    const { propose } = (request.query ?? {}) as { readonly propose?: boolean }
+    // The handler of the outer scope answers all other errors.
+    if (!(error instanceof ApprovalRequired) || propose !== true) throw error
+    const status = await parts.catalog.proposals.propose(error.changes, error.options)
+    const answer = await wholeProposalAnswer(request, parts, status)
+    return reply.code(202).header('location', pageOf(parts, status)).send(answer)
+  })
+}

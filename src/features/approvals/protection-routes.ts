@@ -1,0 +1,129 @@
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { approvalsMax } from '../../base/limits.ts'
+import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { addWarning } from '../../http/add-warning.ts'
+import { invalid } from '../../http/openapi/operation.ts'
+import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
+import { ackFields, key, namespace, reason } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { HttpSettings } from '../../http/transport/limits.ts'
+import type { App } from '../../http/types.ts'
+import { authorOptions } from '../../http/writes/writing.ts'
+import type { ProposalStatus, Proposals } from './ports.ts'
+
+const listQuery = z.strictObject({
+  namespace: key.optional().describe('Default: all'),
+  environment: key.optional().describe('Default: all'),
+})
+const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
+const protectionBody = z.strictObject({
+  approvals: z.int().min(1).max(approvalsMax).default(1).describe('Number of people, in addition to the author'),
+})
+const params = z.object({ environment: key })
+
+/** Adds `/protections`, the environments whose changes require approval. */
+export function protectionRoutes(
+  app: App,
+  { catalog: { proposals, protections, ruleset }, settings }: Pick<RouteServices, 'catalog' | 'settings'>,
+): void {
+  app.route({
+    method: 'GET',
+    url: '/protections',
+    config: {
+      access: readingOverview,
+      operation: {
+        tag: 'Approvals',
+        summary: 'List protected environments',
+        answers: { 200: 'protections' },
+      },
+    },
+    schema: { querystring: listQuery },
+    handler({ view, query }) {
+      const namespaces = view.namespacesAsked(query.namespace)
+      const seen = protections.list().filter((one) => {
+        const isAsked = query.environment === undefined || query.environment === one.environment
+        return isAsked && (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment)
+      })
+      return { protections: seen }
+    },
+  })
+
+  app.route({
+    method: 'PUT',
+    url: '/protections/:environment',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Require approval for changes of an environment',
+        example: { approvals: 1 },
+        refusals: invalid,
+        answers: { 200: 'protection' },
+      },
+    },
+    schema: { params, querystring: writeQuery, body: protectionBody },
+    async handler(request, reply) {
+      checkPeople(settings)
+      const { environment } = request.params
+      const wanted = { namespace: request.query.namespace, environment, approvals: request.body.approvals }
+      const released = await watchProposals(proposals)
+      const protection = await protections.set(wanted, authorOptions(request, request.query))
+      warnOfOthers(reply, ruleset, wanted, protections.list())
+      addWarning(reply, await released())
+      return protection
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/protections/:environment',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Allow changes of an environment without approval',
+        refusals: { 404: 'The environment is not protected' },
+        answers: { 204: null },
+      },
+    },
+    schema: { params, querystring: writeQuery },
+    async handler(request, reply) {
+      const { namespace } = request.query
+      const released = await watchProposals(proposals)
+      await protections.remove(namespace, request.params.environment, authorOptions(request, request.query))
+      addWarning(reply, await released())
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Throws INVALID on a node without sign-in, where approval is impossible. */
+function checkPeople({ signIn }: Pick<HttpSettings, 'signIn'>): void {
+  if (signIn) return
+  const message = 'Only people who sign in can approve changes. Nothing was changed. Set FLAGS_SIGN_IN_ISSUER first.'
+  throw new FlagsError('INVALID', message)
+}
+
+/**
+ * Reads the proposals before a change of a protection. Returns a function for afterwards, which returns a warning if
+ * the change has ended their wait for approvals.
+ */
+async function watchProposals(proposals: Pick<Proposals, 'list'>): Promise<() => Promise<string | undefined>> {
+  const waiting = new Set((await proposals.list()).filter(isWaiting).map(({ id }) => id))
+  return async () => {
+    if (waiting.size === 0) return undefined
+    const isReleased = (one: ProposalStatus) => waiting.has(one.id) && isApplicable(one)
+    const { length } = (await proposals.list()).filter(isReleased)
+    if (length === 0) return undefined
+    return `everyone with the role write can now apply ${length} ${length === 1 ? 'proposal' : 'proposals'} without further approval: see flags-mesh proposals`
+  }
+}
+
+function isWaiting({ state, required }: ProposalStatus): boolean {
+  return state === 'open' && required > 0
+}
+
+function isApplicable({ state, required }: ProposalStatus): boolean {
+  return state === 'approved' || (state === 'open' && required === 0)
+}

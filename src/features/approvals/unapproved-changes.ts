@@ -1,0 +1,150 @@
+import { isObject } from '../../base/is-object.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import { wholeKeyOf } from '../../catalog/model/segment-parts.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { affects, segmentsUsedBy } from '../../catalog/writes/protected-effects.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { stampIn } from '../../evaluation/model/version-order.ts'
+import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
+import type { UnseenMerge } from './unseen-merges.ts'
+
+/** A flag that serves a change without approval. */
+export interface UnapprovedChange extends UnseenMerge {
+  /** The changed segment, if the change is not that of the flag. */
+  readonly segment?: string
+}
+
+export interface UnapprovedChangesParts extends Pick<Catalog, 'freezes' | 'log' | 'protections' | 'ruleset'> {
+  /** Id of this node. */
+  readonly nodeId: string
+}
+
+/** The time from which nodes reject changes of an environment. */
+interface Rule {
+  readonly environment: string
+  readonly sinceMs: number
+}
+
+type Resource = Pick<ResourceChange, 'kind' | 'namespace' | 'key'>
+type Place = Pick<UnseenMerge, 'namespace' | 'environment'>
+
+/** A write without approval that affects an environment, for a segment only if the environment uses it. */
+interface Unapproved {
+  readonly version: string
+  /** False if the resource has later writes. This node can then have had it for a long time. */
+  readonly isNewest: boolean
+}
+
+/** Milliseconds after which connected nodes have certainly received a write. */
+const arrivedMs = 10_000
+/** Log entries to search for one flag or segment. */
+const searchedEntriesMax = 10
+
+/**
+ * Returns the flags and segments that a separated node has changed in an environment that was already frozen or
+ * protected. It did not know this, or that the environment uses the segment. Nodes cannot reject the change afterwards,
+ * because they would diverge. Yields after each flag, because reading the definitions of thousands takes seconds.
+ */
+export function* unapprovedChanges(
+  parts: UnapprovedChangesParts,
+  { namespaces }: Pick<AppliedChange, 'namespaces'>,
+): Generator<undefined, readonly UnapprovedChange[]> {
+  const found: UnapprovedChange[] = []
+  for (const [namespace, { flags, segments }] of namespaces) {
+    const rules = rulesOf(parts, namespace)
+    if (rules.length === 0) continue
+    for (const [key, version] of flags) {
+      yield
+      for (const environment of unapprovedIn(parts, { kind: 'flag', namespace, key }, version, rules).keys())
+        found.push({ namespace, key, environment })
+    }
+    const changed = new Map<string, Map<string, Unapproved>>()
+    for (const [key, version] of segments) {
+      yield
+      for (const [environment, write] of unapprovedIn(parts, { kind: 'segment', namespace, key }, version, rules))
+        changed.set(environment, (changed.get(environment) ?? new Map<string, Unapproved>()).set(key, write))
+    }
+    for (const [environment, writes] of changed)
+      found.push(...(yield* servedSegments(parts, { namespace, environment }, writes)))
+  }
+  return found
+}
+
+function rulesOf({ protections, freezes }: UnapprovedChangesParts, namespace: string): readonly Rule[] {
+  return [
+    ...protections.of(namespace).map(({ environment, createdAt }) => {
+      return { environment, sinceMs: Date.parse(createdAt) }
+    }),
+    ...freezes.inForce(namespace).map(({ environment, createdAt, from }) => {
+      return { environment, sinceMs: Math.max(Date.parse(from), Date.parse(createdAt)) }
+    }),
+  ]
+}
+
+/** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
+function unapprovedIn(
+  { log }: UnapprovedChangesParts,
+  { kind, namespace, key }: Resource,
+  version: string | null,
+  rules: readonly Rule[],
+): ReadonlyMap<string, Unapproved> {
+  const found = new Map<string, Unapproved>()
+  const [newest] = log.history(namespace, kind, key, 1)
+  // A new node receives the log after the flags.
+  if (!newest || isPermitted(newest) || (version && newest.version !== stampIn(version))) return found
+  const atMs = Date.parse(newest.at)
+  // A node that was connected knew of older rules.
+  const isUnaware = ({ sinceMs }: Rule) =>
+    sinceMs < atMs && (atMs - sinceMs < arrivedMs || nodeTime.wallMs() - atMs > arrivedMs)
+  const unknown = rules.filter(isUnaware)
+  if (unknown.length === 0) return found
+  // The writes of a separated node arrive together, and its last one can be harmless.
+  for (const entry of log.history(namespace, kind, key, searchedEntriesMax)) {
+    const open = unknown.filter(({ environment, sinceMs }) => !found.has(environment) && sinceMs < Date.parse(entry.at))
+    if (open.length === 0 || entry.node !== newest.node || isPermitted(entry)) break
+    const change = { kind, namespace, key, ...log.definitionsOf(entry) } as ResourceChange
+    for (const { environment } of open)
+      if (affects(change, environment, () => true))
+        found.set(environment, { version: entry.version, isNewest: entry.id === newest.id })
+  }
+  return found
+}
+
+/** Returns each changed segment that an environment serves without approval, with the first flag that uses it. */
+function* servedSegments(
+  parts: UnapprovedChangesParts,
+  { namespace, environment }: Place,
+  writes: ReadonlyMap<string, Unapproved>,
+): Generator<undefined, readonly UnapprovedChange[]> {
+  const { ruleset, log, nodeId } = parts
+  const found = new Map<string, UnapprovedChange>()
+  const usedBy = (flag: unknown) =>
+    segmentsUsedBy(ruleset, isObject(flag) ? [flag as unknown as FlagDefinition] : [], namespace, environment)
+  for (const flag of ruleset.flags(namespace)) {
+    yield
+    for (const key of usedBy(flag)) {
+      const write = writes.get(key)
+      const segment = write && wholeKeyOf(key, (one) => ruleset.segment(namespace, one))
+      if (!write || !segment || found.has(segment)) continue
+      const history = log.history(namespace, 'flag', flag.key, searchedEntriesMax)
+      const unused = history.findIndex(({ after }) => !usedBy(after).has(key))
+      const firstUse = (unused < 0 ? history : history.slice(0, unused)).at(-1)
+      // Approvers see the segments that come into use, unless their node did not have the change yet.
+      const isLater = firstUse && isPermitted(firstUse) && firstUse.version > write.version
+      const isSeen = isLater && !(firstUse.node === nodeId && write.isNewest)
+      if (!isSeen) found.set(segment, { namespace, key: flag.key, environment, segment })
+    }
+  }
+  return [...found.values()]
+}
+
+/**
+ * Authors can undo their recent changes without approval. Guards and bandits continue during a freeze. Earlier releases
+ * store an approval without people for a proposal that needed none.
+ */
+function isPermitted({ approval, change, actor }: LogEntry): boolean {
+  const isApproved = approval !== undefined && !('by' in approval && approval.by.length === 0)
+  return isApproved || change === 'rolledBack' || actor.id === 'guard' || actor.id === 'bandit'
+}

@@ -1,0 +1,48 @@
+import { isObject } from '../../base/is-object.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { allSettingsIn, isOnIn } from '../../catalog/writes/protected-effects.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
+import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
+
+/** Log entries to search for an author with the same settings. */
+const searchedEntriesMax = 20
+
+/** A flag that serves a combination of concurrent changes in a protected environment. */
+export interface UnseenMerge {
+  readonly namespace: string
+  readonly key: string
+  readonly environment: string
+}
+
+/**
+ * Returns the flags that serve settings in a protected environment that no author or approver has seen as a whole:
+ * separated nodes have changed different parts. Nodes cannot reject this, because they would diverge.
+ */
+export function unseenMerges(
+  { flags: stored, protections }: Pick<Catalog, 'flags' | 'protections'>,
+  { namespaces }: Pick<AppliedChange, 'namespaces'>,
+): readonly UnseenMerge[] {
+  return [...namespaces].flatMap(([namespace, { flags }]) => {
+    const places = protections.of(namespace)
+    // After concurrent changes, a version is longer than the stamp of the newest write.
+    const merged = places.length === 0 ? [] : [...flags].filter(([, version]) => (version ?? '').length > stampDigits)
+    return merged.flatMap(([key, version]) => {
+      const flag = stored.get(namespace, key)
+      const history = stored.history(namespace, key, searchedEntriesMax)
+      // A new node receives the log after the flags.
+      if (!history.some((entry) => entry.version === stampIn(version ?? ''))) return []
+      const isSeen = (settings: object, environment: string) =>
+        history.some(
+          ({ after }) =>
+            isObject(after) && sameJson(allSettingsIn(after as unknown as FlagDefinition, environment), settings),
+        )
+      return places.flatMap(({ environment }) =>
+        flag && isOnIn(flag, environment) && !isSeen(allSettingsIn(flag, environment), environment)
+          ? [{ namespace, key, environment }]
+          : [],
+      )
+    })
+  })
+}

@@ -1,0 +1,107 @@
+import type { onSendHookHandler } from 'fastify'
+import { z } from 'zod'
+import { isForPages } from '../../evaluation/model/available-to.ts'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { Flag, Json } from '../../evaluation/model/model.ts'
+import { commonType } from '../../evaluation/model/values/typed-values.ts'
+import { readingManifest } from '../../http/access/access.ts'
+import { scopeOfRequest } from '../../http/access/scope.ts'
+import type { CountParts } from '../../http/compat/count-reported.ts'
+import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import {
+  type ForeignFormat,
+  type Translation,
+  TranslationCache,
+  type TranslationParts,
+} from '../../http/compat/translation-cache.ts'
+import { warnOfScope } from '../../http/evaluation/warnings.ts'
+import { key } from '../../http/schemas.ts'
+import { jsonParts } from '../../http/server/response-cache.ts'
+import type { App } from '../../http/types.ts'
+
+export type ManifestParts = TranslationParts & CountParts
+
+interface ManifestFlag {
+  readonly key: string
+  readonly name: string | undefined
+  readonly type: 'boolean' | 'string' | 'integer' | 'float' | 'object'
+  readonly description: string | undefined
+  readonly defaultValue: Json
+}
+
+const manifest: ForeignFormat<ManifestFlag> = {
+  server: 'the OpenFeature CLI',
+  translate: (flag, { environment }) => manifestFlag(flag, environment),
+  textIn: () => 0,
+  parentsOf: () => [],
+}
+
+/** Returns the entry of a flag, or the reason why the generated code could not have a type or a default for it. */
+function manifestFlag(flag: Flag, environment: string): ManifestFlag | string {
+  const { key, name, description, variations } = flag
+  const { offVariation = '' } = settingsIn(flag, environment).targeting
+  const defaultValue = Object.hasOwn(variations, offVariation) ? variations[offVariation] : undefined
+  if (defaultValue === undefined) return 'it has no off variation, whose value would be the default'
+  const type = typeOf(flag)
+  return type === undefined ? 'its variations have different types' : { key, name, type, description, defaultValue }
+}
+
+/** Uses the values, because the declared type of a flag can differ from them. */
+function typeOf({ variations }: Flag): ManifestFlag['type'] | undefined {
+  const values = Object.values(variations)
+  const type = commonType(values)
+  if (type === 'number') return values.every(Number.isSafeInteger) ? 'integer' : 'float'
+  return type === 'json' ? 'object' : type
+}
+
+type Manifest = Pick<Translation<ManifestFlag>, 'environment' | 'missing' | 'items'>
+
+/** Returns what the key of a web page may receive, because visitors can read the generated code. */
+function forPages({ environment, items, missing }: Manifest, flag: (key: string) => Flag | undefined): Manifest {
+  const isShown = ([key]: readonly [string, unknown]) => isForPages(flag(key) ?? { availableTo: ['server'] })
+  const shown = [...items].filter(isShown)
+  return {
+    environment,
+    items: new Map(shown.map(([key, item]) => [key, { ...item, name: undefined, description: undefined }])),
+    missing: new Map([...missing].filter(isShown)),
+  }
+}
+
+/** Adds the message of an error where the OpenFeature CLI reads it. */
+const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
+  if (reply.statusCode < 400) return done(null, payload)
+  const problem = JSON.parse(String(payload))
+  const error = { message: problem.detail, status: problem.status }
+  done(null, JSON.stringify({ ...problem, error }))
+}
+
+/**
+ * Adds `GET /openfeature/v0/manifest`, from which the OpenFeature CLI generates typed accessors. The value of the off
+ * variation becomes the default. The key of a web page receives only flags for pages.
+ */
+export function manifestRoute(app: App, { catalog, documents, logger, meter, recent }: ManifestParts): void {
+  const book = new TranslationCache(manifest, catalog, recent.current)
+  const reportOmitted = omittedFlagsReporter((fields) =>
+    logger.warn(fields, 'omitted flags that the openfeature CLI does not support'),
+  )
+
+  app.route({
+    method: 'GET',
+    url: '/openfeature/v0/manifest',
+    config: { access: readingManifest, undocumented: 'for the OpenFeature CLI' },
+    schema: { querystring: z.strictObject({ namespace: key.optional(), environment: key.optional() }) },
+    onSend: withMessage,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      warnOfScope(reply, meter, scope, catalog.ruleset)
+      const all = await book.of(scope)
+      const isForPage = !request.view.sees('definitions')
+      const seen = isForPage ? forPages(all, (key) => catalog.ruleset.flag(scope.namespace, key)) : all
+      reportOmitted(reply, scope, seen)
+      reply.header('x-manifest-capabilities', 'read')
+      const name = `manifest ${isForPage ? 'for pages ' : ''}${scope.namespace} ${all.environment}`
+      const flags = [...seen.items.values()]
+      return documents.send(request, reply, { name, version: all.state, parts: () => jsonParts({}, { flags }) })
+    },
+  })
+}

@@ -1,0 +1,150 @@
+import type { Command } from 'commander'
+import { parseList } from '../../base/list-text.ts'
+import { CommandError, RefusedError } from '../../cli/command-error.ts'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import {
+  parseCount,
+  reasonOption,
+  type Session,
+  type Start,
+  scopeOptions,
+  talking,
+} from '../../cli/connection/session.ts'
+import { ago } from '../../cli/output/ago.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import { UsageError } from '../../config/option-parser.ts'
+import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
+import type { Experiment, Flag } from '../../evaluation/model/model.ts'
+import type { Answer } from '../../schemas/answers.ts'
+import type { ExperimentAnswer, GuardsAnswer } from './schemas.ts'
+
+interface ExperimentOptions {
+  readonly event?: readonly string[]
+  readonly control?: string
+  readonly end?: boolean
+  readonly reason?: string
+}
+
+const dayMs = 86_400_000
+
+/** `experiment`, `guards` and `usage`. */
+export function addResultCommands(program: Command, start: Start): void {
+  const experiment = program
+    .command('experiment')
+    .description('show the results of an experiment, or start, change or end it')
+    .argument('<key>', 'key of the flag')
+    .option('--event <names...>', 'start with the events that should become more frequent')
+    .option('--control <variation>', 'compare with this variation (default: the off variation)')
+    .option('--end', 'end the experiment')
+    .addOption(reasonOption())
+  talking(experiment, 'namespace', 'environment').action(
+    start(async (session, key: string, options: ExperimentOptions) => {
+      const { event, control, end } = options
+      if (end && (event ?? control) !== undefined)
+        throw new UsageError('--end cannot be combined with --event or --control.')
+      if (end || event || control !== undefined) return changeExperiment(session, key, options)
+      const { api, namespace, environment, print } = session
+      const path = pathOf('flags', key, 'experiment')
+      const report = await api.request({ method: 'GET', path, query: { namespace, environment } }).catch((error) => {
+        if (!(error instanceof RefusedError && error.code === 'NOT_FOUND')) throw error
+        throw new CommandError(
+          `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
+        )
+      })
+      await print(report, () => describeReport(report as ExperimentAnswer))
+    }),
+  )
+
+  const guards = program
+    .command('guards')
+    .description('show how close the guards of a rollout are to stopping it')
+    .argument('<key>', 'key of the flag')
+  talking(guards, 'namespace', 'environment').action(
+    start(async ({ api, namespace, environment, print }, key: string) => {
+      const path = pathOf('flags', key, 'guards')
+      const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
+      await print(report, () => describeGuards(key, report as GuardsAnswer))
+    }),
+  )
+
+  const usage = program
+    .command('usage')
+    .description('show how often a flag was evaluated, with which results and by which clients')
+    .argument('<key>', 'key of the flag')
+    .option('--days <number>', 'length of the period', parseCount, 7)
+  talking(usage, 'namespace', 'environment').action(
+    start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
+      const path = pathOf('flags', key, 'usage')
+      if (days === 0) throw new UsageError('--days must be at least 1.')
+      const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
+      const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
+      await print(answer, () => describeUsage(answer as Answer<'flagUsage'>, days))
+    }),
+  )
+}
+
+async function changeExperiment(session: Session, key: string, options: ExperimentOptions): Promise<void> {
+  const { api, namespace, print } = session
+  const { event, control, end, reason } = options
+  const path = pathOf('flags', key)
+  const flag = (await api.request({ method: 'GET', path, query: { namespace } })) as Flag
+  const held = flag.experiment
+  if (end && !held) throw new CommandError(`${key} has no experiment.`)
+  const names = event?.flatMap(parseList) ?? held?.events.map(({ name }) => name)
+  if (!names && !end) throw new UsageError('Set --event to an event that the experiment measures.')
+  const metrics = names?.map(
+    (name) =>
+      held?.events.find((one) => one.name === name) ?? { name, kind: 'conversion' as const, better: 'up' as const },
+  )
+  const next = { control: control ?? held?.control ?? defaultControl(flag), events: metrics } as Experiment
+  const body = JSON.stringify({ experiment: end ? null : next })
+  const answer = await api.request({ method: 'PATCH', path, query: { namespace, reason }, ifMatch: flag.version, body })
+  const done = end
+    ? `Ended the experiment of ${key}`
+    : `${key} measures ${names?.join(', ')}, compared with ${next.control}`
+  await print(answer, () => `${done}.\n`)
+}
+
+/** One paragraph for each warning, below a table. Answers of earlier releases have no `warnings`. */
+function describeWarnings(warnings: readonly string[] = []): string {
+  return warnings.map((warning) => `\nWarning: ${warning}\n`).join('')
+}
+
+function describeGuards(key: string, { guards, warnings }: GuardsAnswer): string {
+  if (guards.length === 0) return `The rollout of ${key} has no guards.\n`
+  const share = ({ n, x }: { readonly n: number; readonly x: number }) => `${x} of ${n}`
+  const rows = guards.map(({ event, variation, against, served, control, evidence, needed, fires }) => {
+    const state = fires ? 'triggered' : `${Number(evidence.toPrecision(2))} of ${Number(needed.toPrecision(3))}`
+    return [event, variation, share(served), `${share(control)} (${against})`, state]
+  })
+  const table = formatTable([['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'EVIDENCE'], ...rows])
+  return `${table}${describeWarnings(warnings)}`
+}
+
+function describeReport({ control, verdict, events, warnings }: ExperimentAnswer): string {
+  const rows = events.flatMap(({ name, kind, variations }) => {
+    const formatted = (value: number) =>
+      kind === 'conversion' ? `${Number((value * 100).toPrecision(3))} %` : String(Number(value.toPrecision(3)))
+    return variations.map(({ variation, subjects, estimate, difference }) => [
+      name,
+      variation,
+      String(subjects),
+      formatted(estimate),
+      difference ? `${formatted(difference.low)} to ${formatted(difference.high)}` : '',
+    ])
+  })
+  const table = formatTable([['EVENT', 'VARIATION', 'USERS', 'RESULT', `COMPARED WITH ${control}`], ...rows])
+  return `${verdict}\n\n${table}${describeWarnings(warnings)}`
+}
+
+function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: Answer<'flagUsage'>, days: number): string {
+  if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
+  const rows = counts.map(({ variation, count }) => [
+    variation || '(none)',
+    String(count),
+    `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
+  ])
+  const last = lastEvaluatedAt === null ? '' : `The last one was ${ago(Date.now() - Date.parse(lastEvaluatedAt))}`
+  const by = clients.length > 0 ? `, by ${clients.join(', ')}` : ''
+  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n`
+}

@@ -1,0 +1,58 @@
+import { hash } from 'node:crypto'
+import { nodeTime } from '../../base/node-time.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { yieldEvery } from '../../http/transport/in-turns.ts'
+import type { Usage } from '../usage/model/usage.ts'
+import { ComparisonsInForce } from './model/comparisons-in-force.ts'
+import { findMissingData, type MissingData } from './model/missing-data.ts'
+import type { OutcomeTracker } from './model/outcome-tracker.ts'
+
+/** Milliseconds for which the result for all flags is valid, because it reads all counters. */
+const validMs = 10_000
+
+/** Finds experiments, guards and bandits that lack data. */
+export interface ComparisonData {
+  missing(): Promise<readonly MissingData[]>
+  missingOf(flag: Flag, environment: string): Promise<readonly MissingData[]>
+}
+
+export interface ComparisonDataParts {
+  readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
+  readonly usage: Usage
+  readonly outcomes: Pick<OutcomeTracker, 'received'>
+}
+
+export function createComparisonData(parts: ComparisonDataParts): ComparisonData {
+  const { ruleset, root } = parts.catalog
+  const inForce = new ComparisonsInForce(ruleset, (text) => hash('sha256', text))
+  let found: Promise<readonly MissingData[]> = Promise.resolve([])
+  let foundMs = Number.NEGATIVE_INFINITY
+
+  function find(compared: readonly { readonly flag: Flag; readonly environment: string }[]) {
+    const now = nodeTime.now()
+    const isOn = ({ flag: { namespace, key }, environment }: (typeof compared)[number]) =>
+      ruleset.find(namespace, environment, key)?.isOn(now.wallMs) === true
+    return yieldEvery(findMissingData(compared.filter(isOn), parts, now))
+  }
+
+  return {
+    missing() {
+      const nowMs = performance.now()
+      if (nowMs - foundMs >= validMs) {
+        foundMs = nowMs
+        found = find(inForce.at(root()).compared)
+      }
+      return found
+    },
+    missingOf: (flag, environment) => find([{ flag, environment }]),
+  }
+}
+
+const names = { experiment: 'experiment', guards: 'guard', bandit: 'bandit' }
+
+/** Returns one sentence for the hints of a node. */
+export function hintOf({ namespace, environment, key, kind, message }: MissingData): string {
+  const scope = [namespace, environment].filter((name) => name !== 'default').join(', ')
+  return `the ${names[kind]} of "${key}"${scope && ` (${scope})`} lacks data: ${message}`
+}

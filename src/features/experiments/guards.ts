@@ -1,0 +1,101 @@
+import { setTimeout as delay, setImmediate } from 'node:timers/promises'
+import type { Logger } from 'pino'
+import type { Now } from '../../base/clock.ts'
+import { type ErrorCode, FlagsError } from '../../base/errors.ts'
+import { sliceMs } from '../../base/limits.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { Collection } from '../../replica/ports.ts'
+import { guardActor } from '../webhooks/webhooks.ts'
+import { BanditUpdater } from './model/bandit-updater.ts'
+import { GuardChecker } from './model/guard-checker.ts'
+import type { FlagChange } from './model/guard-stop.ts'
+import type { KeptOutcomes } from './outcomes.ts'
+
+const lookEveryMs = 3_000
+/** Pause between checks, as a multiple of the duration of the last one. Limits guards to a twentieth of a core. */
+const restFactor = 20
+/** Errors of a change to a flag that was changed or deleted meanwhile. */
+const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
+
+export interface GuardParts {
+  readonly catalog: Pick<Catalog, 'flags'>
+  readonly outcomes: KeptOutcomes
+  readonly usage: Pick<Collection, 'publish'>
+  readonly nodeName: string
+  /** The position of this node among the live nodes. */
+  readonly rank: () => number
+  /** The number of dead nodes. */
+  readonly outOfReach: () => number
+  readonly now: () => Now
+  readonly logger: Logger
+}
+
+/** Checks the guards and bandits of rollouts continuously and applies their changes. */
+export function guardRollouts(parts: GuardParts) {
+  const { outcomes, usage, rank, now, logger } = parts
+  const checker = new GuardChecker(outcomes.tracker)
+  const bandits = new BanditUpdater(outcomes.tracker)
+  const stopped = new AbortController()
+
+  async function look(): Promise<void> {
+    const { guarded, bandits: moved, ids } = outcomes.inForce()
+    for (const rollout of moved) {
+      const change = bandits.judge(rollout, now().wallMs, rank())
+      if (change) await carryOut(change, 'bandit', parts)
+    }
+    checker.retain(ids)
+    if (guarded.length === 0) return
+    // Counts for guards are sent first, regardless of the traffic budget.
+    const news = outcomes.samples.flushOnly(new Set(guarded.map(({ id }) => id)), now())
+    if (news.length > 0) usage.publish(now(), news)
+    let sliceStartMs = performance.now()
+    for (const rollout of guarded) {
+      const { namespace, key } = rollout.flag
+      const stop = checker.judge(rollout, now().wallMs, rank(), ({ event, variation }) => {
+        const fields = { namespace, flag: key, environment: rollout.environment, event, variation }
+        logger.warn(fields, 'a guard found harm, but no schedule is left to pause')
+      })
+      if (stop) await carryOut(stop, guardActor, parts)
+      if (performance.now() - sliceStartMs < sliceMs) continue
+      await setImmediate()
+      sliceStartMs = performance.now()
+    }
+  }
+
+  async function goOn(): Promise<void> {
+    let restMs = lookEveryMs
+    for (;;) {
+      // Also waits before the first check, because the node is still starting.
+      await delay(restMs, undefined, { ref: false, signal: stopped.signal }).catch(() => undefined)
+      if (stopped.signal.aborted) return
+      const startMs = performance.now()
+      await look().catch((error) => logger.error({ err: error }, 'failed to check guards'))
+      restMs = Math.max(lookEveryMs, restFactor * (performance.now() - startMs))
+    }
+  }
+
+  return { start: () => void goOn(), stop: () => stopped.abort(), known: () => checker.known() }
+}
+
+/**
+ * If another node or a user changed the flag meanwhile, the result no longer applies to this version. If this node
+ * cannot store the change, the next node makes it.
+ */
+async function carryOut(change: FlagChange, by: string, parts: GuardParts): Promise<void> {
+  const { namespace, key, version, patch, reason } = change
+  const { catalog, logger, nodeName, outOfReach } = parts
+  const actor = { id: by, name: by, from: nodeName }
+  const lost = outOfReach()
+  const alone = lost > 0 ? ` Nodes out of reach, which judge by what they see themselves: ${lost}.` : ''
+  try {
+    // Who approved the rollout also approved what its guards do.
+    const approval = { because: 'automatic' } as const
+    await catalog.flags.patch(namespace, key, patch, { actor, reason: reason + alone, approval, ifMatch: version })
+    logger.warn({ namespace, flag: key, by, reason }, 'rollout changed automatically')
+  } catch (error) {
+    const fields = { err: error, namespace, flag: key, by }
+    if (error instanceof FlagsError && outdatedCodes.includes(error.code))
+      logger.info(fields, 'rollout not changed, because the flag has a newer version')
+    else logger.error(fields, 'failed to change a rollout')
+  }
+}

@@ -1,0 +1,80 @@
+import type { RegisterChange } from '../../../base/register.ts'
+import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
+import { readJson, writeJson } from '../../../counters/json-value.ts'
+import { areSimilar } from '../../../evaluation/model/values/similar-names.ts'
+
+const kind = 'events'
+const hourMs = 3_600_000
+/** Maximum names per node, the most recent ones: about 25 KB. Programs can send any number of names. */
+const namesMax = 500
+
+/**
+ * The names of the events that arrive at any node, to find comparisons whose event no program sends. A run publishes
+ * its names in one register.
+ */
+export class ArrivedEvents implements CounterSource {
+  #run: RunId
+  /** Maps names at this node to the last hour since 1970. The most recent name is the last. */
+  readonly #own = new Map<string, number>()
+  readonly #others = new Map<RunId, ReadonlySet<string>>()
+  #isChanged = false
+
+  constructor(run: RunId) {
+    this.#run = run
+  }
+
+  note(namespace: string, environment: string, event: string, nowMs: number): void {
+    const name = nameOf(namespace, environment, event)
+    const hour = Math.floor(nowMs / hourMs)
+    if (this.#own.get(name) === hour) return
+    this.#own.delete(name)
+    this.#own.set(name, hour)
+    const [oldest] = this.#own.keys()
+    if (this.#own.size > namesMax && oldest !== undefined) this.#own.delete(oldest)
+    this.#isChanged = true
+  }
+
+  has(namespace: string, environment: string, event: string): boolean {
+    const name = nameOf(namespace, environment, event)
+    return this.#own.has(name) || this.#others.values().some((names) => names.has(name))
+  }
+
+  /** Returns an event of this environment that is probably meant, or undefined. */
+  similarTo(namespace: string, environment: string, event: string): string | undefined {
+    const start = nameOf(namespace, environment, '')
+    for (const names of [this.#own.keys(), ...this.#others.values()])
+      for (const name of names) {
+        const arrived = name.startsWith(start) ? name.slice(start.length) : ''
+        if (arrived !== '' && areSimilar(plain(arrived), plain(event))) return arrived
+      }
+    return undefined
+  }
+
+  /** Takes a register from a peer or from the disk. Ignores other kinds. */
+  take(key: string, value: Uint8Array | null): void {
+    const register = parseCounterKey(key)
+    if (register.kind !== kind || register.run === this.#run) return
+    const names = readJson(value)
+    if (Array.isArray(names)) this.#others.set(register.run, new Set(names.filter((name) => typeof name === 'string')))
+  }
+
+  flush(): readonly RegisterChange[] {
+    if (!this.#isChanged) return []
+    this.#isChanged = false
+    return [{ key: counterKey({ kind, run: this.#run, name: '' }), value: writeJson([...this.#own.keys()]) }]
+  }
+
+  changeRun(run: RunId): void {
+    this.#run = run
+    this.#isChanged = this.#own.size > 0
+  }
+}
+
+function nameOf(namespace: string, environment: string, event: string): string {
+  return `${namespace}|${environment}|${event}`
+}
+
+/** Programs write the same event as `add-to-cart`, `add_to_cart` and `Add to cart`. */
+function plain(event: string): string {
+  return event.replace(/[^\p{L}\p{N}]/gu, '').toLowerCase()
+}

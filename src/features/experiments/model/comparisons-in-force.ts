@@ -1,0 +1,81 @@
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import { banditIn, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
+
+/** A rollout with guards or a bandit in one environment. */
+export interface Compared {
+  readonly flag: Flag
+  readonly environment: string
+  /** The id of its comparison. */
+  readonly id: string
+}
+
+export interface InForce {
+  /** All flags with comparisons, in each of their environments. */
+  readonly compared: readonly Omit<Compared, 'id'>[]
+  /** The ids of all comparisons. */
+  readonly ids: ReadonlySet<string>
+  readonly guarded: readonly Compared[]
+  readonly bandits: readonly Compared[]
+}
+
+interface Found {
+  readonly compared: Omit<Compared, 'id'>[]
+  readonly ids: Set<string>
+  readonly guarded: Compared[]
+  readonly bandits: Compared[]
+}
+
+/** The active comparisons of all flags and environments. Updated when the ruleset changes. */
+export class ComparisonsInForce {
+  readonly #ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites'>
+  readonly #sha256: Sha256
+  #root: string | undefined
+  #found: InForce = { compared: [], ids: new Set(), guarded: [], bandits: [] }
+
+  constructor(ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites'>, sha256: Sha256) {
+    this.#ruleset = ruleset
+    this.#sha256 = sha256
+  }
+
+  /** Returns the comparisons for a version of the ruleset. */
+  at(root: string): InForce {
+    if (root !== this.#root) {
+      this.#root = root
+      const found = { compared: [], ids: new Set<string>(), guarded: [], bandits: [] }
+      for (const namespace of this.#ruleset.namespaces()) this.#look(this.#ruleset.flags(namespace), found)
+      this.#found = found
+    }
+    return this.#found
+  }
+
+  #look(flags: readonly Flag[], { compared: all, ids, guarded, bandits }: Found): void {
+    // Most flags have no comparisons, and there can be 10,000 flags.
+    const compared = flags.filter(mayCompare)
+    if (compared.length === 0) return
+    // If one flag of a namespace names an environment, it exists for all flags of the namespace.
+    const environments = new Set([defaultEnvironment, ...flags.flatMap((flag) => Object.keys(flag.environments ?? {}))])
+    for (const flag of compared) {
+      for (const environment of environments) {
+        const experiment = experimentIn(flag, environment, this.#sha256)
+        const guards = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+        const bandit = banditIn(flag, environment, this.#sha256)
+        for (const comparison of [experiment, guards, bandit]) if (comparison) ids.add(comparison.id)
+        if (experiment ?? guards ?? bandit) all.push({ flag, environment })
+        if (guards) guarded.push({ flag, environment, id: guards.id })
+        if (bandit) bandits.push({ flag, environment, id: bandit.id })
+      }
+    }
+  }
+}
+
+function mayCompare({ experiment, fallthrough, environments = {} }: Flag): boolean {
+  const serves = [fallthrough, ...Object.values(environments).map((settings) => settings.fallthrough)]
+  return (
+    experiment !== undefined ||
+    serves.some((serve) => {
+      return serve && 'rollout' in serve && (serve.rollout.guards ?? serve.rollout.bandit)
+    })
+  )
+}

@@ -1,0 +1,55 @@
+import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
+import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
+import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import type { GuardReport } from './guard-report.ts'
+import type { Outcomes } from './statistics/difference.ts'
+
+/** A change to a flag by a guard or a bandit. */
+export interface FlagChange {
+  readonly namespace: string
+  readonly key: string
+  /** The version that the guard checked. The change fails if the flag has another one. */
+  readonly version: string
+  /** A JSON merge patch. */
+  readonly patch: object
+  /** The reason for the audit log, with the figures. */
+  readonly reason: string
+}
+
+/** Returns the change for a triggered guard, or undefined if it is already applied. */
+export function stopFor(flag: Flag, environment: string, report: GuardReport, nowMs: number): FlagChange | undefined {
+  const settings = report.then === 'off' ? { enabled: false } : pausedAt(flag, environment, nowMs)
+  if (!settings) return undefined
+  const patch = patchIn(environment, settings)
+  const { namespace, key, version } = flag
+  return { namespace, key, version, patch, reason: sentenceOf(report) }
+}
+
+/** Returns the rollout with its current weights and without its schedule, or undefined without remaining steps. */
+function pausedAt(flag: Flag, environment: string, nowMs: number): object | undefined {
+  const { fallthrough } = settingsIn(flag, environment).targeting
+  if (!fallthrough || !('rollout' in fallthrough)) return undefined
+  const { rollout } = fallthrough
+  const lastAtMs = parseInstant(rollout.schedule?.at(-1)?.at ?? '') ?? 0
+  if (lastAtMs <= nowMs) return undefined
+  // The complete rollout, because an environment can inherit it.
+  const weights = weightsInForce(rollout, nowMs)
+  return { fallthrough: { rollout: { ...rollout, weights, schedule: null, curve: null } } }
+}
+
+function sentenceOf({
+  event,
+  against,
+  variation,
+  served,
+  control,
+  evidence,
+  better = 'down',
+  then,
+}: GuardReport): string {
+  const share = ({ n, x }: Outcomes) => `${x} of ${n} subjects (${((100 * x) / n).toPrecision(2)} %)`
+  const odds = evidence > 1e6 ? 'more than a million' : Math.floor(evidence)
+  const done = then === 'off' ? 'turned the flag off' : 'paused the schedule'
+  return `A guard ${done}: ${share(served)} with "${variation}" had "${event}", and ${share(control)} with "${against}"; ${better === 'down' ? 'fewer' : 'more'} are better. Evidence ${odds} to 1.`
+}

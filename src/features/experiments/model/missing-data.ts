@@ -1,0 +1,158 @@
+import type { Now } from '../../../base/clock.ts'
+import { sampledVariationsMax } from '../../../base/limits.ts'
+import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import { type Cell, clientReason, missingReason } from '../../usage/model/cells.ts'
+import type { TakeCount } from '../../usage/model/read-counts.ts'
+import type { Usage } from '../../usage/model/usage.ts'
+import type { Comparison } from './comparison.ts'
+import type { OutcomeTracker } from './outcome-tracker.ts'
+import type { Received } from './received.ts'
+
+/** Evaluations without exposures, and users without an event, from which on a comparison probably lacks data. */
+const evaluationsMin = 10
+const subjectsMin = 100
+
+/** An experiment, the guards of a rollout or a bandit of one flag, whose environment has its own data. */
+interface ComparedFlag {
+  readonly flag: Flag
+  readonly environment: string
+}
+
+/** The data that a comparison lacks. */
+export interface MissingData {
+  readonly namespace: string
+  readonly key: string
+  readonly environment: string
+  readonly kind: Comparison['kind']
+  readonly missing: 'exposures' | 'events'
+  /** The cause in one or two sentences. */
+  readonly message: string
+}
+
+interface Evaluated {
+  evaluations: number
+  readonly clients: Set<string>
+}
+
+/**
+ * Returns which of these flags are compared without data: users without events, or evaluations without users. Yields,
+ * so that callers can yield to the event loop.
+ */
+export function* findMissingData(
+  compared: readonly ComparedFlag[],
+  { usage, outcomes }: { readonly usage: Usage; readonly outcomes: Pick<OutcomeTracker, 'received'> },
+  now: Now,
+): Generator<undefined, MissingData[]> {
+  if (compared.length === 0) return []
+  const evaluated = yield* evaluationsOf(compared, usage, now)
+  const missing: MissingData[] = []
+  for (const { flag, environment } of compared) {
+    const { namespace, key } = flag
+    const used = evaluated.get(nameOf(namespace, environment, key)) ?? { evaluations: 0, clients: new Set() }
+    for (const received of outcomes.received(flag, environment)) {
+      const found = causeOf(received, used, hasPercentage(flag, environment))
+      if (found) missing.push({ namespace, key, environment, kind: received.kind, ...found })
+    }
+    yield
+  }
+  return missing
+}
+
+type Cause = Pick<MissingData, 'missing' | 'message'>
+
+/** Returns whether a percentage can decide who gets which variation. */
+function hasPercentage(flag: Flag, environment: string): boolean {
+  const { fallthrough, rules = [] } = settingsIn(flag, environment).targeting
+  return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'rollout' in serve)
+}
+
+function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSplit: boolean): Cause | undefined {
+  if (subjects === undefined) {
+    const message = `Not counted: the mesh already compares the maximum of ${sampledVariationsMax} variations. End another experiment or rollout.`
+    return used.evaluations >= evaluationsMin ? { missing: 'exposures', message } : undefined
+  }
+  if (subjects === 0) {
+    const found = unexposed(events, used)
+    const message = 'No percentage decides who gets which variation. Give each variation a share of the users.'
+    return found && !isSplit ? { ...found, message } : found
+  }
+  if (subjects < subjectsMin) return undefined
+  if (unserved !== undefined) {
+    const message = `No user got "${unserved}", with which the others are compared. Give it a share of the users.`
+    return { missing: 'exposures', message }
+  }
+  const message = events.map(silenceOf).find((text) => text !== undefined)
+  return message === undefined ? undefined : { missing: 'events', message }
+}
+
+/** Returns why a comparison has no users. */
+function unexposed(events: Received['events'], { evaluations, clients }: Evaluated): Cause | undefined {
+  const by = clients.size === 0 ? '' : ` by ${[...clients].sort().join(', ')}`
+  if (evaluations >= evaluationsMin)
+    return {
+      missing: 'exposures',
+      message: `${evaluations} evaluations${by}, but no client reported which user got which variation. SDKs of Unleash and providers of flagd cannot report it.`,
+    }
+  const arriving = events.find(({ arrives }) => arrives)
+  if (!arriving) return undefined
+  return {
+    missing: 'exposures',
+    message: `The event "${arriving.name}" arrives, but no client reported an evaluation${by}. Providers of flagd cannot report it.`,
+  }
+}
+
+/** Returns why an event is missing, or undefined if it is not. */
+function silenceOf(event: Received['events'][number]): string | undefined {
+  const { name, hasSubjects, lacksAmounts, arrives, similar, missingSince } = event
+  if (missingSince !== undefined) {
+    const since = new Date(missingSince * 1_000).toISOString()
+    return `No user has had the event "${name}" since ${since}, but many should have. Does a program still report it?`
+  }
+  if (hasSubjects && lacksAmounts)
+    return `The event "${name}" arrives without a value, so its total is 0. Report the amount as "value".`
+  if (hasSubjects) return undefined
+  if (arrives)
+    return `The event "${name}" arrives, but not for users who evaluated the flag. Report it with the same context.`
+  return `No program reported the event "${name}" yet.${similar ? ` Is it "${similar}", which arrives?` : ''}`
+}
+
+/** Returns the evaluations of each flag since its last change, because the comparison can be new. */
+function* evaluationsOf(
+  compared: readonly ComparedFlag[],
+  usage: Usage,
+  now: Now,
+): Generator<undefined, ReadonlyMap<string, Evaluated>> {
+  const found = new Map<string, Evaluated>()
+  const sinceMs = new Map(
+    compared.map(({ flag, environment }) => {
+      const isNew = flag.createdAt === flag.updatedAt
+      return [nameOf(flag.namespace, environment, flag.key), isNew ? 0 : (parseInstant(flag.updatedAt) ?? 0)]
+    }),
+  )
+  const takerOf = ({ namespace, environment, flag, reason, variation }: Cell): TakeCount | undefined => {
+    const name = nameOf(namespace, environment, flag)
+    const fromMs = sinceMs.get(name)
+    if (fromMs === undefined || reason === missingReason || reason === 'DISABLED') return undefined
+    const used = found.get(name) ?? { evaluations: 0, clients: new Set() }
+    found.set(name, used)
+    return (count, beganMs) => {
+      if (reason === clientReason) used.clients.add(variation)
+      else if (beganMs >= fromMs) used.evaluations += count
+    }
+  }
+  const fromMs = now.wallMs - 86_400_000
+  yield* usage.read(now, {
+    fromMs,
+    toMs: Number.POSITIVE_INFINITY,
+    hoursFromMs: fromMs,
+    minutesFromMs: fromMs,
+    takerOf,
+  })
+  return found
+}
+
+function nameOf(namespace: string, environment: string, key: string): string {
+  return `${namespace}|${environment}|${key}`
+}

@@ -1,0 +1,212 @@
+import { sampledVariationsMax } from '../../../base/limits.ts'
+import { type Split, splitOf } from '../../../evaluation/compile/serve/split.ts'
+import type { EvaluationContext, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
+import { exposureEvent } from '../../../evaluation/model/names.ts'
+import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import { ArrivedEvents } from './arrived-events.ts'
+import { armOf, firstServed, type Subjects } from './compare.ts'
+import { banditIn, type Comparison, comparisonsOf, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
+import { ComparisonSample } from './comparison-sample.ts'
+import type { ExperimentReport } from './experiment-report.ts'
+import { type GuardReport, reportGuards } from './guard-report.ts'
+import { type Received, receivedBy } from './received.ts'
+import { reportExperiment } from './report-experiment.ts'
+import type { Samples, ServedSubject } from './samples.ts'
+import type { Outcomes } from './statistics/difference.ts'
+import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
+import { subjectHash } from './subject-hash.ts'
+
+/** An event of a subject. */
+export interface TrackedOutcome {
+  readonly namespace: string
+  readonly environment: string
+  readonly event: string
+  readonly context: EvaluationContext
+  /** The value for events of the kind `value`. Finite. */
+  readonly value?: number
+  /** The result of a client that evaluates flags locally. Also records the evaluation. */
+  readonly exposure?: { readonly flag: string; readonly variation: string }
+}
+
+/** The result of tracking an outcome. */
+export type Tracked =
+  | 'taken'
+  /** No active comparison in this environment has this event. */
+  | 'unknownEvent'
+  /** No rollout assigned the subject: the context has no subject, or a rule or the switch decided. */
+  | 'notSplit'
+
+/** The trustworthiness of a reporter. */
+export interface Trust {
+  /**
+   * False if the subject counts in experiments, which people review, but not in guards and bandits, which change flags.
+   * Default: true.
+   */
+  readonly decides?: boolean
+}
+
+/** Connects evaluations with later events of the same subjects. */
+export class OutcomeTracker {
+  readonly #ruleset: Ruleset
+  readonly #samples: Samples
+  readonly #sha256: Sha256
+  readonly #arrived: ArrivedEvents
+  /** Cached by compiled flag, which is replaced with each change. */
+  readonly #comparisons = new WeakMap<CompiledFlag, readonly Comparison[]>()
+  readonly #watchers = new WeakMap<readonly CompiledFlag[], ReadonlyMap<string, readonly CompiledFlag[]>>()
+  readonly #strata = new WeakMap<Split, Stratum>()
+
+  constructor(ruleset: Ruleset, samples: Samples, sha256: Sha256, arrived = new ArrivedEvents('')) {
+    this.#ruleset = ruleset
+    this.#samples = samples
+    this.#sha256 = sha256
+    this.#arrived = arrived
+  }
+
+  /** Records that a rollout served this flag. Call it only for flags with `recordsExposure`. */
+  served(flag: CompiledFlag, context: EvaluationContext, nowMs: number, trust: Trust = {}): void {
+    for (const served of this.#servedBy(flag, context, nowMs, trust)) this.#samples.expose(served, nowMs)
+  }
+
+  /**
+   * Counts an event for the current variation of the subject. Evaluation is deterministic, so the subject had the same
+   * variation before, with the same weights. An exposure from a client counts if this node would return the same
+   * variation.
+   */
+  track(outcome: TrackedOutcome, nowMs: number, trust: Trust = {}): Tracked {
+    const { namespace, environment, event, context, value, exposure } = outcome
+    if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs)
+    const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
+    const evaluation = seen?.evaluate(context, nowMs)
+    const isExposed = evaluation?.reason === 'SPLIT' && evaluation.variation === exposure?.variation
+    if (seen && isExposed) this.served(seen, context, nowMs, trust)
+    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
+    if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
+    let isSplit = isExposed
+    for (const flag of flags) {
+      const served = this.#servedBy(flag, context, nowMs, trust)
+      for (const one of served) this.#trackServed(one, event, value, nowMs)
+      isSplit ||= served.length > 0
+    }
+    return isSplit ? 'taken' : 'notSplit'
+  }
+
+  /** Returns the maximum steps of `track`, which evaluates the compared flags. */
+  stepsOf({ namespace, environment, event, exposure }: Omit<TrackedOutcome, 'context'>): number {
+    const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
+    const flags = this.#watchersOf(namespace, environment).get(event) ?? []
+    return flags.reduce((steps, flag) => steps + flag.steps, seen?.steps ?? 0)
+  }
+
+  /** Returns the results of a flag's experiment, or undefined without one. */
+  experiment(flag: Flag, environment: string, nowMs: number): ExperimentReport | undefined {
+    const { experiment } = flag
+    const comparison = experimentIn(flag, environment, this.#sha256)
+    if (!experiment || !comparison) return undefined
+    const sample = this.#samples.of(comparison)
+    const about = { flag, experiment, environment }
+    const report = reportExperiment(about, comparison, sample ?? new ComparisonSample(comparison), nowMs)
+    if (sample) return report
+    const verdict = `Not counted: the mesh already compares the maximum of ${sampledVariationsMax} variations. End another experiment.`
+    return { ...report, verdict }
+  }
+
+  /** Returns the results of a flag's guards for each variation. */
+  guards(flag: Flag, environment: string): GuardReport[] {
+    const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    const sample = comparison && this.#samples.of(comparison)
+    return sample ? reportGuards(flag, environment, comparison, sample) : []
+  }
+
+  /** Returns the subjects of a bandit by variation, and how many of them had its event. */
+  bandit(flag: Flag, environment: string, nowMs: number): ReadonlyMap<string, Outcomes> {
+    const comparison = banditIn(flag, environment, this.#sha256)
+    const sample = comparison && this.#samples.of(comparison)
+    const [event] = comparison?.events ?? []
+    if (!sample || !event) return new Map()
+    const subjects = firstServed(sample)
+    return new Map(
+      comparison.variations.map((name, index) => {
+        const { n, x } = armOf(sample, subjects[index] as Subjects, { ...event, place: 0 }, nowMs)
+        return [name, { n, x }]
+      }),
+    )
+  }
+
+  /** Returns the data of each comparison of a flag. */
+  received(flag: Flag, environment: string): Received[] {
+    return comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 }).map((comparison) =>
+      receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
+    )
+  }
+
+  /** Returns the number of subjects that no longer count after a change, because it restarts the experiment. */
+  endedBy(before: FlagDefinition, after: FlagDefinition, environment: string): number {
+    const { createdAt } = this.#ruleset.flag(before.namespace, before.key) ?? {}
+    const [held, next] = [before, after].map((flag) =>
+      experimentIn({ ...flag, createdAt } as Flag, environment, this.#sha256),
+    )
+    return held && next && held.id !== next.id ? (this.#samples.of(held)?.subjects ?? 0) : 0
+  }
+
+  #trackServed(served: ServedSubject, name: string, value: number | undefined, nowMs: number): void {
+    for (const [place, event] of served.comparison.events.entries()) {
+      if (event.name !== name) continue
+      const windowSeconds = (event.windowMs ?? Number.POSITIVE_INFINITY) / 1_000
+      // Without a value, the subject still has the event.
+      const added = { conversion: undefined, count: 1, value: value ?? 0 }[event.kind]
+      this.#samples.track(served, { place, value: added, windowSeconds }, nowMs)
+    }
+  }
+
+  /** Returns the comparisons that count the subject, and the assignment by the rollout. */
+  #servedBy(flag: CompiledFlag, context: EvaluationContext, nowMs: number, { decides = true }: Trust): ServedSubject[] {
+    const evaluation = flag.evaluate(context, nowMs)
+    const split = splitOf(evaluation)
+    const subject = split?.subject(context, nowMs)
+    if (!split || subject === undefined) return []
+    const bucket = split.bucket(subject)
+    return this.#comparisonsOf(flag)
+      .filter(({ kind }) => decides || kind === 'experiment')
+      .map((comparison) => {
+        const { id, kind, variations } = comparison
+        const stratum = kind === 'bandit' ? pooled : this.#stratumOf(split, variations, nowMs)
+        const hash = subjectHash(this.#sha256(`${id}\n${subject}`))
+        return { comparison, stratum, variation: variations.indexOf(evaluation.variation ?? ''), hash, bucket }
+      })
+  }
+
+  #stratumOf(split: Split, variations: readonly string[], nowMs: number): Stratum {
+    const held = this.#strata.get(split)
+    if (held?.part === partOfRamp(split.ramp, nowMs)) return held
+    const stratum = stratumOf(split, variations, nowMs)
+    this.#strata.set(split, stratum)
+    return stratum
+  }
+
+  #comparisonsOf(flag: CompiledFlag): readonly Comparison[] {
+    const held = this.#comparisons.get(flag)
+    if (held) return held
+    const parts = { ruleset: this.#ruleset, sha256: this.#sha256 }
+    const definition = parts.ruleset.flag(flag.namespace, flag.key)
+    const comparisons = definition ? comparisonsOf(definition, flag.environment, parts) : []
+    this.#comparisons.set(flag, comparisons)
+    return comparisons
+  }
+
+  /** Returns the flags of an environment with comparisons, by event. */
+  #watchersOf(namespace: string, environment: string): ReadonlyMap<string, readonly CompiledFlag[]> {
+    const flags = this.#ruleset.all(namespace, environment)
+    const held = this.#watchers.get(flags)
+    if (held) return held
+    const watchers = new Map<string, CompiledFlag[]>()
+    for (const flag of flags) {
+      if (!flag.recordsExposure) continue
+      const events = this.#comparisonsOf(flag).flatMap((comparison) => comparison.events)
+      for (const name of new Set(events.map((event) => event.name)))
+        watchers.set(name, [...(watchers.get(name) ?? []), flag])
+    }
+    this.#watchers.set(flags, watchers)
+    return watchers
+  }
+}

@@ -1,0 +1,140 @@
+import type { Now } from '../../../base/clock.ts'
+import { sampledVariationsMax } from '../../../base/limits.ts'
+import type { RegisterChange } from '../../../base/register.ts'
+import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
+import type { Comparison } from './comparison.ts'
+import { ComparisonSample, findingsName, type SampledEvent, type SampledSubject } from './comparison-sample.ts'
+import { decodeEarlierChunk } from './earlier-chunk.ts'
+import { decodeChunk } from './sample-chunk.ts'
+import type { Stratum } from './stratum.ts'
+
+/** Registers of this kind are named `COMPARISON.STRATUM.PLACE`, or `COMPARISON.found.PLACE` for findings. */
+const sampleKind = 'sample'
+/** The value of the registers of a finished comparison, so that no data about subjects outlives its purpose. */
+const nothing = new Uint8Array()
+/** Peers can know a comparison before this node does, so its registers stay for this time. */
+const unknownMsMax = 3_600_000
+
+/** A served subject with the weights that applied. */
+export interface ServedSubject extends SampledSubject {
+  readonly comparison: Comparison
+  readonly stratum: Stratum
+}
+
+export interface SamplesParts {
+  readonly run: RunId
+  /** Returns the value of a register. */
+  readonly read: (key: string) => Uint8Array | null | undefined
+}
+
+/** The samples of all comparisons that this node uses, with the data of all nodes. */
+export class Samples implements CounterSource {
+  #run: RunId
+  readonly #read: SamplesParts['read']
+  /** Maps comparisons to the keys of their non-empty registers, of all writers. */
+  readonly #registers = new Map<string, Set<string>>()
+  /** Maps comparisons to their data. Before the first request, the data stays in the registers. */
+  readonly #open = new Map<string, ComparisonSample>()
+  /** Maps comparisons to the time since which no flag on this node has them. */
+  readonly #unknownSince = new Map<string, number>()
+  /** Evaluations and events beyond the limits for variations and for changes of weights. */
+  readonly counters = { dropped: 0 }
+
+  constructor({ run, read }: SamplesParts) {
+    this.#run = run
+    this.#read = read
+  }
+
+  expose(served: ServedSubject, nowMs: number): void {
+    const sample = this.#openOf(served.comparison)
+    if (!sample?.expose(served.stratum, served, Math.floor(nowMs / 1_000))) this.counters.dropped++
+  }
+
+  track(served: ServedSubject, event: SampledEvent, nowMs: number): void {
+    const sample = this.#openOf(served.comparison)
+    if (!sample?.track(served.stratum, served, event, Math.floor(nowMs / 1_000))) this.counters.dropped++
+  }
+
+  /**
+   * Returns undefined if the mesh already has the maximum number of compared variations. Comparisons without data do
+   * not count, such as those of environments that no client uses.
+   */
+  of(comparison: Comparison): ComparisonSample | undefined {
+    const hasData = this.#open.has(comparison.id) || (this.#registers.get(comparison.id)?.size ?? 0) > 0
+    if (hasData) return this.#openOf(comparison)
+    return this.#isFull(comparison) ? undefined : new ComparisonSample(comparison)
+  }
+
+  #isFull({ variations }: Comparison): boolean {
+    let sampled = variations.length
+    for (const other of this.#open.values()) sampled += other.variations
+    return sampled > sampledVariationsMax
+  }
+
+  #openOf(comparison: Comparison): ComparisonSample | undefined {
+    const { id } = comparison
+    const held = this.#open.get(id)
+    if (held) return held
+    if (this.#isFull(comparison)) return undefined
+    const sample = new ComparisonSample(comparison)
+    this.#open.set(id, sample)
+    for (const key of this.#registers.get(id) ?? []) this.take(key, this.#read(key) ?? null)
+    return sample
+  }
+
+  /** Takes a changed register, including those of earlier runs of this node. Ignores other kinds. */
+  take(key: string, value: Uint8Array | null): void {
+    const { kind, run, name } = parseCounterKey(key)
+    const [id, stratum] = name.split('.')
+    if (kind !== sampleKind || !id || !stratum) return
+    const keys = this.#registers.get(id) ?? new Set()
+    this.#registers.set(id, keys)
+    if (value === null || value.length === 0) keys.delete(key)
+    else keys.add(key)
+    const sample = this.#open.get(id)
+    if (!sample || run === this.#run || value === null) return
+    const chunk =
+      stratum === findingsName ? undefined : (decodeChunk(value) ?? decodeEarlierChunk(value, sample.comparison))
+    if (chunk) sample.take(run, chunk)
+    else if (stratum === findingsName) sample.findings.take(value)
+  }
+
+  flush(now: Pick<Now, 'wallMs'>): RegisterChange[] {
+    return this.flushOnly(new Set(this.#open.keys()), now)
+  }
+
+  /** Continues from the registers, as after a restart. What no register contains yet is lost. */
+  changeRun(run: RunId): void {
+    this.#run = run
+    this.#open.clear()
+  }
+
+  /** Returns the registers of these comparisons that changed since the last call. */
+  flushOnly(ids: ReadonlySet<string>, { wallMs }: Pick<Now, 'wallMs'>): RegisterChange[] {
+    return [...this.#open].flatMap(([id, sample]) =>
+      ids.has(id)
+        ? sample.flush(Math.floor(wallMs / 1_000)).map(({ name, value }) => {
+            return { key: counterKey({ kind: sampleKind, run: this.#run, name: `${id}.${name}` }), value }
+          })
+        : [],
+    )
+  }
+
+  /**
+   * Closes all other comparisons. Returns empty values for the registers of comparisons that no flag has any more, of
+   * all writers.
+   */
+  retain(ids: ReadonlySet<string>, nowMs: number): RegisterChange[] {
+    for (const id of this.#open.keys()) if (!ids.has(id)) this.#open.delete(id)
+    for (const id of ids) this.#unknownSince.delete(id)
+    return [...this.#registers].flatMap(([id, keys]) => {
+      if (ids.has(id)) return []
+      const since = this.#unknownSince.get(id) ?? nowMs
+      this.#unknownSince.set(id, since)
+      if (nowMs - since < unknownMsMax) return []
+      this.#unknownSince.delete(id)
+      this.#registers.delete(id)
+      return [...keys].map((key) => ({ key, value: nothing }))
+    })
+  }
+}

@@ -1,0 +1,170 @@
+import { useState } from 'preact/hooks'
+import { measuredEventsMax } from '../../../base/limits.ts'
+import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
+import type { Experiment, Flag } from '../../../dashboard/api/types.ts'
+import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
+import { SelectField } from '../../../dashboard/components/fields.tsx'
+import { Card } from '../../../dashboard/components/layout.tsx'
+import { Fault } from '../../../dashboard/components/states.tsx'
+import { MergeDialog } from '../../../dashboard/screens/flag/merge-dialog.tsx'
+import { flagPath } from '../../../dashboard/screens/paths.ts'
+import type { Draft } from '../../../dashboard/state/drafts.ts'
+import { environment, may } from '../../../dashboard/state/scope.ts'
+import { showWritten } from '../../../dashboard/state/undo.ts'
+import { patchFlag } from '../../../dashboard/state/writes.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { defaultControl } from '../../../evaluation/model/edits/default-control.ts'
+import { clashes, merged, withPart } from '../../../evaluation/model/edits/merge-edits.ts'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { EventCode, EventField } from './events.tsx'
+
+const t = texts.experiment
+type Metric = Experiment['events'][number]
+
+const newMetric: Metric = { name: '', kind: 'conversion', better: 'up' }
+
+interface ExperimentFormProps {
+  readonly flag: Flag
+  /** Called at the first change, so that the form stays if another user starts an experiment. */
+  readonly onEdit: () => void
+  readonly onClose: () => void
+}
+
+/** Starts, changes or ends the experiment of a flag. */
+export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
+  const held = flag.experiment
+  const names = Object.keys(flag.variations)
+  /** The flag at the start of the edit. */
+  const [base, setBase] = useState(flag)
+  const [metrics, setMetrics] = useState<readonly Metric[]>(held?.events ?? [newMetric])
+  const [control, setControl] = useState(held?.control ?? defaultControl(flag))
+  const [problem, setProblem] = useState<Error>()
+  const [conflict, setConflict] = useState<Draft>()
+  const set = (index: number, change: Partial<Metric>) =>
+    setMetrics(metrics.map((metric, i) => (i === index ? { ...metric, ...change } : metric)))
+  async function save(experiment: Experiment | undefined, done: string): Promise<void> {
+    const edit = { base, mine: withPart(base, 'experiment', experiment) }
+    try {
+      const written = await writeExperiment(edit, flag)
+      if (!written) return setConflict(edit)
+      setBase(written)
+      showWritten(done)
+      onClose()
+    } catch (error) {
+      setProblem(error as Error)
+    }
+  }
+  function continueWith({ base: theirs, mine: { experiment } }: Draft): void {
+    setBase(theirs)
+    setMetrics(experiment?.events ?? [newMetric])
+    setControl(experiment?.control ?? control)
+  }
+  return (
+    <div class="stack">
+      <Card heading={held ? t.edit : t.emptyHeading}>
+        {!isSplit(flag) && (
+          <p class="note spaced">
+            {t.needsRollout(environment.value)}{' '}
+            <a class="link" href={flagPath(flag.key)}>
+              {texts.flag.tabs.targeting}
+            </a>
+          </p>
+        )}
+        <form
+          class="body form experiment"
+          onInput={onEdit}
+          onSubmit={(event) => {
+            event.preventDefault()
+            void save(
+              { control, events: metrics.map((metric) => ({ ...metric, name: metric.name.trim() })) },
+              t.started(flag.key),
+            )
+          }}
+        >
+          {metrics.map((metric, index) => (
+            <MetricFields
+              label={`${t.metric} ${index + 1}`}
+              metric={metric}
+              onChange={(change) => set(index, change)}
+              onRemove={metrics.length > 1 ? () => setMetrics(metrics.filter((_, i) => i !== index)) : undefined}
+            />
+          ))}
+          {metrics.length < measuredEventsMax && (
+            <Button look="ghost start" icon="plus" onClick={() => setMetrics([...metrics, newMetric])}>
+              {t.addMetric}
+            </Button>
+          )}
+          <SelectField label={t.control} look="control" value={control} options={names} onChoose={setControl} />
+          {problem && <Fault problem={problem} />}
+          {may('write') && (
+            <footer>
+              {held && (
+                <Button look="danger" onClick={() => void save(undefined, t.ended(flag.key))}>
+                  {t.end}
+                </Button>
+              )}
+              <span class="grow" />
+              {held && <Button onClick={onClose}>{texts.cancel}</Button>}
+              <button type="submit" class="btn primary">
+                {held ? t.save : t.start}
+              </button>
+            </footer>
+          )}
+        </form>
+      </Card>
+      {conflict && <MergeDialog draft={conflict} onMerge={continueWith} onClose={() => setConflict(undefined)} />}
+      <EventCode event={metrics[0]?.name || t.exampleEvent} />
+    </div>
+  )
+}
+
+/**
+ * Merges the edited experiment into `newest`, or into a newer version that the page has not received yet. Returns
+ * undefined if another user changed the experiment.
+ */
+async function writeExperiment(edit: Draft, newest: Flag): Promise<Flag | undefined> {
+  if (clashes(edit.base, edit.mine, newest).length > 0) return undefined
+  const { experiment = null } = merged(edit.base, edit.mine, newest, new Set())
+  const { key, namespace, version } = newest
+  try {
+    return await patchFlag(key, { experiment }, { headers: { 'if-match': `"${version}"` } })
+  } catch (error) {
+    if (!(error instanceof Problem && error.status === 412)) throw error
+    return writeExperiment(edit, await get<Flag>(pathOf('flags', key), { namespace }))
+  }
+}
+
+interface MetricFieldsProps {
+  readonly label: string
+  readonly metric: Metric
+  readonly onChange: (change: Partial<Metric>) => void
+  /** Undefined for the only metric. */
+  readonly onRemove: (() => void) | undefined
+}
+
+function MetricFields({ label, metric: { name, kind, better }, onChange, onRemove }: MetricFieldsProps) {
+  return (
+    <fieldset class="fields" aria-label={label}>
+      <EventField value={name} onChange={(next) => onChange({ name: next })} />
+      <SelectField
+        label={t.metric}
+        value={kind}
+        options={t.kinds}
+        onChoose={(text) => onChange({ kind: text as Metric['kind'] })}
+      />
+      <SelectField
+        label={t.goal}
+        value={better}
+        options={t.goals}
+        onChoose={(text) => onChange({ better: text as Metric['better'] })}
+      />
+      {onRemove && <RemoveButton label={t.removeMetric(name)} onClick={onRemove} />}
+    </fieldset>
+  )
+}
+
+/** True if a percentage rollout assigns users in the selected environment. An experiment counts only these users. */
+function isSplit(flag: Flag): boolean {
+  const { fallthrough, rules = [] } = settingsIn(flag, environment.value).targeting
+  return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'rollout' in serve)
+}

@@ -1,0 +1,179 @@
+import { useState } from 'preact/hooks'
+import { Problem, pathOf } from '../../../dashboard/api/client.ts'
+import type { Flag } from '../../../dashboard/api/types.ts'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { count, now } from '../../../dashboard/components/format.ts'
+import { Fault } from '../../../dashboard/components/states.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { Variation } from '../../../dashboard/flags/variation.tsx'
+import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { taskTexts } from '../../../dashboard/texts/tasks.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { DifferenceBar } from './difference-bar.tsx'
+import { ExperimentForm } from './experiment-form.tsx'
+import { Guards } from './guards.tsx'
+import {
+  certainty,
+  differenceText,
+  estimateText,
+  type OutcomeEvent,
+  signedText,
+  type Winner,
+  winnerOf,
+} from './outcome-words.ts'
+import { ServeWinner } from './serve-winner.tsx'
+
+const t = texts.experiment
+const minuteMs = 60_000
+const weekMs = 604_800_000
+
+interface Report {
+  readonly control: string
+  readonly subjects: number
+  readonly since?: string
+  readonly events: readonly OutcomeEvent[]
+  readonly sampleRatio: { readonly mismatch: boolean }
+  readonly verdict: string
+  readonly warnings: readonly string[]
+}
+
+/**
+ * Shows the results of an experiment: a summary first, then the data. With `isPart`, it shows nothing without an
+ * experiment.
+ */
+export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isPart?: boolean }) {
+  const query = { namespace: namespace.value, environment: environment.value }
+  const path = `${pathOf('flags', flag.key)}/experiment`
+  const { body, problem } = useAnswer<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
+  const [isEditing, setEditing] = useState(false)
+  const hasNone = flag.experiment === undefined || (problem instanceof Problem && problem.status === 404)
+  if (problem && !hasNone) return <Fault problem={problem} />
+  if (!body && !hasNone) return <div class="card waiting" aria-busy="true" />
+  return (
+    <div class="stack">
+      {!isPart && (hasNone || isEditing) && (
+        <ExperimentForm flag={flag} onEdit={() => setEditing(true)} onClose={() => setEditing(false)} />
+      )}
+      {body && !hasNone && <Findings flag={flag} report={body} onEdit={isPart ? undefined : () => setEditing(true)} />}
+      <Guards flag={flag} />
+    </div>
+  )
+}
+
+interface FindingsProps {
+  readonly flag: Flag
+  readonly report: Report
+  readonly onEdit: (() => void) | undefined
+}
+
+function Findings({ flag, report: body, onEdit }: FindingsProps) {
+  const [event] = body.events
+  const winner = event && !body.sampleRatio.mismatch ? winnerOf(event, body.control) : undefined
+  const isYoung = body.since !== undefined && now.value - Date.parse(body.since) < weekMs
+  return (
+    <>
+      <div class="card body stack">
+        <div class="fields">
+          <h2 class="finding grow">{event && winner ? winnerText(event, winner) : body.verdict}</h2>
+          {onEdit && may('write') && (
+            <>
+              {winner && <ServeWinner flag={flag} variation={winner.best.variation} />}
+              <Button onClick={onEdit}>{texts.edit}</Button>
+            </>
+          )}
+        </div>
+        <p class="muted">
+          {event && winner && `${differenceSentence(event, winner)} `}
+          {t.subjects(body.subjects)}
+          {body.since && (
+            <>
+              , {t.since} <Ago at={body.since} />
+            </>
+          )}
+          . {isYoung ? t.wait : t.anyTime}
+        </p>
+        {body.sampleRatio.mismatch && <p class="note">{t.mismatch}</p>}
+        {body.warnings.map((warning) => (
+          <p class="note">{warning}</p>
+        ))}
+      </div>
+      {body.events.map((event) => (
+        <Outcomes key={event.name} flag={flag} event={event} control={body.control} />
+      ))}
+    </>
+  )
+}
+
+function winnerText(event: OutcomeEvent, { best, other }: Winner): string {
+  const [value, otherValue] = [estimateText(event, best.estimate), estimateText(event, other.estimate)]
+  return t.better(best.variation, `${value} ${event.name}`, `${otherValue} with ${other.variation}`)
+}
+
+function differenceSentence(event: OutcomeEvent, { difference: { low, high, estimate } }: Winner): string {
+  return t.difference(differenceText(event, estimate), signedText(event, low), signedText(event, high))
+}
+
+interface OutcomesProps {
+  readonly flag: Flag
+  readonly event: OutcomeEvent
+  readonly control: string
+}
+
+function Outcomes({ flag, event, control }: OutcomesProps) {
+  const { name, kind, better, variations } = event
+  const reach = Math.max(...variations.flatMap(({ difference: d }) => (d ? [Math.abs(d.low), Math.abs(d.high)] : [0])))
+  return (
+    <div class="card tablecard">
+      <header>
+        <h2>{name}</h2>
+      </header>
+      <table class="stacked">
+        <thead>
+          <tr>
+            <th>{taskTexts.variations.name}</th>
+            <th class="num">{t.people}</th>
+            <th class="num">{t.kinds[kind]}</th>
+            <th class="num">{t.differenceHead}</th>
+            <th>{t.against(control)}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {variations.map(({ variation, subjects, estimate, difference }) => (
+            <tr key={variation}>
+              <td class="title">
+                <Variation flag={flag} name={variation} />
+              </td>
+              <td class="num" data-label={t.people}>
+                {count(subjects)}
+              </td>
+              <td class="num" data-label={t.kinds[kind]}>
+                {estimateText(event, estimate)}
+              </td>
+              <td class="num" data-label={difference && t.differenceHead}>
+                {difference && (
+                  <b class={colors[certainty(event, difference)]}>{differenceText(event, difference.estimate)}</b>
+                )}
+              </td>
+              <td data-label={variation === control ? undefined : t.against(control)}>
+                {difference && (
+                  <DifferenceBar
+                    difference={difference}
+                    reach={reach}
+                    isBetterDown={better === 'down'}
+                    label={t.between(signedText(event, difference.low), signedText(event, difference.high))}
+                    ends={[signedText(event, -reach), signedText(event, reach)]}
+                  />
+                )}
+                {!difference && variation !== control && <span class="quiet">{t.tooFew}</span>}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  )
+}
+
+/** Colors of a certain regression, of no evidence, and of a certain improvement. */
+const colors = { [-1]: 'bad-t', 0: 'quiet', 1: 'ok-t' } as const

@@ -1,0 +1,57 @@
+import { useState } from 'preact/hooks'
+import type { Flag } from '../../../dashboard/api/types.ts'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
+import { protections } from '../../../dashboard/state/approvals.ts'
+import { environmentsServed } from '../../../dashboard/state/flip.ts'
+import { environment, isProduction } from '../../../dashboard/state/scope.ts'
+import { showProblem } from '../../../dashboard/state/toast.ts'
+import { showWritten } from '../../../dashboard/state/undo.ts'
+import { patchFlag } from '../../../dashboard/state/writes.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+
+const t = texts.experiment
+
+/** Serves the better variation to everyone, and ends the experiment if the user wants it. */
+export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly variation: string }) {
+  const [isAsked, setAsked] = useState(false)
+  const [isEnding, setEnding] = useState(true)
+  const name = environment.value
+  const affected = environmentsServed(flag, name, { variation })
+  const production = affected.filter(isProduction)
+  async function serve(reason: string): Promise<void> {
+    const patch = { ...patchIn(name, { fallthrough: { variation } }), ...(isEnding && { experiment: null }) }
+    try {
+      await patchFlag(flag.key, patch, { query: { reason }, headers: { 'if-match': `"${flag.version}"` } })
+      showWritten(t.served(variation, name))
+    } catch (error) {
+      showProblem(error)
+    }
+  }
+  return (
+    <>
+      <Button look="primary" onClick={() => setAsked(true)}>
+        {t.serve(variation)}
+      </Button>
+      {isAsked && (
+        <ReasonDialog
+          heading={`${t.serve(variation)}?`}
+          environment={name}
+          isInProduction={production.length > 0}
+          text={[t.serveText(variation, name), inheritedText(name, production)].filter(Boolean).join(' ')}
+          action={t.serveNow(variation)}
+          isProposed={affected.some((one) => protections.value.has(one))}
+          onClose={() => setAsked(false)}
+          onGo={(reason) => void serve(reason)}
+        >
+          <label class="check">
+            <input type="checkbox" checked={isEnding} onChange={() => setEnding(!isEnding)} />
+            {t.end}
+          </label>
+        </ReasonDialog>
+      )}
+    </>
+  )
+}

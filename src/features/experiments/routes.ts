@@ -1,0 +1,76 @@
+import { FlagsError } from '../../base/errors.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { explaining } from '../../http/access/access.ts'
+import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
+import { missing as notFound } from '../../http/openapi/operation.ts'
+import { keyParams, scopeQuery } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { experimentAnswer, guardsAnswer } from './schemas.ts'
+
+export type ExperimentParts = Pick<RouteServices, 'catalog' | 'comparisons' | 'meter' | 'outcomes'>
+
+/** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
+export function experimentRoute(
+  app: App,
+  { catalog: { ruleset }, outcomes, comparisons, meter }: ExperimentParts,
+): void {
+  app.route({
+    method: 'GET',
+    url: '/flags/:key/experiment',
+    config: {
+      access: explaining,
+      operation: {
+        tag: 'Experiments',
+        summary: 'Read the results of an experiment',
+        refusals: { 404: 'The flag does not exist or has no experiment' },
+        answers: { 200: experimentAnswer },
+      },
+    },
+    schema: { params: keyParams, querystring: scopeQuery },
+    async handler(request, reply) {
+      const { key } = request.params
+      const { namespace, environment } = request.query
+      const flag = ruleset.flag(namespace, key)
+      if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
+      const inForce = ruleset.environment(namespace, environment)
+      warnOfEnvironment(reply, meter, request.query, inForce)
+      const measured = request.view.measured(environment, inForce)
+      const report = outcomes.experiment(flag, measured, nodeTime.wallMs())
+      if (!report)
+        throw new FlagsError('NOT_FOUND', `The flag "${key}" has no experiment. Add one with PATCH {"experiment": …}.`)
+      const missing = await comparisons.missingOf(flag, measured)
+      const own = missing.filter(({ kind }) => kind === 'experiment')
+      return { ...report, warnings: own.map(({ message }) => message) }
+    },
+  })
+}
+
+/** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
+export function guardsRoute(app: App, { catalog: { ruleset }, outcomes, comparisons, meter }: ExperimentParts): void {
+  app.route({
+    method: 'GET',
+    url: '/flags/:key/guards',
+    config: {
+      access: explaining,
+      operation: {
+        tag: 'Experiments',
+        summary: 'Read the state of the guards of a rollout',
+        refusals: notFound,
+        answers: { 200: guardsAnswer },
+      },
+    },
+    schema: { params: keyParams, querystring: scopeQuery },
+    async handler(request, reply) {
+      const { namespace, environment } = request.query
+      const flag = ruleset.flag(namespace, request.params.key)
+      if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${request.params.key}".`)
+      const inForce = ruleset.environment(namespace, environment)
+      warnOfEnvironment(reply, meter, request.query, inForce)
+      const measured = request.view.measured(environment, inForce)
+      const missing = await comparisons.missingOf(flag, measured)
+      const own = missing.filter(({ kind }) => kind !== 'experiment')
+      return { guards: outcomes.guards(flag, measured), warnings: own.map(({ message }) => message) }
+    },
+  })
+}

@@ -1,0 +1,60 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Json } from '../../evaluation/model/model.ts'
+import { readingUnleash } from '../../http/access/access.ts'
+import { confine, scopeOfRequest } from '../../http/access/scope.ts'
+import type { CountParts } from '../../http/compat/count-reported.ts'
+import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import type { PolledParts } from '../../http/compat/translations.ts'
+import { warnOfScope } from '../../http/evaluation/warnings.ts'
+import { checkReady } from '../../http/routes/health.ts'
+import type { SendExport } from '../../http/routes/ruleset/import-export.ts'
+import { revalidated } from '../../http/server/cache-control.ts'
+import { jsonMapParts } from '../../http/server/response-cache.ts'
+import { yieldEvery } from '../../http/transport/in-turns.ts'
+import { knows } from '../../http/writes/writing.ts'
+import { shareConditions } from './model/share-conditions.ts'
+
+/**
+ * The providers for Java, Node.js and Python, whose engines have a strict `in`. Without shorter conditions, the one for
+ * Python does not read 10,000 flags within its default deadline.
+ */
+const strictProviders = /^grpc-(java|node-js|python)/
+
+/** Returns a function that sends the flags of one namespace and environment as a document of flagd. */
+export function createFlagdExport({
+  catalog,
+  documents,
+  logger,
+  meter,
+  node,
+  sdkUses,
+  translations,
+}: PolledParts & CountParts): SendExport {
+  const reportOmitted = omittedFlagsReporter(
+    (fields) => logger.warn(fields, 'omitted flags that flagd does not support'),
+    (scope) => sdkUses.note('flagd', scope),
+  )
+  return async (request: FastifyRequest, reply: FastifyReply) => {
+    checkReady(node)
+    if (request.caller) confine(request, readingUnleash, request.caller)
+    const scope = scopeOfRequest(request)
+    warnOfScope(reply, meter, scope, catalog.ruleset)
+    const [, language] = strictProviders.exec(request.headers['user-agent'] ?? '') ?? []
+    const translation = await translations[language ? 'shortFlagd' : 'flagd'].of(scope)
+    const { items, environment, etag } = translation
+    reply.header('etag', etag).header('cache-control', revalidated)
+    reportOmitted(reply, scope, translation)
+    if (knows(request, etag)) return reply.code(304).send()
+    const parts = async () => {
+      const sent = language ? await yieldEvery(shareConditions(items, language === 'python')) : items
+      const evaluators = new Map<string, Json>()
+      for (const item of sent.values())
+        for (const [name, condition] of Object.entries(item.evaluators)) evaluators.set(name, condition)
+      const flags = sent.entries().map(([key, { flag }]) => [key, flag] as const)
+      const metadata = { flagSetId: `${scope.namespace}|${environment}` }
+      return jsonMapParts({ metadata }, { $evaluators: evaluators, flags })
+    }
+    const name = `flagd ${scope.namespace} ${environment} ${language ?? ''}`
+    return documents.send(request, reply, { name, version: etag, parts })
+  }
+}

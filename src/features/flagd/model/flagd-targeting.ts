@@ -1,0 +1,70 @@
+import { type PartShare, weightsOfParts } from '../../../evaluation/compile/foreign/parts.ts'
+import type { Json, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
+import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { attributeOf } from '../../../formats/json-logic/attribute-of.ts'
+import { conditionOf } from '../../../formats/json-logic/flagd-conditions.ts'
+
+/**
+ * Translates a `targeting` of flagd to rules: one per branch of a top-level `if`, otherwise a single rule. The
+ * fallthrough replaces flagd's default variant.
+ */
+export function rulesOf(targeting: Json): Rule[] {
+  const branches = branchesOf(targeting)
+  if (!branches) return [{ if: { all: [] }, serve: serveOf(targeting) }]
+  const rules: Rule[] = []
+  for (let i = 0; i + 1 < branches.length; i += 2)
+    rules.push({ if: conditionOf(branches[i] as Json), serve: serveOf(branches[i + 1] as Json) })
+  const otherwise = branches.length % 2 === 1 ? (branches.at(-1) ?? null) : null
+  if (otherwise !== null) rules.push({ if: { all: [] }, serve: serveOf(otherwise) })
+  return rules
+}
+
+function branchesOf(targeting: Json): Json[] | undefined {
+  if (typeof targeting !== 'object' || targeting === null || Array.isArray(targeting)) return undefined
+  const { if: branches, ...others } = targeting
+  return Array.isArray(branches) && branches.length > 1 && Object.keys(others).length === 0 ? branches : undefined
+}
+
+function serveOf(result: Json): Serve {
+  if (typeof result === 'string' || typeof result === 'number' || typeof result === 'boolean')
+    return { variation: String(result) }
+  const rollout = rolloutOf(result)
+  return rollout ? { rollout } : { jsonLogic: result }
+}
+
+/** Returns the rollout that is equivalent to a `fractional` with constant shares and a supported hash text. */
+function rolloutOf(result: Json): Rollout | undefined {
+  if (typeof result !== 'object' || result === null || Array.isArray(result)) return undefined
+  const { fractional, ...others } = result
+  if (!Array.isArray(fractional) || Object.keys(others).length > 0) return undefined
+  const bucketBy = bucketByOf(fractional[0])
+  const shares = (bucketBy === undefined ? fractional : fractional.slice(1)).map(shareOf)
+  if (!shares.every((share) => share !== undefined)) return undefined
+  const found = weightsOfParts(shares)
+  if (!found) return undefined
+  const { weights, parts } = found
+  return {
+    algorithm: 'flagd',
+    ...(bucketBy === undefined ? {} : { bucketBy }),
+    // Finer buckets split the subjects at the same points if all borders fall on whole buckets.
+    ...(bucketsCount % parts === 0 ? {} : { buckets: parts }),
+    weights,
+  }
+}
+
+/** Returns the attribute in `{"cat": [{"var": "$flagd.flagKey"}, {"var": attribute}]}`. */
+function bucketByOf(text: Json | undefined): string | undefined {
+  const joined = typeof text === 'object' && text !== null && !Array.isArray(text) ? text.cat : undefined
+  if (!Array.isArray(joined) || joined.length !== 2) return undefined
+  const [key, attribute] = joined as [Json, Json]
+  return JSON.stringify(key) === '{"var":"$flagd.flagKey"}' ? attributeOf(attribute) : undefined
+}
+
+/** A negative weight counts as 0, a missing one as 1. */
+function shareOf(entry: Json): PartShare | undefined {
+  if (!Array.isArray(entry) || entry.length === 0 || entry.length > 2) return undefined
+  const [variation, weight = 1] = entry
+  if (typeof variation !== 'string' && typeof variation !== 'number' && typeof variation !== 'boolean') return undefined
+  if (typeof weight !== 'number' || !Number.isInteger(weight)) return undefined
+  return { variation: String(variation), parts: Math.max(0, weight) }
+}

@@ -1,0 +1,70 @@
+import type { InputFault } from '../../../base/errors.ts'
+import type { Json } from '../../../evaluation/model/model.ts'
+import { commonType } from '../../../evaluation/model/values/typed-values.ts'
+import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
+import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
+import { readForeign, type Translated, type TranslatedDocument } from '../../../formats/read-foreign.ts'
+import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
+import { rulesOf } from './flagd-targeting.ts'
+
+/**
+ * Translates a flagd document (https://flagd.dev/schema/v0/flags.json). Every context gets the same variant as in
+ * flagd.
+ *
+ * | flagd | Flags |
+ * |---|---|
+ * | `state` | `enabled`; without an off variation, so a disabled flag returns the caller's default |
+ * | `variants` | `variations` |
+ * | `targeting` | `rules`, as conditions and weights where they are equivalent, otherwise as JsonLogic |
+ * | `defaultVariant` | `fallthrough`; the caller's default if it is missing |
+ * | `metadata` of the document and the flag | `metadata` |
+ * | `$evaluators` | replace their references |
+ *
+ * Non-ASCII texts are hashed as UTF-8, as in the flagd server and its specification, but not in flagd-core for
+ * JavaScript.
+ *
+ * Throws FlagsError MALFORMED or INVALID with the path of each fault.
+ */
+export function translateFlagd(body: unknown): TranslatedDocument {
+  const form = flagdForm(body)
+  const document = readForeign(flagdDocument, form.document, {
+    kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
+    pathOf: form.pathOf,
+  })
+  const faults: InputFault[] = []
+  const flags = Object.entries(document.flags).map(([key, flag]) => {
+    return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
+  })
+  return { flags, segments: [], faults }
+}
+
+interface Place {
+  readonly document: FlagdDocument
+  readonly origin: string
+  readonly faults: InputFault[]
+}
+
+function translateFlag(key: string, flag: FlagdFlag, { document, origin, faults }: Place): Translated {
+  const { state, description, variants, defaultVariant, targeting } = flag
+  const $evaluators = document.$evaluators ?? {}
+  const metadata = { ...document.metadata, ...flag.metadata }
+  const expression = isNothing(targeting)
+    ? null
+    : resolveReferences(targeting, $evaluators, `${origin}.targeting`, faults)
+  const definition = withoutUndefined({
+    key,
+    type: commonType(Object.values(variants)) ?? 'json',
+    description: description ?? undefined,
+    metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
+    variations: variants,
+    enabled: state === 'ENABLED',
+    rules: expression === null ? undefined : rulesOf(expression),
+    fallthrough: defaultVariant ? { variation: defaultVariant } : undefined,
+  })
+  return { origin, definition }
+}
+
+/** For flagd, `{}` and everything else without properties means no targeting. */
+function isNothing(targeting: Json | undefined): targeting is null | undefined {
+  return !targeting || Object.keys(targeting).length === 0
+}

@@ -1,0 +1,61 @@
+import type { Command } from 'commander'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import { UsageError } from '../../config/option-parser.ts'
+
+interface FreezeOptions {
+  readonly from?: string
+  readonly until?: string
+  readonly remove?: boolean
+  readonly reason?: string
+}
+
+interface Freeze {
+  readonly namespace: string
+  readonly environment: string
+  readonly from: string
+  readonly until: string
+  readonly createdBy: string
+}
+
+/** `freeze`. */
+export function addFreezeCommand(program: Command, start: Start): void {
+  const command = program
+    .command('freeze')
+    .description('reject changes of an environment for some time; without one, list the frozen ones')
+    .argument('[environment]', 'such as production')
+    .option('--until <time>', 'end, such as 2027-12-01T00:00:00Z')
+    .option('--from <time>', 'start (default: now)')
+    .option('--remove', 'allow changes again')
+    .addOption(reasonOption())
+  talking(command, 'namespace').action(
+    start(async ({ api, print, namespace }, environment: string | undefined, options: FreezeOptions) => {
+      const { from, until, remove, reason } = options
+      if (environment === undefined) {
+        if (remove || until !== undefined) throw new UsageError('Name the environment, such as production.')
+        const answer = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
+        return print(answer, () => tableOf((answer as { freezes: readonly Freeze[] }).freezes))
+      }
+      const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
+      if (remove) {
+        await api.request({ method: 'DELETE', ...target })
+        return print({ removed: environment }, () => `${environment} accepts changes.\n`)
+      }
+      if (until === undefined) throw new UsageError('Set --until, or --remove.')
+      const made = (await api.request({ method: 'PUT', ...target, body: JSON.stringify({ from, until }) })) as Freeze
+      await print(
+        made,
+        () => `${environment} accepts no changes from ${made.from} until ${made.until}, except turning flags off.\n`,
+      )
+    }),
+  )
+}
+
+function tableOf(freezes: readonly Freeze[]): string {
+  if (freezes.length === 0) return 'No environment is frozen.\n'
+  return formatTable([
+    ['NAMESPACE', 'ENVIRONMENT', 'FROM', 'UNTIL', 'BY'],
+    ...freezes.map((one) => [one.namespace, one.environment, one.from, one.until, one.createdBy]),
+  ])
+}

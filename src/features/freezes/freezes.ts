@@ -1,0 +1,92 @@
+import { FlagsError } from '../../base/errors.ts'
+import { type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import { joinPath } from '../../evaluation/model/values/well-formed.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+
+/** A period in which an environment does not change, for example during a sale. */
+export interface Freeze extends Origin {
+  readonly namespace: string
+  readonly environment: string
+  /** RFC 3339. */
+  readonly from: string
+  readonly until: string
+}
+
+type Period = Pick<Freeze, 'from' | 'until'>
+
+/** Frozen environments as replicated registers. */
+export interface Freezes {
+  /** Also those that have ended or begin later. */
+  list(): readonly Freeze[]
+  /** Returns those that are in force. */
+  inForce(namespace: string): readonly Freeze[]
+  /** Throws FORBIDDEN if an environment is frozen. */
+  check(namespace: string, environment: string): void
+  /** Replaces an earlier period of the environment. */
+  set(freeze: Omit<Freeze, keyof Origin>, options: WriteOptions): Promise<Freeze>
+  /** Throws NOT_FOUND. */
+  remove(namespace: string, environment: string, options: WriteOptions): Promise<void>
+  /** Takes changed registers, and ignores those of other resources. */
+  onChanged(registerKeys: readonly string[]): void
+}
+
+export function createFreezes(parts: RegisterTableParts, wallMs: () => number): Freezes {
+  const table = new RegisterTable<Freeze, { data: Period }>(parts, {
+    // Shares the history of the protection.
+    kind: 'protection',
+    prefix: 'freeze',
+    read: readFreeze,
+  })
+
+  function inForce(namespace: string): readonly Freeze[] {
+    const nowMs = wallMs()
+    return table
+      .rows()
+      .filter((one) => one.namespace === namespace && Date.parse(one.from) <= nowMs && nowMs < Date.parse(one.until))
+  }
+
+  return {
+    list: () => table.rows(),
+    onChanged: (registerKeys) => void table.onChanged(registerKeys),
+
+    inForce,
+
+    check(namespace, environment) {
+      const freeze = inForce(namespace).find((one) => one.environment === environment)
+      if (freeze) refuseFrozen(freeze)
+    },
+
+    async set({ namespace, environment, from, until }, options) {
+      const data = { from, until }
+      const written = await table.write(`${namespace}|${environment}`, { data }, { frozen: data }, options)
+      return { namespace, environment, ...data, ...written }
+    },
+
+    async remove(namespace, environment, options) {
+      const id = `${namespace}|${environment}`
+      if (!table.get(id)) throw new FlagsError('NOT_FOUND', `The environment "${environment}" is not frozen.`)
+      await table.write(id, null, null, options)
+    },
+  }
+}
+
+function readFreeze(id: string, { data }: { readonly data?: Partial<Period> }, written: Origin): Freeze | undefined {
+  const [namespace = '', environment = ''] = id.split('|')
+  const { from = '', until = '' } = data ?? {}
+  return Number.isNaN(Date.parse(from) + Date.parse(until))
+    ? undefined
+    : { namespace, environment, from, until, ...written }
+}
+
+/** Throws FORBIDDEN. */
+export function refuseFrozen({ environment, until }: Freeze): never {
+  const message = `The environment ${environment} is frozen until ${until}. Nothing was changed. Turning off a flag always works, and administrators can add emergency=true.`
+  throw new FlagsError('FORBIDDEN', message)
+}
+
+/** Returns the warning of a dry run whose changes a node would reject. */
+export function frozenWarning({ environment, until }: Freeze): Warning {
+  const message = `is frozen until ${until}, and nodes reject these changes until then`
+  return { code: 'ENVIRONMENT_FROZEN', path: joinPath('environments', environment), message }
+}

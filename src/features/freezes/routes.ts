@@ -1,0 +1,135 @@
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { firstNames } from '../../base/list-text.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { isOnIn } from '../../catalog/writes/protected-effects.ts'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { invalid } from '../../http/openapi/operation.ts'
+import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
+import { ackFields, instant, key, namespace, reason } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { authorOptions } from '../../http/writes/writing.ts'
+import type { Freeze } from './freezes.ts'
+
+const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
+const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
+const body = z.strictObject({ from: instant.optional().describe('Default: now'), until: instant })
+const params = z.object({ environment: key })
+const freezeShape = {
+  namespace: z.string(),
+  environment: z.string(),
+  from: z.string(),
+  until: z.string(),
+  createdAt: z.string(),
+  createdBy: z.string(),
+}
+
+/** Adds `/freezes`, the periods in which environments do not change. */
+export function freezeRoutes(app: App, { catalog: { freezes, ruleset } }: Pick<RouteServices, 'catalog'>): void {
+  app.route({
+    method: 'GET',
+    url: '/freezes',
+    config: {
+      access: readingOverview,
+      operation: {
+        tag: 'Approvals',
+        summary: 'List frozen environments',
+        answers: { 200: () => z.object({ freezes: z.array(z.object(freezeShape)) }) },
+      },
+    },
+    schema: { querystring: listQuery },
+    handler({ view, query }) {
+      const namespaces = view.namespacesAsked(query.namespace)
+      const seen = freezes
+        .list()
+        .filter((one) => (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment))
+      return { freezes: seen }
+    },
+  })
+
+  app.route({
+    method: 'PUT',
+    url: '/freezes/:environment',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Reject changes of an environment for some time',
+        example: { from: '2099-11-26T00:00:00Z', until: '2099-12-01T00:00:00Z' },
+        refusals: invalid,
+        answers: { 200: () => z.object(freezeShape) },
+      },
+    },
+    schema: { params, querystring: writeQuery, body },
+    async handler(request, reply) {
+      const nowMs = nodeTime.wallMs()
+      const { from = nowMs, until } = request.body
+      if (until <= Math.max(from, nowMs)) {
+        const faults = [{ path: 'until', message: 'must be in the future, and later than `from`' }]
+        throw new FlagsError('INVALID', 'The period has already ended. Nothing was changed.', { faults })
+      }
+      const { environment } = request.params
+      const period = { from: new Date(from).toISOString(), until: new Date(until).toISOString() }
+      const place = { namespace: request.query.namespace, environment }
+      const before = freezes.list().find((one) => one.namespace === place.namespace && one.environment === environment)
+      const freeze = await freezes.set({ ...place, ...period }, authorOptions(request, request.query))
+      const warnings = [
+        ...replacedPeriod(before, freeze, nowMs),
+        ...plannedSteps(ruleset.flags(place.namespace), freeze),
+      ]
+      warnOfOthers(reply, ruleset, place, freezes.list(), warnings)
+      return freeze
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/freezes/:environment',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Approvals',
+        summary: 'Allow changes of an environment again',
+        refusals: { 404: 'The environment is not frozen' },
+        answers: { 204: null },
+      },
+    },
+    schema: { params, querystring: writeQuery },
+    async handler(request, reply) {
+      const { namespace } = request.query
+      await freezes.remove(namespace, request.params.environment, authorOptions(request, request.query))
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Returns a warning if a new freeze leaves out a part of the earlier one. */
+function replacedPeriod(before: Freeze | undefined, { from, until }: Freeze, nowMs: number): readonly string[] {
+  if (!before || Date.parse(before.until) <= nowMs) return []
+  const isIncluded = Date.parse(from) <= Math.max(nowMs, Date.parse(before.from)) && until >= before.until
+  return isIncluded ? [] : [`this replaces the period from ${before.from} until ${before.until}`]
+}
+
+/** Flags that a warning names. */
+const flagsNamed = 3
+
+/** Returns a warning if schedules change what the environment serves during a freeze, which does not stop them. */
+function plannedSteps(flags: readonly Flag[], { environment, from, until }: Freeze): readonly string[] {
+  const [fromMs, untilMs] = [Date.parse(from), Date.parse(until)]
+  const found = flags.flatMap((flag) => {
+    if (!isOnIn(flag, environment)) return []
+    const { switchSchedule, targeting } = settingsIn(flag, environment)
+    const serves = [...(targeting.rules ?? []).map(({ serve }) => serve), targeting.fallthrough]
+    const steps = serves.flatMap((serve) => (serve && 'rollout' in serve ? (serve.rollout.schedule ?? []) : []))
+    const next = [...switchSchedule, ...steps]
+      .map(({ at }) => Date.parse(at))
+      .filter((atMs) => fromMs <= atMs && atMs < untilMs)
+      .sort((a, b) => a - b)[0]
+    return next === undefined ? [] : `${encodeURI(flag.key)} at ${new Date(next).toISOString()}`
+  })
+  if (found.length === 0) return []
+  return [`schedules still change flags in this period: ${firstNames(found, flagsNamed)}`]
+}

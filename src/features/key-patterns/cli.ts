@@ -1,0 +1,46 @@
+import type { Command } from 'commander'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { formatTable } from '../../cli/output/table.ts'
+
+interface KeyPatternOptions {
+  readonly remove?: boolean
+  readonly reason?: string
+}
+
+interface Patterns {
+  readonly patterns: readonly { readonly namespace: string; readonly pattern: string; readonly createdBy: string }[]
+}
+
+/** `key-pattern`. */
+export function addKeyPatternCommand(program: Command, start: Start): void {
+  const command = program
+    .command('key-pattern')
+    .description('require a pattern for the keys of new flags and segments; without one, list the patterns')
+    .argument('[pattern]', "such as '^[a-z]+(-[a-z0-9]+)*$'")
+    .option('--remove', 'accept all keys again')
+    .addOption(reasonOption())
+  talking(command, 'namespace').action(
+    start(async ({ api, print, namespace }, pattern: string | undefined, { remove, reason }: KeyPatternOptions) => {
+      const target = { path: pathOf('key-patterns', namespace ?? 'default'), query: { reason } }
+      if (remove) {
+        await api.request({ method: 'DELETE', ...target })
+        return print({ removed: namespace ?? 'default' }, () => 'New flags and segments can have any key.\n')
+      }
+      if (pattern === undefined) {
+        const answer = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
+        return print(answer, () => tableOf(answer as Patterns))
+      }
+      const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
+      await print(made, () => `The keys of new flags and segments must match ${pattern}. Existing ones stay valid.\n`)
+    }),
+  )
+}
+
+function tableOf({ patterns }: Patterns): string {
+  if (patterns.length === 0) return 'New flags and segments can have any key.\n'
+  return formatTable([
+    ['NAMESPACE', 'PATTERN', 'BY'],
+    ...patterns.map(({ namespace, pattern, createdBy }) => [namespace, pattern, createdBy]),
+  ])
+}

@@ -1,0 +1,73 @@
+import { FlagsError } from '../../base/errors.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import { type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import { library } from '../../evaluation/compile/libraries.ts'
+import { partMark } from '../../evaluation/model/part-keys.ts'
+
+/** The pattern that the keys of new flags and segments of a namespace match. */
+export interface KeyPattern extends Origin {
+  readonly namespace: string
+  /** RE2 syntax. */
+  readonly pattern: string
+}
+
+/** Patterns for keys as replicated registers. */
+export interface KeyPatterns {
+  list(): readonly KeyPattern[]
+  /** Throws INVALID for a new flag or segment with another key. Existing ones stay valid. */
+  check(change: ResourceChange): void
+  /** Throws INVALID for an invalid pattern. */
+  set(namespace: string, pattern: string, options: WriteOptions): Promise<KeyPattern>
+  /** Throws NOT_FOUND. */
+  remove(namespace: string, options: WriteOptions): Promise<void>
+  /** Takes changed registers, and ignores those of other resources. */
+  onChanged(registerKeys: readonly string[]): void
+}
+
+export function createKeyPatterns(parts: RegisterTableParts): KeyPatterns {
+  const table = new RegisterTable<KeyPattern, { readonly pattern: string }>(parts, {
+    // Administrators manage both.
+    kind: 'protection',
+    prefix: 'keypattern',
+    read: (namespace, { pattern = '' }, written) =>
+      compiled(pattern) ? { namespace, pattern, ...written } : undefined,
+  })
+
+  return {
+    list: () => table.rows(),
+    onChanged: (registerKeys) => void table.onChanged(registerKeys),
+
+    check({ kind, namespace, key, before, after }) {
+      const pattern = before === null && after !== null ? table.get(namespace)?.pattern : undefined
+      if (pattern === undefined || key.includes(partMark) || compiled(pattern)?.test(key)) return
+      const faults = [{ path: 'key', message: `must match ${pattern}, the pattern of the namespace ${namespace}` }]
+      throw new FlagsError('INVALID', `The key of the ${kind} "${key}" must match ${pattern}. Nothing was stored.`, {
+        faults,
+      })
+    },
+
+    async set(namespace, pattern, options) {
+      if (!compiled(pattern)) {
+        const faults = [{ path: 'pattern', message: 'must be a regular expression in RE2 syntax' }]
+        throw new FlagsError('INVALID', 'The pattern is invalid. Nothing was changed.', { faults })
+      }
+      return { namespace, pattern, ...(await table.write(namespace, { pattern }, { keyPattern: pattern }, options)) }
+    },
+
+    async remove(namespace, options) {
+      if (!table.get(namespace))
+        throw new FlagsError('NOT_FOUND', `The namespace "${namespace}" has no pattern for keys.`)
+      await table.write(namespace, null, null, options)
+    },
+  }
+}
+
+/** Returns undefined for an invalid pattern. */
+function compiled(pattern: string) {
+  try {
+    return library('re2').RE2JS.compile(pattern)
+  } catch {
+    return undefined
+  }
+}

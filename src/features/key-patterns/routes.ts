@@ -1,0 +1,99 @@
+import { z } from 'zod'
+import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { addWarning } from '../../http/add-warning.ts'
+import { invalid } from '../../http/openapi/operation.ts'
+import { ackFields, key, reason } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { authorOptions } from '../../http/writes/writing.ts'
+import type { KeyPattern } from './key-patterns.ts'
+
+const writeQuery = z.strictObject({ ...ackFields, reason })
+const params = z.object({ namespace: key })
+const body = z.strictObject({
+  pattern: z.string().min(1).max(256).describe('In RE2 syntax. ^ and $ match the start and the end'),
+})
+const answer = z.object({
+  namespace: z.string(),
+  pattern: z.string(),
+  createdAt: z.string(),
+  createdBy: z.string(),
+})
+
+/** Adds `/key-patterns`, which the keys of new flags and segments match. */
+export function keyPatternRoutes(
+  app: App,
+  { catalog: { keyPatterns, ruleset } }: Pick<RouteServices, 'catalog'>,
+): void {
+  app.route({
+    method: 'GET',
+    url: '/key-patterns',
+    config: {
+      access: readingOverview,
+      operation: {
+        tag: 'Flags',
+        summary: 'List the patterns for new keys',
+        answers: { 200: () => z.object({ patterns: z.array(answer) }) },
+      },
+    },
+    schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },
+    handler({ view, query }) {
+      const namespaces = view.namespacesAsked(query.namespace)
+      return { patterns: keyPatterns.list().filter((one) => namespaces?.includes(one.namespace) ?? true) }
+    },
+  })
+
+  app.route({
+    method: 'PUT',
+    url: '/key-patterns/:namespace',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Flags',
+        summary: 'Require a pattern for the keys of new flags and segments',
+        example: { pattern: '^[a-z]+(-[a-z0-9]+)*$' },
+        refusals: invalid,
+        answers: { 200: () => answer },
+      },
+    },
+    schema: { params, querystring: writeQuery, body },
+    async handler(request, reply) {
+      const { params, body, query } = request
+      const set = await keyPatterns.set(params.namespace, body.pattern, authorOptions(request, query))
+      const warnings = patternWarnings(set, ruleset.namespaces())
+      addWarning(reply, ...warnings)
+      return set
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/key-patterns/:namespace',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Flags',
+        summary: 'Accept all keys again',
+        refusals: { 404: 'The namespace has no pattern' },
+        answers: { 204: null },
+      },
+    },
+    schema: { params, querystring: writeQuery },
+    async handler(request, reply) {
+      await keyPatterns.remove(request.params.namespace, authorOptions(request, request.query))
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Returns why a pattern accepts other keys than its author expects: a part of the key matches, or after a typo. */
+function patternWarnings({ namespace, pattern }: KeyPattern, known: readonly string[]): readonly string[] {
+  // A start alone is a prefix, such as `^web-`, unless it ends with a repetition.
+  const isPartial = !/^(?:\^|\\A|\.\*)/.test(pattern) || /[^\\.][+*}]$/.test(pattern)
+  return [
+    ...(isPartial ? ['the pattern also accepts keys of which only a part matches: begin with ^ and end with $'] : []),
+    ...(namespace === 'default' || known.includes(namespace)
+      ? []
+      : [`the namespace ${encodeURI(namespace)} has no flags: check the spelling`]),
+  ]
+}

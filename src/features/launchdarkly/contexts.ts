@@ -1,0 +1,31 @@
+import { isObject } from '../../base/is-object.ts'
+import type { EvaluationContext } from '../../evaluation/model/model.ts'
+
+/**
+ * Converts a context of LaunchDarkly's SDKs. The kind `user` becomes the subject with its attributes. Every other kind
+ * becomes an object, so a condition can test `organization.plan`. Also accepts a user of older SDKs, without a kind.
+ */
+export function contextOf(sent: Readonly<Record<string, unknown>>): EvaluationContext {
+  const { kind, ...rest } = sent
+  if (kind !== 'multi') return typeof kind === 'string' ? ofKind(kind, rest) : ofUser(rest)
+  return Object.fromEntries(
+    Object.entries(rest).flatMap(([name, one]) => (isObject(one) ? Object.entries(ofKind(name, one)) : [])),
+  )
+}
+
+function ofKind(kind: string, context: Readonly<Record<string, unknown>>): EvaluationContext {
+  const { key, _meta, ...attributes } = context
+  // LaunchDarkly treats a missing `anonymous` as false.
+  const known = { anonymous: false, ...withoutNull(attributes) }
+  if (kind !== 'user') return { [kind]: { ...known, key } }
+  return key === undefined || key === null ? known : { ...known, targetingKey: String(key) }
+}
+
+function ofUser({ custom, privateAttributeNames, ...user }: Readonly<Record<string, unknown>>): EvaluationContext {
+  return ofKind('user', { ...(isObject(custom) ? custom : {}), ...user })
+}
+
+/** An attribute with the value null is missing there. */
+function withoutNull(attributes: Readonly<Record<string, unknown>>): object {
+  return Object.fromEntries(Object.entries(attributes).filter(([, value]) => value !== null))
+}

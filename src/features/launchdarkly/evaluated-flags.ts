@@ -1,0 +1,63 @@
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { Evaluation } from '../../evaluation/model/model.ts'
+import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { rulesetFor } from '../../http/access/ruleset-for.ts'
+import type { EvaluatedDocument, EvaluatedFormat } from '../../http/compat/evaluate-all.ts'
+import type { Scope } from '../../http/schemas.ts'
+
+/** SDKs compare versions only for changes of single flags, which the node does not send. */
+export const evaluatedVersion = 1
+
+export interface EvaluatedParts {
+  readonly ruleset: Ruleset
+  readonly scope: Scope
+  readonly withReasons: boolean
+}
+
+/** The format for SDKs in browsers and apps: an object with all flags. */
+export function evaluatedDocument(parts: EvaluatedParts): EvaluatedDocument {
+  return {
+    ...formatWith(parts, (key, flag) => `${key}:${flag}`),
+    join: (texts) => `{${texts.join()}}`,
+  }
+}
+
+/** The format of the newer protocol (FDv2): the data of an event for each flag. */
+export function evaluatedObjects(parts: EvaluatedParts): EvaluatedFormat {
+  const head = `{"version":${evaluatedVersion},"kind":"flag-eval"`
+  return formatWith(parts, (key, flag) => `${head},"key":${key},"object":${flag}}`)
+}
+
+/** Omits flags for servers only, also for other keys. `write` receives JSON. */
+function formatWith(
+  { ruleset: all, scope, withReasons }: EvaluatedParts,
+  write: (key: string, flag: string) => string,
+): EvaluatedFormat {
+  const ruleset = rulesetFor(all, { browser: true })
+  function textOf({ key }: CompiledFlag, evaluation: Evaluation): string {
+    const { value = null, variation = '' } = evaluation
+    const definition = ruleset.flag(scope.namespace, key)
+    const index = Object.keys(definition?.variations ?? {}).indexOf(variation)
+    const isAsking = definition !== undefined && evaluation.reason !== 'DISABLED'
+    const { prerequisites = [] } = isAsking ? settingsIn(definition, scope.environment).targeting : {}
+    const flag = {
+      value,
+      variation: index < 0 ? null : index,
+      version: evaluatedVersion,
+      trackEvents: false,
+      ...(withReasons && { reason: reasonOf(evaluation) }),
+      // SDKs report that their programs also use these flags.
+      ...(prerequisites.length > 0 && { prerequisites: prerequisites.map(({ flag }) => flag) }),
+    }
+    return write(JSON.stringify(key), JSON.stringify(flag))
+  }
+  return { ruleset, textOf }
+}
+
+/** Returns the reason in the terms of LaunchDarkly. */
+function reasonOf({ reason, ruleId }: Evaluation): object {
+  if (reason === 'ERROR') return { kind: 'ERROR', errorKind: 'MALFORMED_FLAG' }
+  if (reason === 'DISABLED') return { kind: 'OFF' }
+  if (reason === 'TARGETING_MATCH' || ruleId !== undefined) return { kind: 'RULE_MATCH', ruleId }
+  return { kind: 'FALLTHROUGH' }
+}

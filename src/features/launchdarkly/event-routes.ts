@@ -1,0 +1,125 @@
+import { createGunzip } from 'node:zlib'
+import type { preParsingHookHandler } from 'fastify'
+import { z } from 'zod'
+import { isObject } from '../../base/is-object.ts'
+import { reportedEventsBytesMax, reportedTimesMax, requestStepsMax } from '../../base/limits.ts'
+import type { Json } from '../../evaluation/model/model.ts'
+import type { Access } from '../../http/access/access.ts'
+import { scopeOfRequest } from '../../http/access/scope.ts'
+import { countReported } from '../../http/compat/count-reported.ts'
+import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
+import { RecentBatches } from '../../http/metering/repeated-reports.ts'
+import type { Scope } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import { forEachInTurns } from '../../http/transport/in-turns.ts'
+import type { App } from '../../http/types.ts'
+import { prepareOutcomes, type TrackedEvent } from '../experiments/track-route.ts'
+import { outcomesIn } from './reported-events.ts'
+import { sdkConfig } from './sdk-config.ts'
+
+const isTimes = (value: unknown): value is number =>
+  Number.isInteger(value) && Number(value) >= 0 && Number(value) <= reportedTimesMax
+
+/** Evaluations of one flag with one variation. `variation` is missing if the caller's default was used. */
+interface Counter {
+  readonly variation?: number | null
+  readonly count: number
+}
+
+function isCounter(value: unknown): value is Counter {
+  return isObject(value) && isTimes(value.count) && Number.isInteger(value.variation ?? 0)
+}
+
+/** Returns the counters by flag in a `summary` event. Ignores malformed ones. */
+function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator<readonly [string, Counter[]]> {
+  for (const [key, feature] of Object.entries(isObject(features) ? features : {})) {
+    const counters = isObject(feature) && Array.isArray(feature.counters) ? feature.counters : []
+    yield [key, counters.filter(isCounter)]
+  }
+}
+
+/** A UUID, which is the same if an SDK sends a batch again. */
+const idCharactersMax = 64
+
+export type EventParts = Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'logger' | 'meter' | 'outcomes'>
+
+/**
+ * Adds the routes at which SDKs report events. Evaluation counts are usage. The others are exposures and outcomes as in
+ * `POST /track`.
+ */
+export function eventRoutes(app: App, urls: readonly string[], access: Access, parts: EventParts): void {
+  const config = { ...sdkConfig(access), reports: true } as const
+  const batches = new RecentBatches<void>()
+
+  /** Omits the last events of a batch that takes too much work, because SDKs do not send smaller ones. */
+  function affordable(outcomes: readonly TrackedEvent[], scope: Scope): readonly TrackedEvent[] {
+    let steps = 0
+    let end = 0
+    for (const outcome of outcomes) {
+      steps += parts.outcomes.stepsOf({ ...scope, ...outcome }) + stepsAnItem
+      if (steps > requestStepsMax) break
+      end++
+    }
+    if (end === outcomes.length) return outcomes
+    parts.logger.warn(
+      { dropped: outcomes.length - end },
+      'dropped events of a launchdarkly sdk that take too much work',
+    )
+    return outcomes.slice(0, end)
+  }
+
+  function countSummary(scope: Scope, event: Readonly<Record<string, unknown>>, userAgent?: string): Promise<void> {
+    return forEachInTurns(countersIn(event), ([key, counters]) => {
+      const total = counters.reduce((sum, { count }) => sum + count, 0)
+      const timesOf = (variations: Readonly<Record<string, Json>>) => {
+        const names = Object.keys(variations)
+        return counters.map(({ variation, count }) => [names[variation ?? -1] ?? '', count] as const)
+      }
+      countReported(parts, scope, { key, total, timesOf }, userAgent)
+    })
+  }
+
+  for (const url of urls) {
+    app.route({
+      method: 'POST',
+      url,
+      config,
+      bodyLimit: reportedEventsBytesMax,
+      preParsing: unpack,
+      schema: { querystring: foreignQuery, body: z.unknown() },
+      async handler(request, reply) {
+        const scope = scopeOfRequest(request)
+        const events = [request.body].flat().filter(isObject)
+        const variationsOf = (key: string) => parts.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
+        const count = async () => {
+          const outcomes = affordable(outcomesIn(events, variationsOf), scope)
+          await prepareOutcomes(parts, request, scope, outcomes)()
+          for (const event of events)
+            if (event.kind === 'summary') await countSummary(scope, event, request.headers['user-agent'])
+        }
+        const { 'x-launchdarkly-payload-id': id } = request.headers
+        const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])
+        const countFirst = async () => ((await parts.claim(`launchdarkly|${name}`, 0)) ? count() : undefined)
+        await (typeof id === 'string' && id.length <= idCharactersMax ? batches.once(name, countFirst) : count())
+        return reply.code(202).send()
+      },
+    })
+  }
+}
+
+/** Decompresses a body, because SDKs can send events with gzip. Its reader limits the size. */
+const unpack: preParsingHookHandler = ({ headers, answer }, _reply, payload, done) => {
+  if (headers['content-encoding'] !== 'gzip') {
+    done(null, payload)
+    return
+  }
+  delete headers['content-encoding']
+  delete headers['content-length']
+  const unpacked = createGunzip()
+  payload.once('error', (error) => unpacked.destroy(error)).pipe(unpacked)
+  answer?.once('close', () => unpacked.destroy())
+  // An unread rest of the request could prevent the client from receiving the error.
+  unpacked.once('close', () => payload.resume())
+  done(null, unpacked)
+}

@@ -1,0 +1,53 @@
+import type { FastifyRequest } from 'fastify'
+import { FlagsError } from '../../base/errors.ts'
+import { keyIdOf, secretOf } from '../../http/access/guard.ts'
+import type { NodeView } from '../../http/ports.ts'
+import { checkReady } from '../../http/routes/health.ts'
+import type { App } from '../../http/types.ts'
+
+/** The forms of API keys and their ids. Others can never become valid. */
+const keyPattern = /^(?:flags_[0-9a-f]{16}_[\w-]{43}|[0-9a-f]{16})$/
+/** Milliseconds during which another node can have created an unknown key. */
+const replicationMs = 60_000
+/** Maximum unknown keys with their first use. Beyond it, the oldest are forgotten. */
+const unknownKeysMax = 1_000
+
+/**
+ * LaunchDarkly's SDKs stop until their process restarts after the status 401, 403 or 404, and retry after 503. So a
+ * node returns 503 while it is not ready, and for a key that may not have replicated yet: in the first minute of its
+ * use, and while the node is isolated.
+ */
+export function keepSdksTrying(app: App, node: Pick<NodeView, 'notReady' | 'isolated'>): void {
+  /** Unknown keys -> first use in monotonic milliseconds. */
+  const firstUses = new Map<string, number>()
+
+  function mayReplicate(secret: string): boolean {
+    if (!keyPattern.test(secret)) return false
+    const nowMs = performance.now()
+    const firstMs = firstUses.get(secret) ?? nowMs
+    if (!firstUses.has(secret)) {
+      if (firstUses.size >= unknownKeysMax) firstUses.delete(firstUses.keys().next().value as string)
+      firstUses.set(secret, firstMs)
+    }
+    return nowMs - firstMs < replicationMs || node.isolated()
+  }
+
+  app.addHook('onRequest', (request, _reply, done) => {
+    readPrefixedKey(request)
+    checkReady(node)
+    done()
+  })
+  app.setErrorHandler((error, request) => {
+    const secret = secretOf(request) ?? keyIdOf(request)
+    const isUnknown = error instanceof FlagsError && error.code === 'UNAUTHENTICATED'
+    if (!isUnknown || secret === undefined || !mayReplicate(secret)) throw error
+    throw new FlagsError('NOT_READY', 'The API key is unknown. Another node may have created it a moment ago.', {
+      retryAfterSeconds: 1,
+    })
+  })
+}
+
+/** Accepts `api_key KEY`, as the SDK for iOS sends it. */
+function readPrefixedKey({ headers }: FastifyRequest): void {
+  if (headers.authorization) headers.authorization = headers.authorization.replace(/^api_key /i, '')
+}

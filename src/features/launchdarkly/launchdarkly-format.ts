@@ -1,0 +1,46 @@
+import type { ForeignFormat } from '../../http/compat/translation-cache.ts'
+import type { ExportedSegment } from './model/export-document.ts'
+import { exportFlag } from './model/export-flag.ts'
+
+/** A flag as LaunchDarkly's server SDKs fetch it, with the segments that it needs. */
+export interface ServerFlag {
+  /** JSON without the version and the opening brace. See `versioned`. */
+  readonly text: string
+  /** Keyed by segment. */
+  readonly segments: ReadonlyMap<string, string>
+  readonly parents: readonly string[]
+}
+
+/** Cached, because flags share segments. */
+const segmentTexts = new WeakMap<ExportedSegment, string>()
+
+function textOf(segment: ExportedSegment): string {
+  const text = segmentTexts.get(segment) ?? JSON.stringify(segment).slice(1)
+  segmentTexts.set(segment, text)
+  return text
+}
+
+/** Adds the version to a flag or segment. */
+export function versioned(text: string, version: number): string {
+  return `{"version":${version},${text}`
+}
+
+/** The format of LaunchDarkly's server SDKs. */
+export const launchDarklyFormat: ForeignFormat<ServerFlag> = {
+  server: 'LaunchDarkly',
+  omitsInvalid: true,
+  translate(flag, { environment }, source) {
+    const made = exportFlag(flag, environment, source)
+    if (typeof made === 'string') return made
+    const { flag: exported, segments } = made
+    return {
+      text: JSON.stringify(exported).slice(1),
+      segments: new Map([...segments].map(([key, segment]) => [key, textOf(segment)])),
+      parents: exported.prerequisites.map(({ key }) => key),
+    }
+  },
+  // Named segments are shared, and generated ones belong to the flag.
+  textIn: ({ text, segments }) =>
+    [...segments].reduce((sum, [key, segment]) => sum + (key.startsWith('~') ? segment.length : 0), text.length),
+  parentsOf: ({ parents }) => parents,
+}

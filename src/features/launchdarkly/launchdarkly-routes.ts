@@ -1,0 +1,71 @@
+import { evaluatingByKeyId, readingUnleash } from '../../http/access/access.ts'
+import { allowBrowsers, answerPreflights } from '../../http/server/allow-browsers.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { type ClientPaths, clientRoute, clientRoutes, clientTransferRoutes } from './client-routes.ts'
+import { eventRoutes } from './event-routes.ts'
+import { keepSdksTrying } from './keep-trying.ts'
+import { serverRoutes } from './server-routes.ts'
+
+/** SDKs in browsers send the id of their key in the path, and SDKs in apps send the key in a header. */
+const pathsOfClients: readonly ClientPaths[] = [
+  { evaluate: '/sdk/evalx/:id', stream: '/eval/:id', ping: '/ping/:id' },
+  { evaluate: '/msdk/evalx', stream: '/meval', ping: '/mping' },
+]
+const eventsOfClients = [
+  '/events/bulk/:id',
+  '/events/diagnostic/:id',
+  '/mobile',
+  '/mobile/events',
+  '/mobile/events/bulk',
+  '/mobile/events/diagnostic',
+]
+
+/** Adds the API for LaunchDarkly's SDKs below `/ld`, so that users migrate by changing the base URI. */
+export async function launchDarklyRoutes(
+  app: App,
+  parts: Pick<
+    RouteServices,
+    | 'catalog'
+    | 'changes'
+    | 'claim'
+    | 'clients'
+    | 'documents'
+    | 'events'
+    | 'isAdmitted'
+    | 'logger'
+    | 'meter'
+    | 'node'
+    | 'outcomes'
+    | 'recent'
+    | 'settings'
+    | 'streams'
+    | 'sdkUses'
+    | 'translations'
+  >,
+): Promise<void> {
+  await app.register(
+    async (scope: App) => {
+      keepSdksTrying(scope, parts.node)
+      serverRoutes(scope, parts)
+      eventRoutes(scope, ['/bulk', '/diagnostic'], readingUnleash, parts)
+      scope.addHttpMethod('REPORT', { hasBody: true })
+      await scope.register(async (clients: App) => {
+        const origins = parts.settings.corsOrigins ?? ['*']
+        await answerPreflights(clients, origins, ['GET', 'POST', 'REPORT'])
+        allowBrowsers(clients, origins)
+        for (const paths of pathsOfClients) clientRoutes(clients, paths, parts)
+        clientTransferRoutes(clients, parts)
+        eventRoutes(clients, eventsOfClients, evaluatingByKeyId, parts)
+        // SDKs in browsers ask for clicks and page views to report. The node defines none.
+        clients.route({
+          ...clientRoute,
+          method: 'GET',
+          url: '/sdk/goals/:id',
+          handler: (_request, reply) => reply.send([]),
+        })
+      })
+    },
+    { prefix: '/ld' },
+  )
+}

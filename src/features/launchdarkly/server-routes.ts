@@ -1,0 +1,136 @@
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { readingUnleash } from '../../http/access/access.ts'
+import { scopeOfRequest } from '../../http/access/scope.ts'
+import { type FollowParts, followState, followTranslation } from '../../http/compat/follow-state.ts'
+import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
+import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import { foreignQuery } from '../../http/compat/scope-query.ts'
+import type { PolledParts } from '../../http/compat/translations.ts'
+import { revalidated } from '../../http/server/cache-control.ts'
+import type { App } from '../../http/types.ts'
+import { knows, sendJson } from '../../http/writes/writing.ts'
+import { versioned } from './launchdarkly-format.ts'
+import { sdkConfig } from './sdk-config.ts'
+import { documentParts, flagParts, serverFrameSince, versionOf } from './server-events.ts'
+import { transferEvents, transferParts, transferUpdate } from './transfer-events.ts'
+
+export type ServerParts = FollowParts & PolledParts
+
+/** Adds the routes for LaunchDarkly's server SDKs, which evaluate locally: by stream, by polling and for PHP. */
+export function serverRoutes(app: App, parts: ServerParts): void {
+  const { documents, logger, sdkUses } = parts
+  const cache = parts.translations.launchdarkly
+  const reportOmitted = omittedFlagsReporter(
+    (fields) => logger.warn(fields, 'omitted flags that launchdarkly SDKs do not support'),
+    (scope) => sdkUses.note('launchdarkly', scope),
+  )
+  const config = sdkConfig(readingUnleash)
+  const schema = { querystring: foreignQuery }
+
+  app.route({
+    method: 'GET',
+    url: '/all',
+    config,
+    schema,
+    exposeHeadRoute: false,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      reportOmitted(reply, scope, await cache.of(scope))
+      return followTranslation(request, reply, { cache, frameSince: serverFrameSince }, parts)
+    },
+  })
+
+  app.route({
+    method: 'GET',
+    url: '/sdk/latest-all',
+    config,
+    schema,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      const all = await cache.of(scope)
+      reply.header('etag', all.etag).header('cache-control', revalidated)
+      reportOmitted(reply, scope, all)
+      if (knows(request, all.etag)) return reply.code(304).send()
+      const name = `launchdarkly ${scope.namespace} ${all.environment}`
+      return documents.send(request, reply, { name, version: all.state, parts: () => documentParts(all) })
+    },
+  })
+
+  transferRoutes(app, parts, reportOmitted)
+
+  // The SDK for PHP keeps nothing between requests of a page, and fetches each flag that it evaluates, or all of them.
+  app.route({
+    method: 'GET',
+    url: '/sdk/flags',
+    config,
+    schema,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      const all = await cache.of(scope)
+      reportOmitted(reply, scope, all)
+      const name = `launchdarkly flags ${scope.namespace} ${all.environment}`
+      return documents.send(request, reply, { name, version: all.state, parts: () => flagParts(all) })
+    },
+  })
+
+  for (const kind of ['flags', 'segments'] as const) {
+    app.route<{ Params: { '*': string } }>({
+      method: 'GET',
+      url: `/sdk/${kind}/*`,
+      config,
+      schema,
+      async handler(request, reply) {
+        const name = request.params['*']
+        const all = await cache.of(scopeOfRequest(request))
+        const text =
+          kind === 'flags'
+            ? all.items.get(name)?.text
+            : [...all.items.values()].find(({ segments }) => segments.has(name))?.segments.get(name)
+        if (text !== undefined) return sendJson(reply, versioned(text, versionOf(all)))
+        const reason = all.missing.get(name)
+        throw new FlagsError('FLAG_NOT_FOUND', `There is no "${name}" in ${kind}${reason ? `: ${reason}` : ''}.`)
+      },
+    })
+  }
+}
+
+const config = sdkConfig(readingUnleash)
+/** `basis` is the state that the SDK has. */
+const schema = { querystring: foreignQuery.extend({ basis: z.string().optional() }) }
+
+/** Adds the routes of the newer protocol (FDv2) for LaunchDarkly's server SDKs. */
+function transferRoutes(app: App, parts: FollowParts & PolledParts, reportOmitted: ReportOmitted): void {
+  const { documents } = parts
+  const cache = parts.translations.launchdarkly
+
+  app.route({
+    method: 'GET',
+    url: '/sdk/poll',
+    config,
+    schema,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      const all = await cache.of(scope)
+      reportOmitted(reply, scope, all)
+      const basis = request.query.basis === all.state ? all.state : undefined
+      const name = `launchdarkly transfer ${basis !== undefined} ${scope.namespace} ${all.environment}`
+      const parts = () => transferParts(transferEvents(all, basis))
+      return documents.send(request, reply, { name, version: all.state, parts })
+    },
+  })
+
+  app.route({
+    method: 'GET',
+    url: '/sdk/stream',
+    config,
+    schema,
+    exposeHeadRoute: false,
+    async handler(request, reply) {
+      const scope = scopeOfRequest(request)
+      reportOmitted(reply, scope, await cache.of(scope))
+      const next = async (sent: string) => transferUpdate(await cache.of(scope), sent, request.query.basis)
+      return followState(request, reply, next, parts)
+    },
+  })
+}

@@ -1,0 +1,45 @@
+import type { InputFault } from '../../base/errors.ts'
+
+/** A request to the API of a node. */
+export interface AgentRequest {
+  readonly method: 'GET' | 'POST' | 'PATCH'
+  /** Path below `/api/v1`. */
+  readonly path: string
+  readonly query?: Readonly<Record<string, string | undefined>>
+  /** Sent as JSON. */
+  readonly body?: unknown
+  /** The version that must still be current. */
+  readonly ifMatch?: string
+}
+
+/** The API of a node with the key of the agent's user, so that roles, limits and the audit log apply. */
+export interface AgentApi {
+  /** URL of the node, for links to its page. */
+  readonly url: string
+  /** Returns the response, with the header `Flags-Warning` as `warning`. Throws ApiRefusal. */
+  request(request: AgentRequest): Promise<Record<string, unknown>>
+}
+
+/** The response to a rejected request. It names each fault by its path. */
+interface Problem {
+  readonly detail: string
+  readonly status?: number
+  readonly code?: string | undefined
+  readonly errors?: readonly InputFault[]
+}
+
+/** A node rejected a request. */
+export class ApiRefusal extends Error {
+  readonly problem: Problem
+
+  constructor(problem: Problem) {
+    super('The node rejected the request.')
+    this.problem = problem
+  }
+}
+
+/** Returns the path of a flag in the API. Throws ApiRefusal for `.` and `..`, which would name another path. */
+export function flagPath(flag: string): string {
+  if (!/^\.\.?$/.test(flag)) return `/flags/${encodeURIComponent(flag)}`
+  throw new ApiRefusal({ status: 404, code: 'FLAG_NOT_FOUND', detail: `There is no flag "${flag}".` })
+}

@@ -1,0 +1,144 @@
+import {
+  createRequestStateCodec,
+  type InputRequiredResult,
+  inputRequired,
+  inputResponse,
+  type ServerContext,
+} from '@modelcontextprotocol/server'
+import { z } from 'zod'
+import { printable } from '../../base/printable.ts'
+import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { type AgentApi, type AgentRequest, ApiRefusal, flagPath } from './api.ts'
+
+/** A prepared request, which the node receives only after the user has seen it. */
+export interface PlannedWrite {
+  /** Key of the flag. The user enters it to confirm. */
+  readonly flag: string
+  /** The effect, such as `Change new-checkout in staging`. */
+  readonly effect: string
+  /** Contains the version that the user saw, so that the node writes exactly this change. */
+  readonly request: AgentRequest
+  /** The same change as a command, for users whose client cannot ask. */
+  readonly command: string
+}
+
+/** Maximum characters of a change in a question. Users do not read longer ones. */
+const shownCharactersMax = 4_000
+const question = 'confirm'
+
+/** Signs planned writes, so that the node that receives the answer can be another one than the node that asked. */
+export interface PlannedWrites {
+  sign(planned: PlannedWrite, context: ServerContext): Promise<string>
+  /** Throws for a text that no node of the mesh has signed for this caller in the last ten minutes. */
+  verify(state: string, context: ServerContext): Promise<PlannedWrite>
+}
+
+/** The first key signs, all verify. `caller` is the only one who can use the signed texts. */
+export function createPlannedWrites(keys: readonly Uint8Array[], caller: string): PlannedWrites {
+  const codecs = keys.map((key) => createRequestStateCodec<PlannedWrite>({ key, bind: () => caller }))
+  return {
+    sign: (planned, context) => (codecs[0] as (typeof codecs)[number]).mint(planned, context),
+    verify: (state, context) => Promise.any(codecs.map((codec) => codec.verify(state, context))),
+  }
+}
+
+/** Returns the reason why the user cannot confirm the change in this client, if there is one. */
+export function whyUnasked({ request }: PlannedWrite, canAsk: boolean): string | undefined {
+  if (!canAsk) return 'This client cannot ask the user for a confirmation.'
+  const { length } = JSON.stringify(request.body)
+  return length > shownCharactersMax ? 'The change is too long for a confirmation.' : undefined
+}
+
+/** Asks the user to confirm a change. `state` is the signed change. */
+export async function ask(planned: PlannedWrite, state: string, api: AgentApi): Promise<InputRequiredResult> {
+  const { flag, effect, request } = planned
+  const { reason } = request.query ?? {}
+  const warnings = await warningsOf(planned, api)
+  const lines = [
+    `${effect}?`,
+    JSON.stringify(request.body),
+    ...warnings.map(({ path, message }) => `Warning: ${path} ${message}`),
+    ...(reason === undefined ? [] : [`Reason: ${reason}`]),
+    ...(request.method === 'PATCH'
+      ? [await inherited(planned, api), await affected(planned, api)].filter(Boolean)
+      : []),
+    `Enter ${flag} to confirm.`,
+  ]
+  const message = lines.map(printable).join('\n')
+  const requestedSchema = z.object({ flag: z.string().meta({ title: 'Key of the flag' }) })
+  return inputRequired({
+    inputRequests: { [question]: inputRequired.elicit({ message, requestedSchema }) },
+    requestState: state,
+  })
+}
+
+interface Warning {
+  readonly path: string
+  readonly message: string
+}
+
+/** Validates a change without storing it. Throws ApiRefusal, so that users see only valid changes. */
+export async function warningsOf({ flag, request }: PlannedWrite, api: AgentApi): Promise<readonly Warning[]> {
+  const { method, body, query = {} } = request
+  const { namespace, environment } = query
+  const draft = method === 'PATCH' ? { key: flag, patch: patchIn(environment, body) } : { flag: body }
+  const path = '/whatif'
+  const answer = await api.request({ method: 'POST', path, query: { namespace }, body: { ...draft, contexts: [] } })
+  return (answer.warnings ?? []) as readonly Warning[]
+}
+
+/** Properties that never affect an evaluation. */
+const about: ReadonlySet<string> = new Set(['name', 'description', 'tags', 'owner', 'lifecycle', 'expectedUntil'])
+
+/** Returns the other environments that a change of `default` affects, or ''. Production is often one of them. */
+async function inherited({ flag, request }: PlannedWrite, api: AgentApi): Promise<string> {
+  const { namespace, environment = defaultEnvironment } = request.query ?? {}
+  if (environment !== defaultEnvironment) return ''
+  const parts = Object.keys(request.body as object).filter((part) => part !== 'environments' && !about.has(part))
+  const { environments: own = {} } = (await api.request({
+    method: 'GET',
+    path: flagPath(flag),
+    query: { namespace },
+  })) as Pick<Flag, 'environments'>
+  const names = await environmentsOf(api, namespace)
+  const inherits = (name: string) =>
+    parts.some((part) => !Object.hasOwn(own[name] ?? {}, part === 'rolloutPercentage' ? 'fallthrough' : part))
+  const found = names.filter((name) => name !== defaultEnvironment && inherits(name))
+  return found.length === 0 ? '' : `Also changes ${found.join(', ')}.`
+}
+
+/** Returns the environments of a namespace. Nodes of 0.3.0 and earlier have no list. */
+async function environmentsOf(api: AgentApi, namespace: string | undefined): Promise<readonly string[]> {
+  try {
+    const { environments } = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
+    return (environments as readonly { readonly name: string }[]).map(({ name }) => name)
+  } catch (error) {
+    if (error instanceof ApiRefusal) return []
+    throw error
+  }
+}
+
+/** Returns the evaluations that the change can affect. Other environments inherit the settings of `default`. */
+async function affected({ flag, request }: PlannedWrite, api: AgentApi): Promise<string> {
+  const { namespace, environment } = request.query ?? {}
+  const query = { namespace, environment: environment === 'default' ? undefined : environment }
+  const { evaluations, clients } = await api.request({ method: 'GET', path: `${flagPath(flag)}/usage`, query })
+  const names = Array.isArray(clients) && clients.length > 0 ? ` by ${clients.map(String).join(', ')}` : ''
+  return `Affected: clients evaluated the flag ${evaluations} times in the last 7 days${names}.`
+}
+
+/** False if a client repeats the request without the answer of the user. Servers then ask again. */
+export function isAnswered(responses: Record<string, unknown> | undefined): boolean {
+  return inputResponse(responses, question).kind !== 'missing'
+}
+
+/** Returns why the user did not confirm the change, or undefined if they did. Every answer is final. */
+export function refusalIn(responses: Record<string, unknown> | undefined, { flag }: PlannedWrite): string | undefined {
+  const response = inputResponse(responses, question)
+  if (response.kind !== 'elicit' || response.action !== 'accept') return 'The user declined this change.'
+  const entered = response.content?.flag
+  return typeof entered === 'string' && entered.trim() === flag
+    ? undefined
+    : `The user did not confirm this change with the key ${flag}.`
+}

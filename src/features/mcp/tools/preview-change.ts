@@ -1,0 +1,24 @@
+import { z } from 'zod'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { environment, key, namespace, patch, readingTool } from '../tool.ts'
+
+interface Preview {
+  readonly context: object
+  readonly before: object | null
+  readonly after: object
+  readonly changes: boolean
+}
+
+export const previewChange = readingTool({
+  name: 'preview_change',
+  title: 'Preview a change',
+  description: 'Validates a change and returns its warnings and the contexts that would get another value.',
+  input: z.strictObject({ key, patch, contexts: z.array(z.looseObject({})).optional(), namespace, environment }),
+  list: 'results',
+  async read({ key, patch, contexts = [], ...query }, api) {
+    const body = { key, patch: patchIn(query.environment, patch), contexts }
+    const answer = await api.request({ method: 'POST', path: '/whatif', query, body })
+    const results = (answer.results as Preview[]).filter(({ changes }) => changes)
+    return { ...answer, contexts: contexts.length, results }
+  },
+})

@@ -1,0 +1,43 @@
+import { z } from 'zod'
+import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag, Guard } from '../../../evaluation/model/model.ts'
+import { fallthroughPatch, mainVariation, percentageServe } from '../../../evaluation/model/values/percentage.ts'
+import { ApiRefusal, flagPath } from '../api.ts'
+import { environment, key, namespace, reason, writingTool } from '../tool.ts'
+import { plannedChange } from './change-flag.ts'
+
+// A constant, because the linter rejects object literals with a property `then`.
+const action = 'then'
+
+export const startRollout = writingTool({
+  name: 'start_rollout',
+  title: 'Roll out a flag',
+  description:
+    'Enables a flag for a percentage of the users without a matching rule. Turns it off if guardEvent becomes more frequent for them.',
+  input: z.strictObject({
+    key,
+    percentage: z.number().min(0).max(100).multipleOf(0.01),
+    guardEvent: z.string().optional().describe('An event that programs report with POST /track, such as error'),
+    variation: z.string().optional().describe('Default: on'),
+    namespace,
+    environment,
+    reason,
+  }),
+  async plan({ key, percentage, guardEvent, variation, ...query }, api) {
+    const found = await api.request({ method: 'GET', path: flagPath(key), query: { namespace: query.namespace } })
+    const flag = found as unknown as Flag
+    const { enabled, targeting } = settingsIn(flag, query.environment ?? 'default')
+    const main = variation ?? mainVariation(flag) ?? 'on'
+    const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, main)
+    if (typeof serve === 'string' || !('rollout' in serve)) throw new ApiRefusal({ detail: `variation ${serve}.` })
+    const { weights, guards = [] } = serve.rollout
+    const against = weights.find((weight) => weight.variation !== main)?.variation ?? ''
+    const added: readonly Guard[] = guardEvent === undefined ? [] : [{ event: guardEvent, against, [action]: 'off' }]
+    const all = [...guards.filter(({ event }) => event !== guardEvent), ...added]
+    const fallthrough = fallthroughPatch({ rollout: { ...serve.rollout, ...(all.length > 0 && { guards: all }) } })
+    const patch = { ...(!enabled && { enabled: true }), fallthrough }
+    const stop = guardEvent === undefined ? '' : `, until "${guardEvent}" becomes more frequent,`
+    const effect = `Serve ${main} of ${key} to ${percentage} % of users${stop}`
+    return plannedChange({ key, effect, patch, version: flag.version, query })
+  },
+})

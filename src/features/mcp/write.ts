@@ -1,0 +1,124 @@
+import {
+  type CallToolResult,
+  CLIENT_CAPABILITIES_META_KEY,
+  CLIENT_INFO_META_KEY,
+  type ClientCapabilities,
+  type Implementation,
+  type InputRequiredResult,
+  type McpServer,
+  type ServerContext,
+} from '@modelcontextprotocol/server'
+import { reasonCharactersMax } from '../../base/limits.ts'
+import { describeSettings } from '../../evaluation/compile/explain/settings-text.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { failed, succeeded } from './answer.ts'
+import { type AgentApi, ApiRefusal } from './api.ts'
+import {
+  ask,
+  isAnswered,
+  type PlannedWrite,
+  type PlannedWrites,
+  refusalIn,
+  warningsOf,
+  whyUnasked,
+} from './confirmation.ts'
+import type { WritingTool } from './tool.ts'
+
+interface Call {
+  readonly api: AgentApi
+  readonly writes: PlannedWrites
+  readonly server: McpServer
+  readonly context: ServerContext
+}
+
+/**
+ * Prepares a change, asks the user, and writes it after their confirmation. Keys that are restricted to environments
+ * need none, and the node rejects those without the role `write`. Throws ApiRefusal.
+ */
+export async function runWritingTool(tool: WritingTool, input: object, call: Call): Promise<ToolResult> {
+  const { api, writes, server, context } = call
+  const confirmed = context.mcpReq.requestState<PlannedWrite>()
+  if (confirmed) {
+    const { inputResponses } = context.mcpReq
+    if (!isAnswered(inputResponses)) return ask(confirmed, await writes.sign(confirmed, context), api)
+    const refusal = refusalIn(inputResponses, confirmed)
+    return refusal === undefined
+      ? written(confirmed, api)
+      : failed({ detail: `${refusal} Nothing was changed. Do not repeat the call. Ask the user how to continue.` })
+  }
+  const client = clientOf(server, context)
+  const { role, environments } = await api.request({ method: 'GET', path: '/whoami' })
+  const mayWrite = role === 'write' || role === 'admin'
+  const planned = signedBy(client.name, await tool.plan(withEnvironment(tool, input, environments), api))
+  if (environments || !mayWrite) return written(planned, api)
+  const obstacle = whyUnasked(planned, client.canAsk)
+  if (obstacle === undefined) return ask(planned, await writes.sign(planned, context), api)
+  await warningsOf(planned, api)
+  const detail = `${obstacle} Nothing was changed. Ask the user to run the command or to use the page.`
+  return failed({ detail, command: planned.command, page: pageOf(planned, api) })
+}
+
+type ToolResult = CallToolResult | InputRequiredResult
+
+/** Adds the environment of a key that can change only one. */
+function withEnvironment(tool: WritingTool, input: object, environments: unknown): never {
+  const isOnly = Array.isArray(environments) && environments.length === 1 && 'environment' in tool.input.shape
+  return { ...(isOnly && { environment: environments[0] }), ...input } as never
+}
+
+interface Client {
+  readonly name: string | undefined
+  /** True if the client can show a form to the user. */
+  readonly canAsk: boolean
+}
+
+/** The description of a client in each request of protocol 2026-07-28. */
+interface Envelope {
+  readonly [CLIENT_CAPABILITIES_META_KEY]?: ClientCapabilities
+  readonly [CLIENT_INFO_META_KEY]?: Implementation
+}
+
+/** Older clients describe themselves once per connection. */
+function clientOf({ server }: McpServer, { mcpReq }: ServerContext): Client {
+  const envelope: Envelope = mcpReq.envelope ?? {}
+  const { elicitation } = envelope[CLIENT_CAPABILITIES_META_KEY] ?? server.getClientCapabilities() ?? {}
+  const name = (envelope[CLIENT_INFO_META_KEY] ?? server.getClientVersion())?.name
+  // Without modes, a client supports forms.
+  const canAsk = elicitation !== undefined && (elicitation.form !== undefined || elicitation.url === undefined)
+  return { name, canAsk }
+}
+
+/** Adds the client to the reason, because the audit log has only the name of the key. */
+function signedBy(client: string | undefined, planned: PlannedWrite): PlannedWrite {
+  const { query = {} } = planned.request
+  const author = client === undefined ? '' : `, by ${client.slice(0, 100)}`
+  const reason = `${query.reason ?? ''}`.slice(0, reasonCharactersMax - author.length) + author
+  return { ...planned, request: { ...planned.request, query: { ...query, reason } } }
+}
+
+/** Returns the URL of the page where the user can make the change. */
+function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }: AgentApi): string {
+  const { namespace = 'default', environment = 'default' } = query
+  const path = method === 'POST' ? '' : `/${encodeURIComponent(flag)}`
+  return `${url}/ui/flags${path}?${new URLSearchParams({ namespace, env: environment })}`
+}
+
+/** Sends a change to the node, and returns its effect. Proposes it if other people must approve it. */
+async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
+  try {
+    const flag = (await api.request(request)) as unknown as Flag & { readonly warnings?: readonly object[] }
+    const { key, version, enabled, switchSchedule, fallthrough, warnings } = flag
+    const { environment } = request.query ?? {}
+    const state = describeSettings({ enabled, switchSchedule, targeting: flag }, Date.now())
+    const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
+    const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
+    const next = events && `Check that programs report ${events} with POST /track. The guard needs these events.`
+    return succeeded({ key, environment, state, guards, version, warnings, next })
+  } catch (error) {
+    if (!(error instanceof ApiRefusal && error.problem.code === 'APPROVAL_REQUIRED')) throw error
+    const { id, url, required } = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
+    const detail =
+      'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'
+    return succeeded({ detail, proposal: id, url, approvalsNeeded: required })
+  }
+}

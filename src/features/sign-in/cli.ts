@@ -1,0 +1,132 @@
+import { type Command, Option } from 'commander'
+import { roles } from '../../base/roles.ts'
+import { CommandError, RefusedError } from '../../cli/command-error.ts'
+import { roleText } from '../../cli/commands/access/keys.ts'
+import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { confirmed } from '../../cli/input/confirm.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import { UsageError } from '../../config/option-parser.ts'
+
+interface Grant {
+  readonly id: string
+  readonly claim: string
+  readonly value: string
+  readonly issuer?: string
+  readonly role: string
+  readonly reviewed?: boolean
+  readonly namespaces?: readonly string[]
+  readonly environments?: readonly string[]
+  readonly createdBy: string
+  /** True if the caller is no administrator without it. */
+  readonly own?: true
+}
+
+interface Grants {
+  readonly grants: readonly Grant[]
+}
+
+interface AllowOptions {
+  readonly role: string
+  readonly namespace?: readonly string[]
+  readonly environment?: readonly string[]
+  readonly issuer?: string
+  readonly reviewed?: boolean
+  readonly reason?: string
+}
+
+/** `people allow`, `people list`, `people remove` and `people end`. */
+export function addPeopleCommands(program: Command, start: Start): void {
+  const people = program.command('people').description('rights of people who sign in, and of CI jobs')
+
+  const allow = people
+    .command('allow')
+    .description('give a role to everyone whose claim has a value')
+    .argument('<claim=value>', 'such as groups=platform or email=*@example.org; * stands for any characters')
+    .addOption(new Option('--role <role>', 'what they may do').choices(roles).makeOptionMandatory())
+    .option('--namespace <names...>', 'the only namespaces')
+    .option('--environment <names...>', 'the only environments')
+    .option('--issuer <url>', 'for CI jobs: the issuer of their tokens')
+    .option('--reviewed', 'for CI jobs: their changes need no approval, because pull requests are the review')
+    .addOption(reasonOption())
+  talking(allow).action(
+    start(async ({ api, print }, text: string, options: AllowOptions) => {
+      const { role, namespace, environment, issuer, reviewed, reason } = options
+      const [, claim, value] = /^([^=]+)=(.+)$/.exec(text) ?? []
+      if (!claim || !value) throw new UsageError(`${text} is not CLAIM=VALUE, such as groups=platform.`)
+      const grant = { claim, value, issuer, role, reviewed, namespaces: namespace, environments: environment }
+      const request = { method: 'POST', path: '/grants', query: { reason }, body: JSON.stringify(grant) } as const
+      const made = (await api.request(request)) as Grant
+      await print(made, () => `Everyone with ${made.claim}=${made.value} has the role ${role}.\n`)
+    }),
+  )
+
+  talking(people.command('list', { isDefault: true }).description('list the rights')).action(
+    start(async ({ api, print }) => {
+      const answer = await api.request({ method: 'GET', path: '/grants' })
+      await print(answer, () => tableOf((answer as Grants).grants))
+    }),
+  )
+
+  const remove = people
+    .command('remove')
+    .description('take rights back; ends the sessions that need them')
+    .argument('<id>', 'as people list shows it')
+    .option('--yes', 'skip the confirmation for your own access')
+  talking(remove).action(
+    start(async ({ api, print, terminal }, id: string, { yes }: { readonly yes?: boolean }) => {
+      const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as Grants
+      if (grants.some((grant) => grant.id === id && grant.own))
+        await confirmed('You are no administrator without these rights. Remove them?', terminal, yes)
+      await api.request({ method: 'DELETE', path: pathOf('grants', id) })
+      await print({ removed: id }, () => `Removed ${id}.\n`)
+    }),
+  )
+
+  const end = people
+    .command('end')
+    .description('end all sessions of a person, who must then enter their password again')
+    .argument('<name>', 'name or id, as the history shows it')
+    .addOption(reasonOption())
+  talking(end).action(
+    start(async ({ api, print }, name: string, { reason }: { readonly reason?: string }) => {
+      await api.request({ method: 'DELETE', path: pathOf('sessions', name), query: { reason } })
+      await checkKnown(api, name)
+      await print({ ended: name }, () => `Ended the sessions of ${name}.\n`)
+    }),
+  )
+}
+
+/** Throws CommandError if no person with this name or id has signed in. Older nodes do not know it. */
+async function checkKnown(api: ApiClient, who: string): Promise<void> {
+  const answer = await api.request({ method: 'GET', path: '/sessions' }).catch((error: unknown) => {
+    if (error instanceof RefusedError && error.status === 404) return undefined
+    throw error
+  })
+  if (answer === undefined) return
+  const { people } = answer as { readonly people: readonly { readonly id: string; readonly name: string }[] }
+  const isNamed = (text: string) => text.toLowerCase() === who.toLowerCase()
+  if (people.some(({ id, name }) => isNamed(id) || isNamed(name))) return
+  const names = [...new Set(people.map(({ name }) => name))]
+  const known =
+    names.length === 0 ? 'No person has signed in' : `Those who have: ${names.slice(0, namesMax).join(', ')}`
+  throw new CommandError(`No person named ${who} has signed in during the last 90 days, so no session ended. ${known}.`)
+}
+
+/** Maximum names in an error. */
+const namesMax = 20
+
+function tableOf(grants: readonly Grant[]): string {
+  return formatTable([
+    ['ID', 'CLAIM', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'ISSUER', 'BY'],
+    ...grants.map(({ id, claim, value, namespaces, environments, issuer = 'sign-in', createdBy, ...rights }) => [
+      id,
+      `${claim}=${value}`,
+      roleText(rights),
+      namespaces?.join() ?? 'all',
+      environments?.join() ?? 'all',
+      issuer,
+      createdBy,
+    ]),
+  ])
+}

@@ -1,0 +1,59 @@
+import { endedRegisterKey, isLogKey, parseEndedKey, parseLogKey } from '../../base/register-keys.ts'
+import { writtenAtMs } from '../../catalog/audit-log/log-entry.ts'
+import type { RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+
+/**
+ * Ended sessions of people. Each has a register without a value. All nodes keep such a tombstone for 30 days, which is
+ * longer than a session can last, independent of the size of the audit log. Version 0.3.0 and earlier ended sessions
+ * only with an entry in the audit log.
+ */
+export interface EndedSessions {
+  /** `who` is the name or id of a person, or the id of one session. */
+  end(who: string, options: WriteOptions): Promise<void>
+  /** Returns the wall clock at which sessions were last ended, or 0. */
+  endedMs(who: string): number
+  /** Takes changed registers. Returns true if one of them ends a session. */
+  onChanged(keys: readonly string[]): boolean
+}
+
+export function createEndedSessions({ collection, writes, log }: RegisterTableParts): EndedSessions {
+  const ended = new Map<string, number>()
+
+  return {
+    async end(who, { actor, reason, requestId, ack }) {
+      const resource = { namespace: '', kind: 'session', key: keyOf(who), registers: ['session'] } as const
+      const change = { change: 'deleted', before: null, after: null, actor, reason, requestId } as const
+      const registers = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
+      const { spread } = await writes.write(registers, ack)
+      await spread
+    },
+
+    endedMs: (who) => ended.get(keyOf(who)) ?? 0,
+
+    onChanged(changed) {
+      let isChanged = false
+      for (const registerKey of changed) {
+        const who = endedIn(registerKey)
+        // The log can forget an entry early under load. The session stays ended.
+        const record = who === undefined ? undefined : collection.get(registerKey)
+        if (who === undefined || !record) continue
+        ended.set(who, Math.max(ended.get(who) ?? 0, writtenAtMs(record)))
+        isChanged = true
+      }
+      return isChanged
+    },
+  }
+}
+
+/** Returns whose sessions a register ends. */
+function endedIn(registerKey: string): string | undefined {
+  if (!isLogKey(registerKey)) return parseEndedKey(registerKey)
+  const { kind, key } = parseLogKey(registerKey)
+  return kind === 'session' ? key : undefined
+}
+
+/** Returns the text as the key of an audit log entry. Register keys use `|` as separator. */
+function keyOf(who: string): string {
+  return who.toLowerCase().replaceAll('|', '%7c')
+}

@@ -1,0 +1,182 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { confinedToMax, keyNameCharactersMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { roles } from '../../base/roles.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { administeringAll } from '../../http/access/access.ts'
+import { personIn } from '../../http/access/credentials.ts'
+import { addWarning } from '../../http/add-warning.ts'
+import { invalid, missing } from '../../http/openapi/operation.ts'
+import { unusedNames } from '../../http/routes/access/unused-names.ts'
+import { ackFields, key, line, reason } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { authorOptions } from '../../http/writes/writing.ts'
+import type { NewGrant } from './grants.ts'
+import { isSameIssuer } from './same-issuer.ts'
+
+const confinedTo = z.array(key).min(1).max(confinedToMax).optional()
+
+const newGrantBody = z.strictObject({
+  claim: line.describe('What the identity provider states, such as groups, email or realm_access.roles'),
+  value: line.describe('The value that people need; * stands for any characters'),
+  issuer: z.url().max(keyNameCharactersMax).optional().describe('For CI jobs: the issuer of their tokens'),
+  role: z.enum(roles),
+  reviewed: z.literal(true).optional().describe('For CI jobs: changes of protected environments need no approval'),
+  namespaces: confinedTo.describe('The only namespaces; all when left out'),
+  environments: confinedTo.describe('The only environments; all when left out'),
+})
+const grantsQuery = z.strictObject({ ...ackFields, reason })
+
+const grant = () => newGrantBody.extend({ id: z.string(), createdAt: z.string(), createdBy: z.string() })
+const listedGrant = () =>
+  grant().extend({ own: z.literal(true).optional().describe('True if the caller is no administrator without it') })
+const grants = () => z.object({ grants: z.array(listedGrant()) })
+
+const people = z.object({
+  people: z.array(
+    z.object({
+      id: z.string(),
+      name: z.string(),
+      lastUsedAt: z.iso.datetime(),
+      role: z.enum(roles).optional().describe('Absent if the access was removed'),
+      grant: z.string().optional().describe('The id of the grant with this role'),
+    }),
+  ),
+})
+
+export type GrantsParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'>
+
+/** Adds `/grants`, the rights of people and CI jobs, and `/sessions`, which lists people and ends their sessions. */
+export function grantRoutes(app: App, parts: GrantsParts): void {
+  const { catalog, settings } = parts
+  const { jobTokens } = settings
+  sessionRoutes(app, parts)
+
+  app.route({
+    method: 'GET',
+    url: '/grants',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'People', summary: 'List the rights of people', answers: { 200: grants } },
+    },
+    handler: ({ caller }) => ({
+      grants: catalog.grants.list().map((one) => {
+        const { claims, issuer } = caller?.session ?? {}
+        const isOwn = claims && catalog.grants.rightsOf(claims, issuer, one.id)?.role !== 'admin'
+        return isOwn ? { ...one, own: true } : one
+      }),
+    }),
+  })
+
+  app.route({
+    method: 'POST',
+    url: '/grants',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'People',
+        summary: 'Give rights to people or CI jobs',
+        example: { claim: 'groups', value: 'shop', role: 'write', namespaces: ['shop'] },
+        refusals: invalid,
+        answers: { 201: grant },
+      },
+    },
+    schema: { querystring: grantsQuery, body: newGrantBody },
+    async handler(request, reply) {
+      checkLasting(request)
+      checkIssuer(request.body.issuer, jobTokens?.issuers)
+      checkReviewed(request.body)
+      const made = await catalog.grants.create(request.body, authorOptions(request, request.query))
+      const warnings = grantWarnings(catalog.ruleset, made, settings.signIn !== undefined)
+      addWarning(reply, ...warnings)
+      return reply.code(201).send(made)
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/grants/:id',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'People', summary: 'Take rights back', refusals: missing, answers: { 204: null } },
+    },
+    schema: { params: z.object({ id: z.string() }), querystring: grantsQuery },
+    async handler(request, reply) {
+      await catalog.grants.remove(request.params.id, authorOptions(request, request.query))
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Returns why a grant does not give the expected access: a typo, or a node without sign-in. */
+function grantWarnings(ruleset: Catalog['ruleset'], grant: NewGrant, hasSignIn: boolean): readonly string[] {
+  const { namespaces, environments } = unusedNames(ruleset, grant)
+  return [
+    ...(grant.issuer === undefined && !hasSignIn
+      ? ['people cannot sign in at this node: set FLAGS_SIGN_IN_ISSUER']
+      : []),
+    ...namespaces.map((name) => `the namespace ${encodeURI(name)} has no flags: check the spelling`),
+    ...environments.map((name) => `no flag has the environment ${encodeURI(name)}: check the spelling`),
+  ]
+}
+
+function sessionRoutes(app: App, { catalog, keyUses }: GrantsParts): void {
+  app.route({
+    method: 'GET',
+    url: '/sessions',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'People', summary: 'List the people of the last 90 days', answers: { 200: () => people } },
+    },
+    handler() {
+      const grants = new Map(catalog.grants.list().map((one) => [one.id, one]))
+      const found = keyUses.all(nodeTime.wallMs()).flatMap(([use, usedMs]) => {
+        const person = personIn(use)
+        if (!person) return []
+        const { grant, ...who } = person
+        const role = grants.get(grant)?.role
+        return { ...who, lastUsedAt: new Date(usedMs).toISOString(), ...(role && { role, grant }) }
+      })
+      // A person whose access has changed has several uses.
+      const oldestFirst = found.sort((a, b) => a.lastUsedAt.localeCompare(b.lastUsedAt))
+      return { people: [...new Map(oldestFirst.map((one) => [`${one.id} ${one.name}`, one])).values()].reverse() }
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/sessions/:who',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'People', summary: 'End all sessions of a person', answers: { 204: null } },
+    },
+    schema: { params: z.object({ who: line }), querystring: grantsQuery },
+    async handler(request, reply) {
+      await catalog.sessions.end(request.params.who, authorOptions(request, request.query))
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Throws FORBIDDEN for a key that expires, because the grant would outlive it. */
+function checkLasting({ caller }: FastifyRequest): void {
+  if (caller?.expiresAt === undefined) return
+  throw new FlagsError('FORBIDDEN', 'Your key expires, and a grant does not. Use a key without an expiry.')
+}
+
+/** Throws INVALID for people, who can approve the changes of each other. */
+function checkReviewed({ reviewed, issuer }: NewGrant): void {
+  if (!reviewed || issuer !== undefined) return
+  const faults = [{ path: 'reviewed', message: 'is only for CI jobs, which have an issuer' }]
+  throw new FlagsError('INVALID', 'Changes of people need approval.', { faults })
+}
+
+/** Throws INVALID for an issuer that the operator does not trust. Its grant would have no effect. */
+function checkIssuer(issuer: string | undefined, trusted: readonly string[] = []): void {
+  if (issuer === undefined || trusted.some((one) => isSameIssuer(one, issuer))) return
+  const faults = [{ path: 'issuer', message: `must be one of --job-issuers: ${trusted.join(', ') || 'none is set'}` }]
+  throw new FlagsError('INVALID', 'This node does not trust the issuer.', { faults })
+}

@@ -1,0 +1,238 @@
+import { createHash, randomBytes } from 'node:crypto'
+import type { Logger } from 'pino'
+import { FlagsError } from '../../base/errors.ts'
+import { isObject } from '../../base/is-object.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import type { Role } from '../../base/roles.ts'
+import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { Seals } from '../../http/access/seals.ts'
+import type { SignInSettings } from '../../http/transport/limits.ts'
+import { describeClaims, nameOf, valuesOf } from './identity.ts'
+import { type Identity, type Provider, provenSecondsMax, Refusal } from './provider.ts'
+import { digestOf, type Session, type Sessions } from './sessions.ts'
+import type { VerifyToken } from './token-verifier.ts'
+
+/** A session for the client. */
+export interface SignedIn {
+  /** Use it as API key. */
+  readonly token: string
+  readonly expiresInSeconds: number
+  /** Continues the session. Absent if the person must sign in again. */
+  readonly renewal?: string
+  readonly name: string
+  readonly role: Role
+}
+
+export interface StartedDevice {
+  readonly userCode: string
+  readonly url: string
+  readonly completeUrl?: string | undefined
+  readonly ticket: string
+  readonly intervalSeconds: number
+  readonly expiresInSeconds: number
+}
+
+/** The person has not confirmed the code yet. */
+export interface PendingDevice {
+  readonly pending: true
+  /** The client must ask less often from now on. */
+  readonly slowDown?: true
+}
+
+export interface SignInParts {
+  readonly catalog: Pick<Catalog, 'grants' | 'sessions'>
+  readonly settings: SignInSettings
+  readonly provider: Provider
+  readonly sessions: Sessions
+  readonly seals: Seals
+  readonly verify: VerifyToken
+  readonly logger: Logger
+}
+
+interface State {
+  readonly verifier: string
+  readonly nonce: string
+  readonly hash: string
+  readonly untilMs: number
+}
+
+interface Renewal {
+  readonly refreshToken: string
+  readonly subject: string
+  readonly session: Session
+  /** Wall clock of the last answer of the provider. */
+  readonly answeredMs: number
+}
+
+const hourMs = 3_600_000
+/** Duration of a session. A person whose account was disabled keeps the access for at most this long. */
+const sessionMs = hourMs
+/** Milliseconds for which sessions continue without the provider. */
+const withoutProviderMs = 12 * hourMs
+const signInMs = 10 * 60_000
+
+/**
+ * Signs people in at an identity provider. Stores nothing: the client holds all state in encrypted texts, so a person
+ * can begin at one node and finish at another.
+ */
+export class SignIn {
+  readonly #parts: SignInParts
+  readonly #issuer: string
+
+  constructor(parts: SignInParts) {
+    this.#parts = parts
+    this.#issuer = parts.settings.issuer
+  }
+
+  /** `hash` is the SHA-256 of a secret that only the browser knows, as base64url. Returns the URL of the provider. */
+  begin(hash: string, prompt: 'none' | 'login' | undefined): Promise<string> {
+    const { seals, provider } = this.#parts
+    const [verifier, nonce] = [randomBytes(32).toString('base64url'), randomBytes(16).toString('base64url')]
+    const state = seals.seal('state', { verifier, nonce, hash, untilMs: nodeTime.wallMs() + signInMs } satisfies State)
+    return provider.urlFor({ verifier, nonce, state }, prompt)
+  }
+
+  /** `response` is the query of the URL to which the provider sent the browser. */
+  async finish(response: string, secret: string): Promise<SignedIn> {
+    const { seals, provider } = this.#parts
+    const state = new URLSearchParams(response).get('state') ?? ''
+    const held = seals.open('state', state) as State | undefined
+    if (
+      !held ||
+      held.untilMs < nodeTime.wallMs() ||
+      held.hash !== createHash('sha256').update(secret).digest('base64url')
+    )
+      throw new FlagsError('UNAUTHENTICATED', 'This sign-in is older than 10 minutes, or began in another tab.')
+    return this.#welcome(await provider.exchange(response, { ...held, state }).catch(refuse))
+  }
+
+  /** Continues a session. If the provider does not answer, the person keeps the access for up to 12 hours. */
+  async renew(text: string): Promise<SignedIn> {
+    const { seals, provider, sessions, logger } = this.#parts
+    const held = seals.open('renewal', text) as Renewal | undefined
+    const nowMs = nodeTime.wallMs()
+    if (!held || sessions.isEnded(held.session) || nowMs > held.session.provenMs + provenSecondsMax * 1_000)
+      throw new FlagsError('UNAUTHENTICATED', 'This session has ended. Sign in again.')
+    const { refreshToken, subject, session, answeredMs } = held
+    try {
+      const { claims, refreshToken: next = refreshToken } = await provider.refresh(refreshToken, subject)
+      const identity = claims && { claims, refreshToken: next }
+      const renewed = identity ? this.#sessionOf(identity, session) : { ...session, untilMs: nowMs + sessionMs }
+      return this.#signedIn(renewed, claims ?? {}, { refreshToken: next, subject, answeredMs: nodeTime.wallMs() })
+    } catch (error) {
+      if (!(error instanceof FlagsError) || error.code !== 'PROVIDER_UNAVAILABLE') return refuse(error)
+      const untilMs = Math.min(nowMs + sessionMs, answeredMs + withoutProviderMs)
+      if (untilMs <= nowMs) throw error
+      logger.warn({ person: session.id, reason: error.message }, 'session continues without the identity provider')
+      return this.#signedIn({ ...session, untilMs }, {}, { refreshToken, subject, answeredMs })
+    }
+  }
+
+  async startDevice(): Promise<StartedDevice> {
+    const { deviceCode, ...shown } = await this.#parts.provider.startDevice()
+    return { ...shown, ticket: this.#parts.seals.seal('device', { deviceCode }) }
+  }
+
+  async finishDevice(ticket: string): Promise<SignedIn | PendingDevice> {
+    const held = this.#parts.seals.open('device', ticket) as { readonly deviceCode: string } | undefined
+    if (!held) throw new FlagsError('UNAUTHENTICATED', 'No node of this mesh issued the ticket. Start again.')
+    try {
+      return this.#welcome(await this.#parts.provider.pollDevice(held.deviceCode))
+    } catch (error) {
+      const reason = error instanceof Refusal ? error.reason : ''
+      if (reason === 'slow_down') return { pending: true, slowDown: true }
+      return reason === 'authorization_pending' ? { pending: true } : refuse(error)
+    }
+  }
+
+  /**
+   * Takes a logout token of OpenID Connect Back-Channel Logout 1.0. Ends one session, or all sessions of a person.
+   * Throws MALFORMED for an invalid token, because providers expect the status 400.
+   */
+  async endByProvider(logoutToken: string, { ip, id }: { readonly ip: string; readonly id: string }): Promise<void> {
+    const { verify, settings, catalog } = this.#parts
+    const {
+      events,
+      nonce,
+      sid,
+      sub,
+      iat = 0,
+    } = await verify(logoutToken, this.#issuer, settings.client).catch((error) => {
+      const isInvalid = error instanceof FlagsError && error.code === 'UNAUTHENTICATED'
+      throw isInvalid ? new FlagsError('MALFORMED', error.message) : error
+    })
+    const isLogout = isObject(events) && isObject(events['http://schemas.openid.net/event/backchannel-logout'])
+    const person = sub && personPrefix + digestOf(this.#issuer, sub)
+    const who = typeof sid === 'string' ? `sid:${digestOf(this.#issuer, sid)}` : person
+    if (!isLogout || nonce !== undefined || !who) throw new FlagsError('MALFORMED', 'This is not a logout token.')
+    // A repeated token writes nothing.
+    if (catalog.sessions.endedMs(who) >= iat * 1_000) return
+    const actor = { id: 'provider', name: new URL(this.#issuer).host, from: ip }
+    await catalog.sessions.end(who, { actor, requestId: id })
+  }
+
+  #welcome(identity: Identity): SignedIn {
+    const { claims, refreshToken } = identity
+    const session = this.#sessionOf(identity)
+    const renewal = refreshToken && { refreshToken, subject: String(claims.sub), answeredMs: nodeTime.wallMs() }
+    const answer = this.#signedIn(session, claims, renewal || undefined)
+    this.#parts.logger.info({ person: session.id, name: session.name, role: answer.role }, 'signed in')
+    return answer
+  }
+
+  #sessionOf({ claims, refreshToken }: Identity, earlier?: Session): Session {
+    const { catalog, settings } = this.#parts
+    const nowMs = nodeTime.wallMs()
+    const statedMs = Number(claims.auth_time ?? claims.iat) * 1_000
+    const providerSession =
+      typeof claims.sid === 'string' ? `sid:${digestOf(this.#issuer, claims.sid)}` : earlier?.providerSession
+    return {
+      id: personPrefix + digestOf(this.#issuer, String(claims.sub)),
+      name: nameOf(claims),
+      claims: catalog.grants.claimsIn((claim) => valuesOf(claims, claim)),
+      provenMs: earlier?.provenMs ?? (statedMs <= nowMs ? statedMs : nowMs),
+      ...(providerSession && { providerSession }),
+      untilMs: nowMs + (refreshToken === undefined ? settings.hours * hourMs : sessionMs),
+    }
+  }
+
+  /** Throws FORBIDDEN if no grant matches, and UNAUTHENTICATED if an administrator ended the sessions of the person. */
+  #signedIn(made: Session, claims: Identity['claims'], renewal: Omit<Renewal, 'session'> | undefined): SignedIn {
+    const { sessions, seals } = this.#parts
+    const session = { ...made, untilMs: Math.min(made.untilMs, made.provenMs + provenSecondsMax * 1_000) }
+    if (sessions.isEnded(session))
+      throw new FlagsError('UNAUTHENTICATED', 'Your sessions were ended. Sign in again, with your password.')
+    const rights = sessions.rightsOf(session, nodeTime.wallMs())
+    if (!rights) {
+      const message = `${session.name} has no access yet. An administrator can grant it, with flags-mesh people allow. Claims: ${describeClaims(claims)}`
+      throw new FlagsError('FORBIDDEN', message)
+    }
+    return {
+      token: sessions.tokenOf(session),
+      expiresInSeconds: Math.round((session.untilMs - nodeTime.wallMs()) / 1_000),
+      ...(renewal && { renewal: seals.seal('renewal', { ...renewal, session } satisfies Renewal) }),
+      name: session.name,
+      role: rights.role,
+    }
+  }
+}
+
+/** Errors of OAuth that the person cannot resolve, because the client is not set up as the provider expects. */
+const setupFaults: ReadonlySet<string> = new Set([
+  'invalid_client',
+  'invalid_scope',
+  'unauthorized_client',
+  'unsupported_grant_type',
+  'unsupported_response_type',
+])
+
+/** Converts a refusal of the provider to an answer of this node. */
+function refuse(error: unknown): never {
+  if (!(error instanceof Refusal)) throw error
+  const { reason, message } = error
+  const text = setupFaults.has(reason)
+    ? `The identity provider refuses this mesh: ${message}. An administrator must correct the client at the provider, or the settings --sign-in-* of the nodes.`
+    : `The identity provider refused: ${message}. Sign in again.`
+  throw new FlagsError('UNAUTHENTICATED', text)
+}

@@ -1,0 +1,313 @@
+import type { InputFault } from '../../../base/errors.ts'
+import { murmur32 } from '../../../base/hash.ts'
+import { isObject } from '../../../base/is-object.ts'
+import { weightsOfParts } from '../../../evaluation/compile/foreign/parts.ts'
+import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'
+import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
+import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
+import { independent } from '../../../formats/independent-settings.ts'
+import { allOf, always } from '../../../formats/join-conditions.ts'
+import { readForeign, type Translated, type TranslatedDocument } from '../../../formats/read-foreign.ts'
+import { replaceComparisons } from '../../../formats/replace-comparisons.ts'
+import { tagsOf } from './feature-tags.ts'
+import { attributeOf, constraintCondition, equals } from './unleash-conditions.ts'
+import {
+  type Located,
+  stateOf,
+  type UnleashDependency,
+  type UnleashFeature,
+  type UnleashSegment,
+  type UnleashState,
+  type UnleashStrategy,
+  type UnleashVariant,
+  unleashEvents,
+  unleashFeatures,
+} from './unleash-document.ts'
+import { type ExportedFeature, featuresOf, segmentsOf, unleashExport } from './unleash-export.ts'
+import { bucketByOf, parametersOf, segmentKey, shareRollout, strategyCondition } from './unleash-strategies.ts'
+import { off, on, UnleashVariations } from './unleash-variations.ts'
+
+/**
+ * Translates features of Unleash to flags and segments. Every context gets the same result as in Unleash.
+ *
+ * | Unleash | Flags |
+ * |---|---|
+ * | context: `userId`; other fields and `properties` | `targetingKey`; attributes of the same names |
+ * | feature `enabled` | `enabled` |
+ * | strategy | one rule, or several for variants with overrides; the last one can be the fallthrough |
+ * | constraint | a condition, with an operator `unleash:…` if none of ours is equivalent |
+ * | percentage of a strategy | the condition `bucket`, or a rollout, with the algorithm `unleash` |
+ * | segment | the segment `unleash:ID` |
+ * | variants | variations (see `UnleashVariations`) and a rollout with the algorithm `unleashVariants` |
+ * | dependency | prerequisite, or a first rule that serves `off` if Unleash never satisfies it |
+ * | `project`, `type`, `stale`, `impressionData` | tags |
+ *
+ * Non-ASCII texts are hashed as UTF-8, as in all clients of Unleash except the client for Node.
+ *
+ * Throws FlagsError MALFORMED or INVALID with the path of each fault.
+ */
+export function translateUnleash(body: unknown): TranslatedDocument {
+  if (isObject(body) && Array.isArray(body.featureEnvironments)) return translateExport(body)
+  const schema = isObject(body) && Array.isArray(body.events) ? unleashEvents : unleashFeatures
+  const document = readForeign<typeof unleashEvents | typeof unleashFeatures>(schema, body, expected)
+  const state = stateOf(document)
+  const translated = translateState(state, (translation) =>
+    [...state.features.values()].map(({ part, origin }) => {
+      const settings = settingsOf(part, origin, translation)
+      const definition = withoutUndefined({ ...describe(part, translation), ...settings, offVariation: off })
+      return { origin, definition }
+    }),
+  )
+  const isWhole = 'features' in document || document.events.some(({ type }) => type === 'hydration')
+  return isWhole ? translated : { ...translated, warnings: [onlyChanges] }
+}
+
+const onlyChanges: Warning = {
+  code: 'DOCUMENT_INCOMPLETE',
+  path: 'events',
+  message: 'has only the latest changes, not all features: request it again without If-None-Match',
+}
+
+const expected = { kind: 'a document of Unleash: {"features": [{"name", "enabled", …}]}' }
+
+/** Translates an export with several environments. A feature is on only in the environments that enable it. */
+function translateExport(body: unknown): TranslatedDocument {
+  const tables = readForeign(unleashExport, body, expected)
+  const features = featuresOf(tables)
+  const state = {
+    features: new Map(features.map(({ whole, origin }) => [whole.name, { part: whole, origin }])),
+    segments: segmentsOf(tables),
+  }
+  const names = new Set(tables.featureEnvironments.map(({ environment }) => environment))
+  return translateState(state, (translation) => features.map((one) => translateExported(one, names, translation)))
+}
+
+function translateState(
+  state: UnleashState,
+  translate: (translation: Translation) => readonly Translated[],
+): TranslatedDocument {
+  const faults: InputFault[] = []
+  const variations = new Map([...state.features].map(([name, { part }]) => [name, new UnleashVariations(part)]))
+  const translated = translate({ state, variations, faults }).map(hoistLists)
+  const segments = [...state.segments.values()].map((segment) => translateSegment(segment, faults))
+  return {
+    flags: translated.map(({ flag }) => flag),
+    segments: [...segments, ...translated.flatMap((one) => one.segments)],
+    faults,
+  }
+}
+
+const withoutConstraints =
+  "are left out, as Unleash's exports do: import from the running server with --from and an administrator's --token, or add them from its /api/admin/segments"
+
+interface Translation {
+  readonly state: UnleashState
+  readonly variations: ReadonlyMap<string, UnleashVariations>
+  readonly faults: InputFault[]
+}
+
+function translateSegment({ part, origin }: Located<UnleashSegment>, faults: InputFault[]): Translated {
+  const { id, name, constraints } = part
+  // A segment without constraints would match every user.
+  if (constraints === undefined) faults.push({ path: `${origin}.constraints`, message: withoutConstraints })
+  const condition = allOf((constraints ?? []).map(constraintCondition))
+  return {
+    origin,
+    definition: withoutUndefined({ key: segmentKey(id), description: name ?? undefined, if: condition }),
+  }
+}
+
+/**
+ * The top level corresponds to the environment `default`, and is disabled without it. A feature is off in environments
+ * of the export that it does not name.
+ */
+function translateExported(
+  { whole, origin, environments, tags }: ExportedFeature,
+  names: ReadonlySet<string>,
+  translation: Translation,
+): Translated {
+  const described = describe(whole, translation)
+  const settings = new Map(
+    environments.map(({ environment, feature }) => {
+      return [environment, withoutUndefined(settingsOf(feature, origin, translation))] as const
+    }),
+  )
+  const { default: top } = Object.fromEntries(settings)
+  const named = [...names].flatMap((name) => {
+    const own = settings.get(name) ?? (top && { enabled: false })
+    return name === 'default' || !own ? [] : [[name, independent(own, top ?? {})]]
+  })
+  const definition = withoutUndefined({
+    ...described,
+    tags: [...described.tags, ...tags],
+    enabled: false,
+    fallthrough: { variation: off },
+    ...top,
+    offVariation: off,
+    environments: named.length > 0 ? Object.fromEntries(named) : undefined,
+  })
+  return { origin, definition }
+}
+
+/** Translates what all environments share. */
+function describe(feature: UnleashFeature, { variations }: Translation) {
+  const own = variations.get(feature.name) as UnleashVariations
+  return {
+    key: feature.name,
+    type: own.type,
+    description: feature.description ?? undefined,
+    tags: tagsOf(feature),
+    variations: own.toJson(),
+  }
+}
+
+/** Translates the strategies of one environment, or of the single state that clients fetch. */
+function settingsOf(feature: UnleashFeature, origin: string, translation: Translation) {
+  const { prerequisites, unsatisfied } = translateDependencies(feature.dependencies ?? [], translation)
+  // An empty list of strategies enables the feature for all users, a missing list for none.
+  const strategies: readonly UnleashStrategy[] =
+    feature.strategies?.length === 0 ? [{ name: 'default' }] : (feature.strategies ?? [])
+  const { rules, fallthrough } = endWithFallthrough([
+    ...unsatisfied,
+    ...strategies.flatMap((strategy, index) =>
+      strategyRules(strategy, feature, { origin, strategyAt: `${origin}.strategies[${index}]` }, translation),
+    ),
+  ])
+  return {
+    enabled: feature.enabled,
+    prerequisites: prerequisites.length > 0 ? prerequisites : undefined,
+    rules: rules.length > 0 ? rules : undefined,
+    fallthrough,
+  }
+}
+
+/** Unleash never satisfies a dependency on a parent that is missing or has parents. */
+function translateDependencies(dependencies: readonly UnleashDependency[], { state, variations }: Translation) {
+  const prerequisites: Prerequisite[] = []
+  const unsatisfied: Rule[] = []
+  for (const { feature: flag, enabled, variants } of dependencies) {
+    const parent = variations.get(flag)
+    let wanted: string[] = []
+    if (parent && !state.features.get(flag)?.part.dependencies?.length) {
+      if (enabled === false) wanted = [off]
+      else wanted = variants?.length ? parent.named(variants) : parent.enabled()
+    }
+    if (wanted.length > 0) prerequisites.push({ flag, variations: wanted })
+    else {
+      const description = `Depends on "${flag}", which cannot be as it should`
+      unsatisfied.push({ description, if: always, serve: { variation: off } })
+    }
+  }
+  return { prerequisites, unsatisfied }
+}
+
+/** Returns the rules for the variants of a strategy, otherwise of its feature, otherwise for plain `on`. */
+function strategyRules(
+  strategy: UnleashStrategy,
+  feature: UnleashFeature,
+  { origin, strategyAt }: { readonly origin: string; readonly strategyAt: string },
+  { state, variations: all, faults }: Translation,
+): Rule[] {
+  const variations = all.get(feature.name) as UnleashVariations
+  const condition = strategyCondition(strategy, state.segments)
+  const described = strategy.title ? { description: strategy.title } : {}
+  const choice = choiceOf(strategy, feature)
+  const at = `${choice.variants === strategy.variants ? strategyAt : origin}.variants`
+  // The weight of a single variant does not matter.
+  const isShared = choice.variants.filter(({ weight }) => weight > 0).length > 1
+  const broken = choice.variants.flatMap(({ weight }, index) => (isShared && !Number.isInteger(weight) ? [index] : []))
+  if (broken.length > 0) {
+    for (const index of broken)
+      faults.push({ path: `${at}[${index}].weight`, message: 'must be a whole number, as several variants share' })
+    return []
+  }
+  const serve = serveOf(choice, variations)
+  if (!serve) {
+    faults.push({ path: at, message: 'have weights that sum to more than 10,000, and Unleash makes 1,000' })
+    return []
+  }
+  return [...overrideRules(condition, choice.variants, variations), { ...described, if: condition, serve }]
+}
+
+/** The variants to choose from, and the method. */
+interface Choice {
+  readonly variants: readonly UnleashVariant[]
+  readonly salt: string
+  readonly stickiness: string
+}
+
+/** A strategy uses its own variants if they have a weight. Unleash writes a missing group as the word `undefined`. */
+function choiceOf(strategy: UnleashStrategy, feature: UnleashFeature): Choice {
+  const { variants, parameters } = strategy
+  if (!variants?.some(({ weight }) => weight > 0)) {
+    const shared = feature.variants ?? []
+    return { variants: shared, salt: feature.name, stickiness: shared[0]?.stickiness ?? 'default' }
+  }
+  const inherited = parameters?.stickiness === undefined ? 'default' : parametersOf(strategy)('stickiness')
+  return { variants, salt: String(parameters?.groupId), stickiness: variants[0]?.stickiness || inherited }
+}
+
+/** Overrides apply only if the variants have weights. */
+function overrideRules(
+  condition: Condition,
+  variants: readonly UnleashVariant[],
+  variations: UnleashVariations,
+): Rule[] {
+  if (variants.every(({ weight }) => weight === 0)) return []
+  return variants.flatMap((variant) => {
+    const overrides = (variant.overrides ?? []).filter(({ values }) => values.length > 0)
+    if (overrides.length === 0) return []
+    const any = overrides.map(({ contextName, values }) => equals(attributeOf(contextName), values))
+    return [{ if: { all: [condition, { any }] }, serve: { variation: variations.nameOf(variant) } }]
+  })
+}
+
+/** Returns undefined if the weights need too many parts. */
+function serveOf({ variants, salt, stickiness }: Choice, variations: UnleashVariations): Serve | undefined {
+  const weighed = variants.filter(({ weight }) => weight > 0)
+  const [first, ...others] = weighed
+  if (!first) return { variation: on }
+  if (others.length === 0) return { variation: variations.nameOf(first) }
+  const found = weightsOfParts(
+    weighed.map((variant) => ({ variation: variations.nameOf(variant), parts: variant.weight })),
+  )
+  if (!found) return undefined
+  const { weights, parts: buckets } = found
+  // An empty attribute name makes Unleash choose randomly.
+  const bucketBy = bucketByOf(stickiness || 'random')
+  const bucketing = bucketBy === undefined ? { salt, buckets } : { bucketBy, salt, buckets }
+  return { rollout: { algorithm: 'unleashVariants', ...bucketing, weights } }
+}
+
+/** Users without a matching strategy get `off`. A last rule that matches everyone becomes the fallthrough. */
+function endWithFallthrough(rules: readonly Rule[]): { readonly rules: readonly Rule[]; readonly fallthrough: Serve } {
+  const last = rules.at(-1)
+  const others = rules.slice(0, -1)
+  if (last && 'all' in last.if && last.if.all.length === 0) return { rules: others, fallthrough: last.serve }
+  const rollout = last && 'variation' in last.serve ? shareRollout(last.if, last.serve.variation, off) : undefined
+  return rollout ? { rules: others, fallthrough: { rollout } } : { rules, fallthrough: { variation: off } }
+}
+
+/** Longer lists would exceed the 64 KiB of a flag. A segment holds 10,000 ids. */
+const listedMax = 500
+
+/** A flag with the segments for its long user lists. */
+interface Hoisted {
+  readonly flag: Translated
+  readonly segments: readonly Translated[]
+}
+
+/** Moves long user lists of the strategy `userWithId` into segments. */
+function hoistLists({ origin, definition }: Translated): Hoisted {
+  const segments: Translated[] = []
+  const key = String(definition.key)
+  const flag = replaceComparisons(definition, (comparison) => {
+    const { attribute, op, values = [], caseInsensitive } = comparison
+    if (attribute !== 'targetingKey' || op !== 'in' || values.length <= listedMax || caseInsensitive) return comparison
+    const segment = `unleash:ids:${murmur32(key).toString(16)}-${segments.length}`
+    const description = `Users that the feature ${key} lists`.slice(0, 1_000)
+    segments.push({ origin, definition: { key: segment, description, included: values } })
+    return { segment }
+  })
+  return { flag: { origin, definition: flag }, segments }
+}

@@ -1,0 +1,45 @@
+import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
+import type { Translations } from '../../http/compat/translations.ts'
+import { allowBrowsers, answerPreflights } from '../../http/server/allow-browsers.ts'
+import type { HttpSettings } from '../../http/transport/limits.ts'
+import type { App } from '../../http/types.ts'
+import { type UnleashClientParts, unleashClientRoutes } from './client-routes.ts'
+import { readEnvironmentAsField, type UnleashFrontendParts, unleashFrontendRoutes } from './frontend-routes.ts'
+import { type UnleashReportParts, unleashReportRoutes } from './report-routes.ts'
+
+export interface UnleashParts
+  extends Omit<UnleashClientParts, 'book'>,
+    UnleashFrontendParts,
+    Omit<UnleashReportParts, 'access'> {
+  readonly settings: HttpSettings
+  readonly translations: Translations
+}
+
+/** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
+export async function unleashRoutes(app: App, parts: UnleashParts): Promise<void> {
+  await app.register(
+    async (scope: App) => {
+      unleashClientRoutes(scope, { ...parts, book: parts.translations.unleash })
+      unleashReportRoutes(scope, { ...parts, access: readingUnleash })
+    },
+    { prefix: '/api/client' },
+  )
+  // Unleash Edge also offers the second path.
+  for (const prefix of ['/api/frontend', '/api/proxy']) {
+    await app.register(
+      async (scope: App) => {
+        const origins = parts.settings.corsOrigins ?? ['*']
+        await answerPreflights(scope, origins)
+        allowBrowsers(scope, origins)
+        scope.addHook('onRequest', readEnvironmentAsField)
+        unleashFrontendRoutes(scope, parts)
+        for (const reports of ['/client', '/all/client'])
+          await scope.register(
+            async (below: App) => unleashReportRoutes(below, { ...parts, access: evaluatingOfrep }),
+            { prefix: reports },
+          )
+      },
+      { prefix },
+    )
+  }
+}

@@ -1,0 +1,89 @@
+import type { Command } from 'commander'
+import { CommandError } from '../../../cli/command-error.ts'
+import { type Start, talking } from '../../../cli/connection/session.ts'
+import { ago } from '../../../cli/output/ago.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import type { StaleFlag } from '../../mcp/tools/find-stale-flags.ts'
+import { findInSource, type SourceReference } from './source-references.ts'
+
+interface ListedFlag extends StaleFlag {
+  readonly owner?: string
+  readonly expectedUntil?: string
+  readonly blockedBy: Readonly<Record<'flags' | 'segments' | 'clients', readonly string[]>>
+  /** Only with --source. */
+  readonly source?: readonly SourceReference[]
+}
+
+interface StaleAnswer {
+  readonly days: number
+  readonly countedSince: string
+  readonly flags: readonly ListedFlag[]
+}
+
+interface StaleOptions {
+  readonly days: string
+  readonly source?: readonly string[]
+  readonly fail?: boolean
+}
+
+/** `stale`: lists flags that can be removed. */
+export function addStaleCommand(program: Command, start: Start): void {
+  const command = program
+    .command('stale')
+    .description(
+      'list flags without evaluations, with the same result for all users, or past their expected removal date',
+    )
+    .option('--days <number>', 'length of the period without evaluations', '30')
+    .option('--source <folders...>', 'list the lines of source code that contain the flag')
+    .option('--fail', 'exit with code 1 if there are stale flags')
+  talking(command, 'namespace').action(
+    start(async ({ api, namespace, print }, { days, source, fail }: StaleOptions) => {
+      const stale = (await api.request({
+        method: 'GET',
+        path: '/reports/stale',
+        query: { namespace, days },
+      })) as StaleAnswer
+      const answer = source ? withSource(stale, source) : stale
+      await print(answer, () => describe(answer))
+      const { length } = answer.flags
+      if (fail && length > 0) throw new CommandError(length === 1 ? '1 flag is stale.' : `${length} flags are stale.`)
+    }),
+  )
+}
+
+function withSource(answer: StaleAnswer, folders: readonly string[]): StaleAnswer {
+  const keys = answer.flags.map(({ key }) => key)
+  const found = folders.map((folder) => findInSource(folder, keys))
+  const source = (key: string) => found.flatMap((references) => references.get(key) ?? [])
+  return { ...answer, flags: answer.flags.map((flag) => ({ ...flag, source: source(flag.key) })) }
+}
+
+/** Names the first lines of source code. Without any, the flag can be deleted. */
+function sourceText(source: readonly SourceReference[]): string {
+  const [first, ...others] = source
+  if (!first) return 'none'
+  return `${first.file}:${first.line}${others.length > 0 ? ` and ${others.length} more` : ''}`
+}
+
+function describe({ days, countedSince, flags }: StaleAnswer): string {
+  const hasSource = flags.some(({ source }) => source !== undefined)
+  const rows = flags.map(({ namespace, key, lastEvaluatedAt, owner = '', blockedBy, source = [], ...flag }) => [
+    namespace === 'default' ? key : `${namespace} ${key}`,
+    flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
+    lastEvaluatedAt === null ? 'never' : ago(Date.now() - Date.parse(lastEvaluatedAt)),
+    owner,
+    [...blockedBy.flags, ...blockedBy.segments, ...blockedBy.clients].join(', '),
+    ...(hasSource ? [sourceText(source)] : []),
+  ])
+  const head = ['FLAG', 'REASON', 'LAST EVALUATION', 'OWNER', 'USED BY', ...(hasSource ? ['IN SOURCE CODE'] : [])]
+  const table = formatTable([head, ...rows])
+  const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
+  const notice = isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : ''
+  return (rows.length === 0 ? 'No flag is stale.\n' : table) + notice
+}
+
+function sentenceOf(reason: string, days: number, flag: Pick<ListedFlag, 'variation' | 'expectedUntil'>): string {
+  if (reason === 'unused') return `no evaluations in ${days} days`
+  if (reason === 'oneSided') return `"${flag.variation}" for all users in ${days} days`
+  return `expected removal on ${flag.expectedUntil}`
+}

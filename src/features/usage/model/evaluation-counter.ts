@@ -1,0 +1,91 @@
+import type { Now } from '../../../base/clock.ts'
+import { usageCellsInMeshMax, usageCellsMax } from '../../../base/limits.ts'
+import type { RegisterChange } from '../../../base/register.ts'
+import type { CounterSource, RunId } from '../../../counters/counter-register.ts'
+import { type Cell, CellNumbers } from './cells.ts'
+import { SliceWriter } from './slice-writer.ts'
+
+/** Passes on the counts of another component since the last call. */
+export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => void
+
+/** Counts evaluations of this process into slices of time. */
+export class EvaluationCounter implements CounterSource {
+  /** Wall clock at the start of the count. */
+  readonly startedMs: number
+  readonly #newRun: () => RunId
+  #cells: CellNumbers
+  #slices: SliceWriter
+  readonly #counts = new Map<number, number>()
+  readonly #feeds: CountSource[] = []
+  readonly #nodes: () => number
+  #total = 0
+
+  /** `newRun` returns a new id at each call. `nodes` returns the number of nodes that count, including this one. */
+  constructor(newRun: () => RunId, wallMs: number, nodes: () => number = () => 1) {
+    this.#nodes = nodes
+    this.startedMs = wallMs
+    this.#newRun = newRun
+    const run = newRun()
+    this.#cells = new CellNumbers(run, this.#cellsMax)
+    this.#slices = new SliceWriter(run, wallMs)
+  }
+
+  /** Evaluations of this process until the last flush or read. */
+  get total(): number {
+    return this.#total
+  }
+
+  add(cell: Cell, count: number): void {
+    this.#total += count
+    const number = this.#cells.of(cell)
+    this.#counts.set(number, (this.#counts.get(number) ?? 0) + count)
+  }
+
+  /** Adds a component that is read before each flush. */
+  feedFrom(feed: CountSource): void {
+    this.#feeds.push(feed)
+  }
+
+  /** Returns the counts of the next flush. */
+  pending({ wallMs }: Now): readonly { readonly cell: Cell; readonly count: number }[] {
+    this.#collect(wallMs)
+    return Array.from(this.#counts, ([number, count]) => ({ cell: this.#cells.cell(number), count }))
+  }
+
+  flush(now: Now, isLast: boolean): readonly RegisterChange[] {
+    this.#collect(now.wallMs)
+    const changes: RegisterChange[] = []
+    if (this.#slices.isBehind(now.wallMs)) changes.push(...this.#beginAgain(now))
+    else changes.push(...this.#slices.add(now, this.#counts, isLast))
+    this.#counts.clear()
+    changes.push(...this.#cells.flush(now.monotonicMs))
+    return changes
+  }
+
+  /** Counts that no register contains yet continue in the new run. */
+  changeRun(run: RunId, now: Now): void {
+    const counts = Array.from(this.#counts, ([number, count]) => ({ cell: this.#cells.cell(number), count }))
+    this.#startRun(run, now)
+    this.#counts.clear()
+    for (const { cell, count } of counts) this.#counts.set(this.#cells.of(cell), count)
+  }
+
+  /** Each node stores the counts of all, so the limit of each node decreases with their number. */
+  readonly #cellsMax = (): number => Math.min(usageCellsMax, Math.floor(usageCellsInMeshMax / this.#nodes()))
+
+  #collect(wallMs: number): void {
+    for (const feed of this.#feeds) feed(wallMs, (cell, count) => this.add(cell, count))
+  }
+
+  /** Starts a new run after the clock was set back, and closes the old one as it is. */
+  #beginAgain(now: Now): RegisterChange[] {
+    const changes = [...this.#slices.add(now, this.#counts, true), ...this.#cells.flush(now.monotonicMs)]
+    this.#startRun(this.#newRun(), now)
+    return changes
+  }
+
+  #startRun(run: RunId, { wallMs }: Now): void {
+    this.#cells = new CellNumbers(run, this.#cellsMax)
+    this.#slices = new SliceWriter(run, wallMs)
+  }
+}

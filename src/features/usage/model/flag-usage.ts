@@ -1,0 +1,87 @@
+import type { Now } from '../../../base/clock.ts'
+import { type Cell, clientReason, missingReason } from './cells.ts'
+import type { TakeCount } from './read-counts.ts'
+import type { Usage } from './usage.ts'
+
+const hourMs = 3_600_000
+
+export interface FlagUsageQuery {
+  readonly namespace: string
+  readonly flag: string
+  readonly fromMs: number
+  readonly toMs: number
+  readonly by: 'variation' | 'environment' | 'hour' | 'hourAndVariation'
+  /** Environments to include. Default: all. */
+  readonly environments?: readonly string[] | undefined
+}
+
+/** The count of one variation, environment or period. */
+export interface PartialCount {
+  /** Empty if the evaluation returned none. */
+  readonly variation?: string
+  readonly environment?: string
+  readonly fromMs?: number
+  readonly toMs?: number
+  readonly count: number
+}
+
+export interface FlagUsage {
+  readonly evaluations: number
+  /** End of the last minute, hour or day with an evaluation, or null if there was none in the last 90 days. */
+  readonly lastEvaluatedMs: number | null
+  /** Periods are in chronological order, other counts in descending order. */
+  readonly counts: readonly PartialCount[]
+  /** Client families by their `User-Agent`. */
+  readonly clients: readonly string[]
+}
+
+/**
+ * Returns the evaluations of a flag in the whole mesh. Periods that overlap the requested time count completely:
+ * minutes of the last hour, hours of the last 6 days, and days before.
+ */
+export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Generator<undefined, FlagUsage> {
+  const { namespace, flag, fromMs, toMs, by, environments } = query
+  const parts = new Map<string, PartialCount>()
+  const clients = new Set<string>()
+  let [evaluations, lastMs] = [0, 0]
+
+  function takerOf(cell: Cell): TakeCount | undefined {
+    if (cell.flag !== flag || cell.namespace !== namespace || cell.reason === missingReason) return undefined
+    if (environments?.includes(cell.environment) === false) return undefined
+    return (count, beganMs, endMs) => {
+      const isAsked = endMs >= fromMs && beganMs < toMs
+      if (cell.reason === clientReason) {
+        if (isAsked) clients.add(cell.variation)
+        return
+      }
+      lastMs = Math.max(lastMs, Math.min(endMs, now.wallMs))
+      if (!isAsked) return
+      evaluations += count
+      const part = partOf(cell, by, [beganMs, endMs])
+      const name = Object.values(part).join('|')
+      parts.set(name, { ...part, count: (parts.get(name)?.count ?? 0) + count })
+    }
+  }
+
+  const since = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, hoursFromMs: fromMs, minutesFromMs: fromMs }
+  yield* usage.read(now, { ...since, takerOf })
+  const order = (a: PartialCount, b: PartialCount) => (a.fromMs ?? 0) - (b.fromMs ?? 0) || b.count - a.count
+  return {
+    evaluations,
+    lastEvaluatedMs: lastMs === 0 ? null : lastMs,
+    counts: [...parts.values()].sort(order),
+    clients: [...clients].sort(),
+  }
+}
+
+function partOf(
+  cell: Cell,
+  by: FlagUsageQuery['by'],
+  [fromMs, toMs]: readonly [number, number],
+): Omit<PartialCount, 'count'> {
+  if (by === 'variation') return { variation: cell.variation }
+  if (by === 'environment') return { environment: cell.environment }
+  const beginMs = Math.floor(fromMs / hourMs) * hourMs
+  const period = { fromMs: beginMs, toMs: Math.max(toMs, beginMs + hourMs) }
+  return by === 'hour' ? period : { ...period, variation: cell.variation }
+}

@@ -1,0 +1,80 @@
+import { parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
+import type { RegisterRecord } from '../../../crdt/register.ts'
+import type { Collection } from '../../../replica/ports.ts'
+import { type Cell, cellsKind, readPage } from './cells.ts'
+import { isCovered, type Level, levels, readCounts, type SliceName, sliceOf, untilOf } from './slice.ts'
+
+const [minute, hour, day] = levels
+
+/** Receives the counts of one cell by one run, one per period. If a slice still grows, it is complete until `toMs`. */
+export type TakeCount = (count: number, fromMs: number, toMs: number) => void
+
+export interface CountsQuery {
+  /** Slices that overlap this period, by the wall clocks of their writers. They count completely. */
+  readonly fromMs: number
+  readonly toMs: number
+  /** Hours from this time are returned separately. All nodes have them for 6 days. Infinity for none. */
+  readonly hoursFromMs: number
+  /** The same for minutes, which all nodes have for an hour. */
+  readonly minutesFromMs: number
+  readonly nowMs: number
+  /** Returns the receiver for the counts of a cell, or undefined to skip them. Called once per run. */
+  readonly takerOf: (cell: Cell) => TakeCount | undefined
+}
+
+/** The registers of one run. */
+interface Run {
+  readonly pages: { readonly key: string; readonly value: Uint8Array }[]
+  readonly slices: { readonly name: SliceName; readonly value: Uint8Array }[]
+}
+
+/**
+ * Reads all counts of the requested cells once: a longer slice replaces those that it contains. Nodes with the same
+ * registers return the same counts. Yields after each slice, so that the caller can yield to the event loop.
+ */
+export function* countsOf(collection: Pick<Collection, 'get' | 'records'>, query: CountsQuery): Generator<undefined> {
+  const get = (key: string) => collection.get(key)
+  const isInUse = usedSlices(query)
+  for (const { pages, slices } of runsOf(collection.records()).values()) {
+    const takers = new Map<number, TakeCount>()
+    for (const { key, value } of pages) {
+      for (const [number, cell] of readPage(parseCounterKey(key).name, value)) {
+        const taker = query.takerOf(cell)
+        if (taker !== undefined) takers.set(number, taker)
+      }
+      yield
+    }
+    if (takers.size === 0) continue
+    const wanted = [...takers.keys()].sort((a, b) => a - b)
+    const inOrder = wanted.map((number) => takers.get(number) as TakeCount)
+    for (const { name, value } of slices) {
+      const { level, fromMs } = name
+      if (fromMs + level.ms <= query.fromMs || fromMs >= query.toMs) continue
+      if (!isInUse(level, fromMs) || isCovered(name, get, isInUse)) continue
+      const toMs = untilOf(value, fromMs)
+      readCounts(value, wanted, (at, count) => inOrder[at]?.(count, fromMs, toMs))
+      yield
+    }
+  }
+}
+
+function runsOf(records: Iterable<RegisterRecord>): Map<RunId, Run> {
+  const runs = new Map<RunId, Run>()
+  for (const record of records) {
+    const { kind, run } = parseCounterKey(record.key)
+    const name = sliceOf(record.key)
+    if ((name === undefined && kind !== cellsKind) || record.value === null) continue
+    const held = runs.get(run) ?? { pages: [], slices: [] }
+    runs.set(run, held)
+    if (name === undefined) held.pages.push({ key: record.key, value: record.value })
+    else held.slices.push({ name, value: record.value })
+  }
+  return runs
+}
+
+/** A long slice counts if no shorter ones are requested, or if they can already be removed. */
+function usedSlices({ hoursFromMs, minutesFromMs, nowMs }: CountsQuery): (level: Level, fromMs: number) => boolean {
+  const daysUntilMs = Math.max(hoursFromMs, Math.floor(nowMs / day.ms) * day.ms - 6 * day.ms)
+  const hoursUntilMs = Math.max(minutesFromMs, Math.floor(nowMs / hour.ms) * hour.ms - hour.ms)
+  return (level, fromMs) => level === minute || fromMs + level.ms <= (level === day ? daysUntilMs : hoursUntilMs)
+}

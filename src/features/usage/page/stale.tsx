@@ -1,0 +1,142 @@
+import { signal } from '@preact/signals'
+import { useState } from 'preact/hooks'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
+import { ago, dayOrTime } from '../../../dashboard/components/format.ts'
+import { KeyLink } from '../../../dashboard/components/item-table.tsx'
+import { Screen } from '../../../dashboard/components/layout.tsx'
+import { Segmented } from '../../../dashboard/components/segmented.tsx'
+import { SelectAll, SelectionBar, SelectRow, useSelection } from '../../../dashboard/components/selection.tsx'
+import { Empty, Fault, Skeleton } from '../../../dashboard/components/states.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { useGrowing } from '../../../dashboard/components/use-growing.ts'
+import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
+import { flagPath } from '../../../dashboard/screens/paths.ts'
+import { may } from '../../../dashboard/state/scope.ts'
+import { type StaleFlag, useStale } from '../../../dashboard/state/use-answer.ts'
+import { taskTexts } from '../../../dashboard/texts/tasks.ts'
+import { texts } from '../../../dashboard/texts.ts'
+
+const t = texts.stale
+const spans: readonly number[] = [7, 30, 90]
+const filter = { text: signal(''), owner: signal('') }
+
+/** Lists the candidates for removal, with the reasons and what prevents their removal. */
+export function StaleScreen() {
+  const [days, setDays] = useState(30)
+  const { body, problem } = useStale(days)
+  return (
+    <Screen
+      heading={texts.screens.stale}
+      head={
+        <>
+          <span class="quiet">{body && t.count(body.flags.length)}</span>
+          <span class="grow" />
+          <Segmented label={texts.filters.period} options={spans} value={days} nameOf={t.days} onChoose={setDays} />
+        </>
+      }
+    >
+      {problem && <Fault problem={problem} />}
+      {!body && !problem && <Skeleton />}
+      {body?.flags.length === 0 && <None countedSince={body.countedSince} days={days} />}
+      {body && body.flags.length > 0 && <StaleFlags flags={body.flags} countedSince={body.countedSince} />}
+    </Screen>
+  )
+}
+
+/** Explains an empty list, because evaluations before the start of the count are unknown. */
+function None({ countedSince, days }: { readonly countedSince: string; readonly days: number }) {
+  const sinceMs = Date.parse(countedSince)
+  const isKnown = sinceMs <= Date.now() - days * 86_400_000
+  return isKnown ? (
+    <Empty icon="stale" heading={t.emptyHeading} text={t.emptyText(days)} />
+  ) : (
+    <Empty icon="stale" heading={t.young} text={t.youngText(days, ago(sinceMs))} />
+  )
+}
+
+interface StaleFlagsProps {
+  readonly flags: readonly StaleFlag[]
+  readonly countedSince: string
+}
+
+function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
+  const text = filter.text.value.trim().toLowerCase()
+  const owners = [...new Set(flags.map(({ owner }) => owner).filter((owner) => owner !== undefined))].sort()
+  const rows = flags.filter(({ key, owner }) => {
+    return key.toLowerCase().includes(text) && (filter.owner.value === '' || owner === filter.owner.value)
+  })
+  const selection = useSelection(rows.map(({ key }) => key))
+  const { shown, end } = useGrowing(rows.length)
+  const [isDeleting, setDeleting] = useState(false)
+  return (
+    <>
+      <FilterBar label={t.filter} text={filter.text}>
+        <Filter label={texts.flags.owner} chosen={filter.owner} values={owners} />
+        <span class="quiet" role="status">
+          {rows.length < flags.length && t.shown(rows.length, flags.length)}
+        </span>
+      </FilterBar>
+      {rows.length === 0 && <Empty icon="search" heading={texts.flags.noMatchAtAll} text={t.count(flags.length)} />}
+      {rows.length > 0 && (
+        <div class="card tablecard">
+          <table class="stacked stale">
+            <thead>
+              <tr>
+                {may('write') && <SelectAll selection={selection} />}
+                <th>{texts.flags.flag}</th>
+                <th>{t.why}</th>
+                <th>{t.lastAsked}</th>
+                <th>{texts.flags.owner}</th>
+                <th>{t.blockedBy}</th>
+              </tr>
+            </thead>
+            <tbody>
+              {rows.slice(0, shown).map((flag) => (
+                <tr key={flag.key}>
+                  {may('write') && <SelectRow selection={selection} name={flag.key} />}
+                  <Cells flag={flag} countedSince={countedSince} />
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+      <div ref={end} />
+      <SelectionBar selection={selection}>
+        <Button look="danger" onClick={() => setDeleting(true)}>
+          {taskTexts.remove.action}
+        </Button>
+      </SelectionBar>
+      {isDeleting && <DeleteFlags keys={selection.keys} onClose={() => setDeleting(false)} onDone={selection.clear} />}
+    </>
+  )
+}
+
+function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly countedSince: string }) {
+  const { key, reasons, variation = '', lastEvaluatedAt, owner, blockedBy } = flag
+  return (
+    <>
+      <td class="title">
+        <KeyLink name={key} to={flagPath(key)} />
+      </td>
+      <td data-label={t.why}>{reasons.map((reason) => t.reasons[reason](variation)).join(', ')}</td>
+      <td class="muted" data-label={t.lastAsked}>
+        {lastEvaluatedAt ? <Ago at={lastEvaluatedAt} /> : t.notSince(dayOrTime(new Date(countedSince)))}
+      </td>
+      <td class="muted" data-label={owner && texts.flags.owner}>
+        {owner}
+      </td>
+      <td class="muted" data-label={t.blockedBy}>
+        {inTheWay(blockedBy)}
+      </td>
+    </>
+  )
+}
+
+/** Returns the flags and segments that refer to the flag, and the clients that use it. */
+function inTheWay({ flags, segments, clients }: StaleFlag['blockedBy']): string {
+  const names = [...flags, ...segments]
+  if (clients.length > 0) names.push(t.askedBy(clients.join(', ')))
+  return names.join(', ') || t.nothing
+}

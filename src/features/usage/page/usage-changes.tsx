@@ -1,0 +1,61 @@
+import type { Audit, AuditEntry, Flag } from '../../../dashboard/api/types.ts'
+import { differences, inWords } from '../../../dashboard/changes/lines.ts'
+import { clockTime, dayOf } from '../../../dashboard/components/format.ts'
+import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import { flagPath } from '../../../dashboard/screens/paths.ts'
+import { environment } from '../../../dashboard/state/scope.ts'
+import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import type { Bar } from './usage-bars.ts'
+
+/** Maximum number of markers, so that each is at least 24 pixels wide on phones. */
+const markersMax = 12
+
+/** Marks changes of the flag above the chart. Each marker opens its newest change in the history. */
+export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bars: readonly Bar[] }) {
+  const [startMs, endMs] = [bars[0]?.fromMs ?? 0, bars.at(-1)?.toMs ?? 0]
+  const from = new Date(startMs).toISOString()
+  const { body, problem } = useAnswer<Audit>(
+    '/audit',
+    { namespace: flag.namespace, key: flag.key, from, limit: 100 },
+    flag.version,
+  )
+  if (problem) return <NotLoaded what="changes" problem={problem} />
+  const placeOf = ({ at }: AuditEntry) => (Date.parse(at) - startMs) / (endMs - startMs)
+  const markers = new Map<number, AuditEntry[]>()
+  for (const entry of body?.entries.filter(isVisibleHere) ?? []) {
+    const slot = Math.floor(placeOf(entry) * markersMax)
+    markers.set(slot, [...(markers.get(slot) ?? []), entry])
+  }
+  return (
+    <div class="markers">
+      {[...markers].map(([slot, entries]) => (
+        <>
+          {entries.map((entry) => (
+            <i style={{ left: `${placeOf(entry) * 100}%` }} />
+          ))}
+          <a
+            href={`${flagPath(flag.key, 'history')}#${entries[0]?.version}`}
+            style={{ left: `${((slot + 0.5) / markersMax) * 100}%` }}
+            title={entries.map(describe).join('\n')}
+            aria-label={`${entries.length}: ${entries.map(describe).join('. ')}`}
+          >
+            {entries.length}
+          </a>
+        </>
+      ))}
+    </div>
+  )
+}
+
+function isVisibleHere({ kind, before, after }: AuditEntry): boolean {
+  if (kind !== 'flag') return false
+  return differences(before, after).some((one) => (one.environment ?? environment.value) === environment.value)
+}
+
+/** `12 Dec 14:02, jonas: Everyone else: 10% on → 20% on` */
+function describe({ at, actor, before, after, change }: AuditEntry): string {
+  const [first] = before && after ? differences(before, after) : []
+  const time = new Date(at)
+  return `${dayOf(time)} ${clockTime(time)}, ${actor.name}: ${first ? inWords(first) : texts.entry.changes[change]}`
+}

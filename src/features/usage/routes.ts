@@ -1,0 +1,182 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { reading, readingOverview, reportingAll } from '../../http/access/access.ts'
+import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
+import { invalid, missing } from '../../http/openapi/operation.ts'
+import { instant, key, keyParams, namespace } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import { yieldEvery } from '../../http/transport/in-turns.ts'
+import type { App } from '../../http/types.ts'
+import { allUsage, hoursMax } from './model/all-usage.ts'
+import { flagUsage } from './model/flag-usage.ts'
+import { staleReport } from './stale-report.ts'
+
+const [hourMs, weekMs] = [3_600_000, 604_800_000]
+
+const environment = key.optional().describe('Default: all')
+
+const flagUsageQuery = z.strictObject({
+  namespace,
+  environment,
+  from: instant.optional().describe('Default: a week ago'),
+  to: instant.optional().describe('Default: now'),
+  by: z
+    .enum(['variation', 'environment', 'hour', 'hourAndVariation'])
+    .default('variation')
+    .describe('The property by which the counts are split'),
+})
+
+const usageQuery = z.strictObject({
+  namespace: key.optional().describe('Default: all'),
+  environment,
+  hours: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(hoursMax)
+    .default(24)
+    .describe('Number of hours, including the current one'),
+})
+
+export type UsageParts = Pick<RouteServices, 'catalog' | 'meter' | 'usage'>
+
+/** Adds the evaluation counts of the whole mesh: `GET /flags/:key/usage` for one flag, `GET /usage` for all flags. */
+export function usageRoutes(app: App, parts: UsageParts): void {
+  flagUsageRoute(app, parts)
+  allUsageRoute(app, parts)
+}
+
+function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageParts): void {
+  app.route({
+    method: 'GET',
+    url: '/flags/:key/usage',
+    config: {
+      access: reading,
+      operation: {
+        tag: 'Usage',
+        summary: 'Read the evaluation counts of a flag',
+        refusals: { ...missing, ...invalid },
+        answers: { 200: 'flagUsage' },
+      },
+    },
+    schema: { params: keyParams, querystring: flagUsageQuery },
+    async handler(request, reply) {
+      const now = nodeTime.now()
+      const { namespace, from: fromMs = now.wallMs - weekMs, to: toMs = now.wallMs, by } = request.query
+      const { key: flag } = request.params
+      if (fromMs >= toMs)
+        throw new FlagsError('INVALID', 'The period is empty.', {
+          faults: [{ path: 'from', message: 'must be before `to`, which is the current time by default' }],
+        })
+      if (!ruleset.flag(namespace, flag)) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${flag}".`)
+      const { environment } = request.query
+      if (environment !== undefined)
+        warnOfEnvironment(reply, meter, { namespace, environment }, ruleset.environment(namespace, environment))
+      const query = { namespace, flag, fromMs, toMs, by, environments: environmentsAsked(request) }
+      const { evaluations, lastEvaluatedMs, counts, clients } = await yieldEvery(flagUsage(usage, now, query))
+      return {
+        namespace,
+        key: flag,
+        from: timeOf(fromMs),
+        to: timeOf(toMs),
+        evaluations,
+        lastEvaluatedAt: timeOf(lastEvaluatedMs),
+        counts: counts.map(({ fromMs: from, toMs: to, ...part }) =>
+          from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },
+        ),
+        clients,
+      }
+    },
+  })
+}
+
+function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageParts): void {
+  app.route({
+    method: 'GET',
+    url: '/usage',
+    config: {
+      access: readingOverview,
+      operation: {
+        tag: 'Usage',
+        summary: 'Read the recent evaluation counts of all flags',
+        answers: { 200: 'allUsage' },
+      },
+    },
+    schema: { querystring: usageQuery },
+    async handler(request) {
+      const now = nodeTime.now()
+      const { hours } = request.query
+      const fromMs = (Math.floor(now.wallMs / hourMs) - hours + 1) * hourMs
+      const namespaces = request.view.namespacesAsked(request.query.namespace)
+      const environments = environmentsAsked(request)
+      const query = {
+        fromMs,
+        hours,
+        wants: (cell: { readonly namespace: string; readonly environment: string }) =>
+          (namespaces?.includes(cell.namespace) ?? true) && (environments?.includes(cell.environment) ?? true),
+      }
+      const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(allUsage(usage, now, query))
+      return {
+        from: timeOf(fromMs),
+        to: timeOf(now.wallMs),
+        partial: isPartial || undefined,
+        countedSince: timeOf(countedSinceMs),
+        flags: [...flags.values()]
+          .filter(({ namespace, key }) => ruleset.flag(namespace, key) !== undefined)
+          .map(({ namespace, key, evaluations, lastEvaluatedMs, hours }) => ({
+            namespace,
+            key,
+            evaluations,
+            lastEvaluatedAt: timeOf(lastEvaluatedMs || null),
+            hours,
+          })),
+        missing: missed
+          .filter(({ namespace, key }) => ruleset.flag(namespace, key) === undefined)
+          .sort((a, b) => b.count - a.count)
+          .map(({ lastAskedMs, ...one }) => ({ ...one, lastAskedAt: timeOf(lastAskedMs) })),
+      }
+    },
+  })
+}
+
+/** Returns the environments that a request covers, or undefined for all. */
+function environmentsAsked(request: FastifyRequest): readonly string[] | undefined {
+  const { environment } = request.query as { readonly environment?: string }
+  return environment === undefined ? request.view.environments : [environment]
+}
+
+function timeOf(ms: number): string
+function timeOf(ms: number | null): string | null
+function timeOf(ms: number | null): string | null {
+  return ms === null ? null : new Date(ms).toISOString()
+}
+
+const staleQuery = z.strictObject({
+  namespace: key.optional().describe('Default: all namespaces'),
+  days: z.coerce.number().positive().max(90).default(30).describe('Length of the period in days'),
+})
+
+/**
+ * Adds `GET /reports/stale`, which returns the flags that no longer decide anything, and what prevents the removal of
+ * each.
+ */
+export function staleFlagsRoute(
+  app: App,
+  { catalog, usage, keyUses }: Pick<RouteServices, 'catalog' | 'usage' | 'keyUses'>,
+): void {
+  app.route({
+    method: 'GET',
+    url: '/reports/stale',
+    config: {
+      access: reportingAll,
+      operation: { tag: 'Usage', summary: 'List flags that you can remove', answers: { 200: 'staleFlags' } },
+    },
+    schema: { querystring: staleQuery },
+    handler(request) {
+      const { namespace, days } = request.query
+      return staleReport(catalog, usage, { namespaces: request.view.namespacesAsked(namespace), days, keyUses })
+    },
+  })
+}

@@ -1,0 +1,108 @@
+import { nodeTime } from '../../base/node-time.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { type KeyUses, sdkUse } from '../../counters/key-uses.ts'
+import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
+import { namedFlags } from '../../evaluation/model/dependents.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { yieldEvery } from '../../http/transport/in-turns.ts'
+import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
+import { staleReasons } from './model/stale-flags.ts'
+import type { Usage } from './model/usage.ts'
+
+const dayMs = 86_400_000
+
+interface StaleQuery {
+  /** Default: all. */
+  readonly namespaces?: readonly string[] | undefined
+  readonly days: number
+  /** Names clients that are not counted. */
+  readonly keyUses?: Pick<KeyUses, 'startingWith'>
+}
+
+/**
+ * Returns the answer of `GET /reports/stale`: the flags that no longer decide anything, and what still uses each of
+ * them.
+ */
+export async function staleReport(
+  catalog: Catalog,
+  usage: Usage,
+  { namespaces = catalog.ruleset.namespaces(), days, keyUses }: StaleQuery,
+) {
+  const now = nodeTime.now()
+  const wants = ({ namespace }: { readonly namespace: string }) => namespaces.includes(namespace)
+  const used = await yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - days * dayMs, hours: 0, wants }))
+  return {
+    days,
+    partial: used.isPartial || undefined,
+    countedSince: new Date(used.countedSinceMs).toISOString(),
+    flags: namespaces.flatMap((namespace) => {
+      // Their protocol has no reports, so the flags that they evaluate look unused.
+      const hasFlagd = keyUses && keyUses.startingWith(sdkUse('flagd', namespace)).length > 0
+      const uncounted = hasFlagd ? ['providers of flagd (not counted)'] : []
+      return staleIn(catalog, namespace, { used, uncounted, days, nowMs: now.wallMs })
+    }),
+  }
+}
+
+interface Judgement {
+  readonly used: AllUsage
+  readonly uncounted: readonly string[]
+  readonly days: number
+  readonly nowMs: number
+}
+
+function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, days, nowMs }: Judgement): object[] {
+  const namedBy = namedFlags(ruleset, namespace)
+  return ruleset.flags(namespace).flatMap((flag) => {
+    const reasons = staleReasons(agingOf(flag), used, days * dayMs, nowMs).filter(
+      (reason) => reason !== 'oneSided' || !willChange(ruleset, flag, nowMs),
+    )
+    if (reasons.length === 0) return []
+    const { key, owner, lifecycle, expectedUntil } = flag
+    const totals = used.flags.get(flagName(namespace, key))
+    const { flags = [], segments = [] } = namedBy.get(key) ?? {}
+    return {
+      namespace,
+      key,
+      reasons,
+      ...(reasons.includes('oneSided') && { variation: [...(totals?.variations ?? [])][0] }),
+      lastEvaluatedAt: totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null,
+      owner,
+      lifecycle,
+      expectedUntil,
+      blockedBy: { flags, segments, clients: [...[...(totals?.clients ?? [])].sort(), ...uncounted] },
+    }
+  })
+}
+
+/** True if time alone will change the flag or anything that it refers to. The flag will then return other values. */
+function willChange({ flag, segment }: Ruleset, { namespace, key }: Flag, nowMs: number): boolean {
+  const referencesOf = (name: string) => {
+    const definition = flag(namespace, name)
+    return definition
+      ? [definition, ...Object.values(definition.environments ?? {})].map((one) => flagReferences(one))
+      : []
+  }
+  const flags = reach([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
+  const named = [...flags].flatMap((name) => referencesOf(name).flatMap(({ segments }) => [...segments.keys()]))
+  const segments = reach(named, (name) => {
+    const definition = segment(namespace, name)
+    return definition ? segmentReferences(definition).segments.keys() : []
+  })
+  const definitions = [...flags].map((name) => flag(namespace, name))
+  return [...definitions, ...[...segments].map((name) => segment(namespace, name))].some(
+    (definition) => definition && scheduledInstants(definition).some(({ atMs }) => atMs > nowMs),
+  )
+}
+
+function agingOf({ namespace, key, createdAt, lifecycle, expectedUntil }: Flag): Parameters<typeof staleReasons>[0] {
+  return {
+    namespace,
+    key,
+    createdMs: Date.parse(createdAt),
+    ...(lifecycle && { lifecycle }),
+    ...(expectedUntil !== undefined && { expectedUntilMs: Date.parse(expectedUntil) }),
+  }
+}

@@ -1,0 +1,104 @@
+import type { StaleReason } from '../usage/model/stale-flags.ts'
+
+/** Characters of a text block, in Slack. */
+const textCharactersMax = 3_000
+
+interface News {
+  readonly type: string
+  readonly data: {
+    readonly namespace?: string
+    readonly kind?: string
+    readonly key?: string
+    readonly change?: string
+    readonly actor?: string
+    readonly reason?: string
+    readonly changes?: readonly string[]
+    readonly changesLeftOut?: number
+    /** Of a stale flag. */
+    readonly reasons?: readonly StaleReason[]
+    readonly variation?: string
+    readonly expectedUntil?: string
+    readonly owner?: string
+  }
+}
+
+const firstWords: Readonly<Record<string, string>> = {
+  'guard.fired': 'A guard stopped a rollout: ',
+  'protection.overridden': 'Without approval: ',
+  'flag.stale': 'Stale: ',
+}
+const screens: Readonly<Record<string, string>> = { flag: 'flags', segment: 'segments', proposal: 'proposals' }
+
+/**
+ * Returns a body that the chat at this URL shows as a readable message, or `body` for all other receivers. `pageUrl` is
+ * the address of the web page, for a link. Texts of users cannot contain markup, such as a link or `<!channel>`.
+ */
+export function bodyFor(url: string, body: string, pageUrl: string | null): string {
+  const format = formatOf(new URL(url).hostname)
+  if (!format) return body
+  const news = JSON.parse(body) as News
+  return JSON.stringify(format(textOf(news), linkTo(news, pageUrl)))
+}
+
+type Format = (text: string, link: string | undefined) => object
+
+function formatOf(host: string): Format | undefined {
+  if (/^hooks\.slack(?:-gov)?\.com$/.test(host)) return forSlack
+  // Workflows of Power Automate, and the connectors before them.
+  return /\.(?:logic\.azure\.com|powerplatform\.com|webhook\.office\.com)$/.test(host) ? forTeams : undefined
+}
+
+function forSlack(text: string, link: string | undefined): object {
+  const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
+  const section = (type: string, content: string) => ({
+    type: 'section',
+    text: { type, text: content, ...(type === 'plain_text' && { emoji: false }) },
+  })
+  const blocks = [section('plain_text', text), ...(link === undefined ? [] : [section('mrkdwn', `<${link}|Open>`)])]
+  // Notifications show `text`.
+  return { text: escaped, blocks }
+}
+
+function forTeams(text: string, link: string | undefined): object {
+  // A text run shows markup as it is, unlike a text block.
+  const lines = text.split('\n').map((line) => ({ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text: line }] }))
+  const actions = link === undefined ? [] : [{ type: 'Action.OpenUrl', title: 'Open', url: link }]
+  const $schema = 'http://adaptivecards.io/schemas/adaptive-card.json'
+  const content = { $schema, type: 'AdaptiveCard', version: '1.2', body: lines, actions }
+  return { type: 'message', attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }] }
+}
+
+function textOf({ type, data }: News): string {
+  const { namespace, kind = 'flag', key, change, actor, reason, changes = [], changesLeftOut = 0 } = data
+  if (key === undefined) return 'This is a test message of Flags.'
+  const by = change === 'expired' ? '' : ` by ${actor}`
+  const done = change === undefined ? '' : ` ${change === 'rolledBack' ? 'rolled back' : change}${by}`
+  // Proposals have no namespace.
+  const place = !namespace || namespace === 'default' ? '' : ` in the namespace ${namespace}`
+  const lines = [
+    `${firstWords[type] ?? ''}${kind} ${key}${place}${done}`,
+    ...(reason === undefined ? [] : [`“${reason}”`]),
+    ...staleLines(data),
+    ...changes.map((one) => `• ${one}`),
+    ...(changesLeftOut > 0 ? [`• ${changesLeftOut} more`] : []),
+  ]
+  const text = lines.join('\n')
+  // Slack rejects half of a surrogate pair.
+  return text.length > textCharactersMax ? `${text.slice(0, textCharactersMax - 1).toWellFormed()}…` : text
+}
+
+function staleLines({ reasons = [], variation, expectedUntil, owner }: News['data']): string[] {
+  const texts = {
+    unused: 'No client evaluates it',
+    oneSided: `Everyone gets ${variation}`,
+    overdue: `Its removal was expected on ${expectedUntil?.slice(0, 10)}`,
+  }
+  return [...reasons.map((one) => `• ${texts[one]}`), ...(owner === undefined ? [] : [`• Owner: ${owner}`])]
+}
+
+function linkTo({ data: { kind = 'flag', key, namespace = 'default' } }: News, pageUrl: string | null) {
+  const screen = screens[kind]
+  if (pageUrl === null || key === undefined || screen === undefined) return undefined
+  const place = !namespace || namespace === 'default' ? '' : `?namespace=${encodeURIComponent(namespace)}`
+  return `${pageUrl.replace(/\/$/, '')}/ui/${screen}/${encodeURIComponent(key)}${place}`
+}

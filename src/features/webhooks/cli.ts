@@ -1,0 +1,104 @@
+import { type Command, Option } from 'commander'
+import { CommandError } from '../../cli/command-error.ts'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { type Session, type Start, talking } from '../../cli/connection/session.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import type { DeliveriesAnswer, ListedHook, MadeHook, SendAnswer } from './schemas.ts'
+import { hookEvents, withoutSecrets } from './webhooks.ts'
+
+/** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
+export function addWebhookCommands(program: Command, start: Start): void {
+  const webhooks = program.command('webhooks').description('send events to other systems; requires the role admin')
+  const byId = (name: string, description: string) =>
+    talking(webhooks.command(name).description(description).argument('<id>', 'id from flags-mesh webhooks list'))
+
+  talking(
+    webhooks
+      .command('list', { isDefault: true })
+      .description('list the webhooks, without the secret parts of their URLs'),
+  ).action(
+    start(async ({ api, print }) => {
+      const { hooks } = (await api.request({ method: 'GET', path: '/hooks' })) as {
+        readonly hooks: readonly ListedHook[]
+      }
+      const shown = hooks.map((hook) => ({ ...hook, url: withoutSecrets(hook.url) }))
+      await print({ hooks: shown }, () => tableOf(shown))
+    }),
+  )
+
+  const add = webhooks
+    .command('add')
+    .description('send changes to a URL, and print the secret that signs them, which is shown only once')
+    .argument('<url>', 'http or https URL of the receiver')
+    .addOption(
+      new Option('--event <names...>', 'events to send').choices(hookEvents).default(['flag.changed'], 'flag.changed'),
+    )
+  talking(add).action(
+    start(async ({ api, print, terminal }, url: string, { event }: { readonly event: readonly string[] }) => {
+      const answer = await api.request({ method: 'POST', path: '/hooks', body: JSON.stringify({ url, events: event }) })
+      const { id, secret } = answer as MadeHook
+      // The secret goes to `out` alone, so that `> secret.txt` keeps it.
+      await print(answer, () => {
+        terminal.err(`Webhook ${id} receives ${event.join(', ')}; its secret, which is shown only once:\n`)
+        return `${secret}\n`
+      })
+    }),
+  )
+
+  byId('remove', 'delete a webhook').action(
+    start(async ({ api, print }, id: string) => {
+      await api.request({ method: 'DELETE', path: pathOf('hooks', id) })
+      await print({ removed: id }, () => `Removed ${id}.\n`)
+    }),
+  )
+
+  byId('test', 'send a test message, and show the response of the receiver').action(
+    start((session, id: string) => sendTo(session, pathOf('hooks', id, 'test'))),
+  )
+
+  byId('deliveries', 'list the last 20 messages with the responses of the receiver').action(
+    start(async ({ api, print }, id: string) => {
+      const path = pathOf('hooks', id, 'deliveries')
+      const answer = (await api.request({ method: 'GET', path })) as DeliveriesAnswer
+      const rows = answer.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
+        ...[id, at, type, key, answer, nextAt],
+      ])
+      await print(answer, () => formatTable([['ID', 'AT', 'TYPE', 'KEY', 'RESPONSE', 'NEXT ATTEMPT'], ...rows]))
+    }),
+  )
+
+  byId('resend', 'send a message again, and show the response of the receiver')
+    .argument('<message>', 'id from flags-mesh webhooks deliveries')
+    .action(
+      start((session, id: string, message: string) =>
+        sendTo(session, pathOf('hooks', id, 'deliveries', message, 'again')),
+      ),
+    )
+}
+
+/** Sends a message to a receiver, and prints its response. Throws CommandError without success. */
+async function sendTo({ api, print }: Session, path: string): Promise<void> {
+  const result = (await api.request({ method: 'POST', path })) as SendAnswer
+  const { delivered, status, reason } = result
+  const answer = `The receiver ${status === undefined ? `did not respond: ${reason}` : `responded with ${status}`}.`
+  await print(result, () => (delivered ? `${answer}\n` : ''))
+  if (!delivered) throw new CommandError(answer)
+}
+
+function stateOf(last: ListedHook['lastDelivery']): string {
+  return last?.delivered === false ? `failing: ${last.answer}` : 'active'
+}
+
+function tableOf(hooks: readonly ListedHook[]): string {
+  return formatTable([
+    ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
+    ...hooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
+      id,
+      url,
+      events.join(),
+      disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
+      createdAt,
+      createdBy,
+    ]),
+  ])
+}

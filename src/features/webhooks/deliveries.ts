@@ -1,0 +1,261 @@
+import type { Logger } from 'pino'
+import { deliveriesMax, pageEntriesMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { DeliveryMarks } from './delivery-marks.ts'
+import { bodyOf, type News, signedMessage } from './message.ts'
+import { Outages } from './outages.ts'
+import { post, resultOf } from './post.ts'
+import { type Hook, type HookEvent, type HookTest, hookEventOf, type StoredHook, withoutSecrets } from './webhooks.ts'
+
+/** Milliseconds until each retry, similar to the proposal of Standard Webhooks. */
+const retryMs = [5_000, 30_000, 300_000, 1_800_000, 7_200_000, 18_000_000, 36_000_000, 54_000_000]
+/** Milliseconds after which a message is dropped: 33 hours. */
+const lifeMs = retryMs.reduce((sum, ms) => sum + ms, 0)
+/**
+ * Each further node waits longer by this time. The node before it needs about 10 s to claim the delivery on all nodes.
+ */
+const turnMs = 30_000
+const lookEveryMs = 1_000
+/** The longest pause that a receiver can request. */
+const pauseMsMax = 86_400_000
+/** Status of a receiver that wants no more messages. */
+const gone = 410
+/** Statuses of proxies whose server does not respond. */
+const unavailable: readonly number[] = [502, 503, 504]
+/** Status of a receiver that is available, but gets too many messages. */
+const tooMany = 429
+
+export interface DeliveriesParts {
+  readonly hooks: Pick<Catalog['hooks'], 'list' | 'find' | 'disable'>
+  readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
+  readonly marks: DeliveryMarks
+  /**
+   * Returns the place of this node among the live nodes. The node at 0 delivers; the next one takes over if it stops.
+   */
+  readonly rank: () => number
+  readonly allowPrivate: boolean
+  /** The address of the web page, for links in chats. */
+  readonly pageUrl: string | null
+  readonly logger: Logger
+}
+
+interface Delivery {
+  readonly body: string
+  readonly offeredMs: number
+  tries: number
+  dueMs: number
+}
+
+/**
+ * Sends audit log entries to webhooks. Every node receives all entries, and one node delivers: the first by rank, or
+ * the next one if that node stops. Delivery is at least once; the id of the entry identifies duplicates.
+ */
+export class Deliveries {
+  readonly #parts: DeliveriesParts
+  /** Hook -> entry -> delivery, in order of arrival. */
+  readonly #waiting = new Map<string, Map<string, Delivery>>()
+  /** Webhooks with a request in flight. Each gets one message at a time, so a slow receiver does not delay others. */
+  readonly #working = new Set<string>()
+  readonly #outages = new Outages()
+  /** Receivers that requested a pause (RFC 9110, 10.2.3), by URL, with its end in wall clock ms. */
+  readonly #pausedUntilMs = new Map<string, number>()
+  /** Webhooks that lose messages, until none waits. The log names each once. */
+  readonly #overflowing = new Set<string>()
+  #timer: NodeJS.Timeout | undefined
+  readonly counters = { delivered: 0, failed: 0, dropped: 0 }
+
+  constructor(parts: DeliveriesParts) {
+    this.#parts = parts
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => {
+      this.#parts.marks.flush()
+      for (const hook of this.#waiting.keys()) {
+        if (this.#working.has(hook)) continue
+        this.#working.add(hook)
+        void this.#work(hook).finally(() => this.#working.delete(hook))
+      }
+    }, lookEveryMs).unref()
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    for (const hook of this.#working) this.#parts.marks.publishFinished(hook)
+    this.#parts.marks.flush(true)
+  }
+
+  get waiting(): number {
+    let count = 0
+    for (const queue of this.#waiting.values()) count += queue.size
+    return count
+  }
+
+  /** Queues an entry for all webhooks that want it. Waits `restMs` for the marks of other nodes. */
+  offer(entry: LogEntry, restMs = 0): void {
+    const { hooks, log } = this.#parts
+    // All webhooks with the same event share a body.
+    const bodies = new Map<HookEvent, string>()
+    for (const hook of hooks.list()) {
+      const type = hookEventOf(hook, entry)
+      if (type === undefined) continue
+      const body = bodies.get(type) ?? bodyOf(type, entry, log.definitionsOf(entry))
+      bodies.set(type, body)
+      this.tell(hook, { id: entry.id, at: entry.at, body }, restMs)
+    }
+  }
+
+  /** True if a webhook wants this entry and no node has delivered it. */
+  isWaitingFor(entry: LogEntry): boolean {
+    const { hooks, marks } = this.#parts
+    return hooks.list().some((hook) => hookEventOf(hook, entry) !== undefined && !marks.isDone(hook.id, entry.id))
+  }
+
+  /** Queues a message, unless it is older than the webhook or was delivered. */
+  tell(hook: Hook, { id, at, body }: News, restMs = 0): void {
+    if (at < hook.createdAt || hook.disabledAt !== undefined || this.#parts.marks.isDone(hook.id, id)) return
+    const offeredMs = nodeTime.wallMs()
+    const dueMs = offeredMs + restMs + this.#parts.rank() * turnMs
+    const queue = this.#waiting.get(hook.id) ?? new Map<string, Delivery>()
+    // A repeated message must not start its retries again.
+    if (queue.has(id)) return
+    this.#waiting.set(hook.id, queue.set(id, { body, offeredMs, tries: 0, dueMs }))
+    if (queue.size <= deliveriesMax) return
+    const [oldest = ''] = queue.keys()
+    queue.delete(oldest)
+    this.counters.dropped++
+    if (this.#overflowing.has(hook.id)) return
+    this.#overflowing.add(hook.id)
+    const fields = { hook: hook.id, limit: deliveriesMax }
+    this.#parts.logger.warn(fields, 'too many webhook deliveries wait, dropping the oldest')
+  }
+
+  async #work(id: string): Promise<void> {
+    const { marks, hooks } = this.#parts
+    const queue = this.#waiting.get(id) ?? new Map<string, Delivery>()
+    for (const [entryId, delivery] of queue) {
+      const nowMs = nodeTime.wallMs()
+      const isDue = delivery.dueMs <= nowMs && !this.#outages.holds(id, delivery.offeredMs, nowMs)
+      if (!isDue && delivery.tries === 0) continue
+      const stored = hooks.find(id)
+      if (!stored || stored.hook.disabledAt !== undefined || (isDue && marks.isDone(id, entryId))) {
+        queue.delete(entryId)
+        continue
+      }
+      // Another node takes over between the retries, because it may reach the receiver.
+      if (!isDue && this.#outages.isUnreachable(id)) continue
+      // Renews the claim between retries and during a pause.
+      if (!marks.claim(id)) return marks.publishFinished(id)
+      if (isDue && !this.#isPaused(stored.hook.url) && (await this.#tell(stored, entryId, delivery))) {
+        marks.finish(id, entryId)
+        queue.delete(entryId)
+      }
+    }
+    marks.publishFinished(id)
+    if (queue.size > 0) return
+    this.#waiting.delete(id)
+    this.#overflowing.delete(id)
+    marks.settled(id)
+  }
+
+  /**
+   * Sends one of the last messages again, also if it was delivered. Resolves with the response of the receiver, or
+   * undefined if the audit log does not have the change.
+   */
+  async sendAgain(stored: StoredHook, id: string): Promise<HookTest | undefined> {
+    const { allowPrivate, pageUrl, log, marks } = this.#parts
+    const key = marks.recent(stored.hook.id).find((one) => one.id === id)?.key
+    const { entries } = key === undefined ? { entries: [] } : log.query({ key, limit: pageEntriesMax })
+    const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
+    const type = entry && hookEventOf(stored.hook, entry)
+    if (!type) return undefined
+    const body = bodyOf(type, entry, log.definitionsOf(entry))
+    const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
+    const answer = await post(message, allowPrivate).catch((error: Error) => error)
+    const result = resultOf(answer)
+    const { delivered } = result
+    const said = answer instanceof Error ? answer.message : String(answer.status)
+    marks.attempted(stored.hook.id, { ...summaryOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
+    if (delivered) {
+      marks.finish(stored.hook.id, id)
+      marks.publishFinished(stored.hook.id)
+      this.#recover(stored.hook.id)
+    }
+    marks.settled(stored.hook.id)
+    return result
+  }
+
+  /** Sends what waits for a receiver that works again. Retries can be 15 hours away. */
+  #recover(hook: string): void {
+    const nowMs = nodeTime.wallMs()
+    if (!this.#outages.ended(hook, nowMs)) return
+    for (const delivery of this.#waiting.get(hook)?.values() ?? []) {
+      if (delivery.tries === 0) continue
+      delivery.dueMs = Math.min(delivery.dueMs, nowMs)
+      // The additional attempt must not shorten the time in which a message is retried.
+      delivery.tries--
+    }
+  }
+
+  #isPaused(url: string): boolean {
+    if ((this.#pausedUntilMs.get(url) ?? 0) > nodeTime.wallMs()) return true
+    this.#pausedUntilMs.delete(url)
+    return false
+  }
+
+  /** Returns true if the delivery is finished: received or dropped. */
+  async #tell(stored: StoredHook, id: string, delivery: Delivery): Promise<boolean> {
+    const { hooks, logger, allowPrivate, pageUrl, marks } = this.#parts
+    const hook = stored.hook.id
+    const message = signedMessage(stored, { entryId: id, body: delivery.body, pageUrl }, nodeTime.wallMs())
+    const summary = summaryOf(id, delivery.body)
+    const answer = await post(message, allowPrivate).catch((error: Error) => error)
+    const [status, requestedMs] = answer instanceof Error ? [0, 0] : [answer.status, answer.retryAfterMs]
+    const pauseMs = Math.min(requestedMs, pauseMsMax)
+    if (pauseMs > 0) this.#pausedUntilMs.set(message.url, nodeTime.wallMs() + pauseMs)
+    if (status >= 200 && status < 300) {
+      this.counters.delivered++
+      this.#recover(hook)
+      marks.attempted(hook, { ...summary, at: instant(nodeTime.wallMs()), delivered: true, answer: String(status) })
+      return true
+    }
+    this.counters.failed++
+    if (status === gone) {
+      const actor = { id: 'webhook', name: 'webhook receiver', from: new URL(message.url).hostname }
+      await hooks
+        .disable(hook, { actor, reason: `The receiver answered ${gone}` })
+        .catch((error) => logger.warn({ err: error, hook }, 'failed to disable a webhook'))
+    }
+    const nowMs = nodeTime.wallMs()
+    const isOver = status === gone || nowMs - delivery.offeredMs >= lifeMs
+    const ownMs = isOver ? undefined : retryMs[delivery.tries++]
+    const waitMs = ownMs === undefined ? undefined : Math.max(ownMs, pauseMs)
+    const reason = answer instanceof Error ? answer.message : `answered ${status}`
+    logger.warn({ hook, url: withoutSecrets(message.url), reason, againMs: waitMs }, 'webhook delivery failed')
+    const nextAt = waitMs === undefined ? undefined : instant(nowMs + waitMs)
+    const response = answer instanceof Error ? answer.message : String(status)
+    marks.attempted(hook, { ...summary, at: instant(nowMs), delivered: false, answer: response, nextAt })
+    const isAvailable = status === tooMany || (!(answer instanceof Error) && !unavailable.includes(status))
+    const nextMs = isAvailable ? undefined : nowMs + (waitMs ?? 0)
+    this.#outages.failed(hook, nowMs, nextMs, answer instanceof Error)
+    if (waitMs === undefined) {
+      this.counters.dropped++
+      return true
+    }
+    delivery.dueMs = nowMs + waitMs
+    return false
+  }
+}
+
+/** Returns what the list of messages shows. */
+function summaryOf(id: string, body: string): { readonly id: string; readonly type: string; readonly key?: string } {
+  const { type, data } = JSON.parse(body) as { type: string; data: { key?: string } }
+  return { id, type, ...(data.key !== undefined && { key: data.key }) }
+}
+
+function instant(ms: number): string {
+  return new Date(ms).toISOString()
+}

@@ -1,0 +1,216 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Logger } from 'pino'
+import type { Now } from '../../base/clock.ts'
+import { deliveriesMax, proposalKeptMs } from '../../base/limits.ts'
+import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
+import type { DueChange } from '../../catalog/model/schedule.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { KeyUses } from '../../counters/key-uses.ts'
+import { forEachInTurns, yieldEvery } from '../../http/transport/in-turns.ts'
+import type { Counting } from '../../node/counting.ts'
+import { secrets } from '../../node/crypto.ts'
+import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
+import { expiryMsOf, type Proposal } from '../approvals/proposal-records.ts'
+import { Usage } from '../usage/model/usage.ts'
+import { staleReport } from '../usage/stale-report.ts'
+import { Deliveries } from './deliveries.ts'
+import { DeliveryMarks } from './delivery-marks.ts'
+import type { News } from './message.ts'
+import { sendTest } from './send-test.ts'
+import type { HookEvent, StoredHook } from './webhooks.ts'
+
+/** Webhooks skip older changes. This is longer than all retries of a delivery take. */
+const newsMs = 2 * 86_400_000
+/** Interval of the search for expired proposals and stale flags. */
+const newsEveryMs = 3_600_000
+/** Log entries per turn of the event loop. */
+const entriesAtOnceMax = 100
+/** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
+const settleMs = 180_000
+
+export interface HookParts {
+  readonly catalog: Catalog
+  readonly counting: Counting
+  readonly usage: Pick<Collection, 'publish' | 'get' | 'records'>
+  readonly keyUses: KeyUses
+  readonly nodeId: string
+  /** Returns the place of this node among the live nodes. */
+  readonly rank: () => number
+  readonly allowPrivate: boolean
+  /** The setting --public-url. */
+  readonly pageUrl: string | null
+  readonly now: () => Now
+  readonly logger: Logger
+}
+
+/** Connects webhooks with the audit log and with the counters, in which nodes share what they have delivered. */
+export function deliverHooks(parts: HookParts) {
+  const { catalog, counting, usage, nodeId, rank, allowPrivate, pageUrl, now, logger } = parts
+  const { hooks, log } = catalog
+  const marks = shareMarks({ counting, usage, now })
+  const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
+  const startedMs = now().wallMs
+
+  function offer(entry: LogEntry): void {
+    const atMs = Date.parse(entry.at)
+    if (atMs > now().wallMs - newsMs) deliveries.offer(entry, atMs < startedMs ? settleMs : 0)
+  }
+
+  /** Registers whose changes are not offered yet: thousands after an import, and each takes up to a millisecond. */
+  const changed = new Set<string>()
+  let isOffering = false
+  function* offerChanged(): Generator<undefined, void> {
+    isOffering = true
+    try {
+      for (const registerKey of changed) {
+        changed.delete(registerKey)
+        const entry = log.entry(registerKey)
+        if (entry) offer(entry)
+        yield
+      }
+    } finally {
+      isOffering = false
+    }
+  }
+
+  function offerScheduled({ kind, resource, ...instant }: DueChange): void {
+    const { namespace, key, version } = resource
+    // Gradual changes name no register.
+    if (instant.registers.length > 0 && instant.atMs > now().wallMs - newsMs)
+      offer(scheduledEntry({ namespace, kind, key, version, node: nodeId, after: resource }, instant))
+  }
+  const logFailure = (error: unknown) => logger.error({ err: error }, 'failed to notify webhooks of a change')
+  const stopListening = catalog.onScheduled((changes) => {
+    if (hooks.list().length > 0) forEachInTurns(changes, offerScheduled).catch(logFailure)
+  })
+
+  let settling: NodeJS.Timeout | undefined
+
+  const timer = setInterval(() => {
+    offerNews(parts, deliveries).catch((error) =>
+      logger.error({ err: error }, 'failed to notify webhooks of stale flags'),
+    )
+  }, newsEveryMs).unref()
+
+  return {
+    counters: deliveries.counters,
+    waiting: () => deliveries.waiting,
+    testHook: (hook: StoredHook) => sendTest(hook, { allowPrivate, pageUrl }),
+    lastDelivery: (hook: string) => marks.lastAttempt(hook),
+    deliveriesOf: (hook: string) => marks.recent(hook),
+    sendAgain: (hook: StoredHook, id: string) => deliveries.sendAgain(hook, id),
+
+    /** Takes every event of the ruleset's collection. */
+    onEvent(event: ReplicaEvent): void {
+      if (event.type !== 'changed' || hooks.list().length === 0) return
+      for (const registerKey of event.keys) changed.add(registerKey)
+      if (isOffering) return
+      yieldEvery(offerChanged()).catch(logFailure)
+    },
+
+    /** Call it when the counters are loaded. */
+    start(): void {
+      settling = setTimeout(() => {
+        offerUndelivered({ hooks, log, deliveries }, startedMs).catch((error) =>
+          logger.error({ err: error }, 'failed to resume webhook deliveries'),
+        )
+      }, settleMs).unref()
+      deliveries.start()
+    },
+
+    stop(): void {
+      stopListening()
+      clearInterval(timer)
+      clearTimeout(settling)
+      deliveries.stop()
+    },
+  }
+}
+
+/** Offers what happened without a write: expired proposals and stale flags. */
+async function offerNews({ catalog, counting, usage, keyUses, now }: HookParts, deliveries: Deliveries): Promise<void> {
+  const offer = (type: HookEvent, found: readonly News[]) => {
+    for (const hook of catalog.hooks.list())
+      if (hook.events.includes(type)) for (const news of found) deliveries.tell(hook, news)
+  }
+  offer('proposal.changed', catalog.proposals.expired().map(expiredNews))
+  if (!catalog.hooks.list().some(({ events }) => events.includes('flag.stale'))) return
+  const counts = new Usage(usage, counting.evaluations)
+  offer('flag.stale', await staleNews(catalog, counts, { nowMs: now().wallMs, keyUses }))
+}
+
+/** Connects the marks of finished messages with the counters. They are published immediately, not with each flush. */
+function shareMarks({ counting, usage, now }: Pick<HookParts, 'counting' | 'usage' | 'now'>): DeliveryMarks {
+  const marks = new DeliveryMarks({
+    run: counting.newRun(),
+    publish: (changes) => usage.publish(now(), changes),
+    monotonicMs: () => now().monotonicMs,
+  })
+  counting.add({ flush: () => [], changeRun: (run) => marks.changeRun(run) })
+  counting.listen(({ key, value }) => marks.take(key, value))
+  return marks
+}
+
+interface Undelivered {
+  readonly hooks: Pick<Catalog['hooks'], 'list'>
+  readonly log: Pick<Catalog['log'], 'query' | 'registerOf' | 'entry' | 'definitionBefore'>
+  readonly deliveries: Deliveries
+}
+
+/** Offers all changes that no node has delivered. All nodes may have stopped before this process began. */
+export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, startedMs: number): Promise<void> {
+  if (hooks.list().length === 0) return
+  // Not the entries, because those of 1,000 imported flags take 19 MB of memory.
+  const waiting: string[] = []
+  const scheduled: LogEntry[] = []
+  let cursor: string | undefined
+  do {
+    const query = { fromMs: startedMs - newsMs, toMs: startedMs, limit: entriesAtOnceMax }
+    const page = log.query({ ...query, ...(cursor !== undefined && { cursor }) })
+    for (const entry of page.entries) {
+      if (deliveries.isWaitingFor(entry)) waiting.push(log.registerOf(entry) ?? '')
+      for (const one of scheduledBefore(entry, log.definitionBefore(entry)))
+        if (Date.parse(one.at) > query.fromMs && deliveries.isWaitingFor(one)) scheduled.push(one)
+    }
+    cursor = page.nextCursor
+    await nextTurn()
+  } while (cursor !== undefined && waiting.length < deliveriesMax)
+  await forEachInTurns(scheduled.reverse(), (entry) => deliveries.offer(entry))
+  await forEachInTurns(waiting.reverse(), (registerKey) => {
+    const entry = log.entry(registerKey)
+    if (entry) deliveries.offer(entry)
+  })
+}
+
+const proposalDays = proposalKeptMs / 86_400_000
+
+/** Returns an event for a proposal that expired, with the same id on all nodes. */
+function expiredNews({ id, stamp, author, reason }: Proposal): News {
+  const at = new Date(expiryMsOf(stamp)).toISOString()
+  const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
+  const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
+  return {
+    id: secrets.sha256(JSON.stringify(['proposal.expired', id, stamp])).slice(0, 32),
+    at,
+    body: JSON.stringify({ type: 'proposal.changed', timestamp: at, data: { ...data, reason: message } }),
+  }
+}
+
+/** The default of `GET /reports/stale`. */
+const staleDays = 30
+
+/** Returns an event for each stale flag, at most once a month, with the same id on all nodes. */
+export async function staleNews(
+  catalog: Catalog,
+  usage: Usage,
+  { nowMs, keyUses }: { readonly nowMs: number; readonly keyUses: KeyUses },
+): Promise<News[]> {
+  const at = new Date(nowMs).toISOString()
+  const { flags } = await staleReport(catalog, usage, { days: staleDays, keyUses })
+  return flags.map((flag) => {
+    const { namespace, key } = flag as { readonly namespace: string; readonly key: string }
+    const id = secrets.sha256(JSON.stringify(['flag.stale', namespace, key, at.slice(0, 7)])).slice(0, 32)
+    return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
+  })
+}

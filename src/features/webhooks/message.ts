@@ -1,0 +1,77 @@
+import { createHmac } from 'node:crypto'
+import { isObject } from '../../base/is-object.ts'
+import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
+import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import { changeText, describeChanges } from '../../evaluation/model/description/describe-changes.ts'
+import { bodyFor } from './chat.ts'
+import type { HookEvent, StoredHook } from './webhooks.ts'
+
+/** An HTTP request to a webhook. */
+export interface Message {
+  readonly url: string
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string
+}
+
+/** An event for webhooks. */
+export interface News {
+  /** 32 hex digits, equal on all nodes, to detect duplicates. */
+  readonly id: string
+  /** RFC 3339. */
+  readonly at: string
+  readonly body: string
+}
+
+/** Maximum characters of the differences in a message, because thousands can wait in memory. */
+const changesCharactersMax = 4_000
+
+/** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
+export function bodyOf(type: HookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
+  const { namespace, kind, key, change, version, actor, reason, approval, node } = entry
+  const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, node }
+  return JSON.stringify({ type, timestamp: entry.at, data: { ...data, ...changesIn(entry, definitions) } })
+}
+
+function changesIn({ kind }: LogEntry, { before, after }: ChangedDefinitions) {
+  if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
+  const texts = describeChanges(before, after).map(changeText)
+  let left = changesCharactersMax
+  const changes = texts.filter((text) => {
+    left -= text.length
+    return left >= 0
+  })
+  // A scheduled step changes no definition.
+  if (texts.length === 0) return {}
+  return { changes, ...(changes.length < texts.length && { changesLeftOut: texts.length - changes.length }) }
+}
+
+export interface Unsigned {
+  /** Equal for all nodes and retries. */
+  readonly entryId: string
+  readonly body: string
+  /** The address of the web page, for links in chats. */
+  readonly pageUrl: string | null
+}
+
+/**
+ * Signs a message according to Standard Webhooks 1.0: HMAC-SHA256 of id, time and body. A chat gets a text.
+ */
+export function signedMessage({ hook, secret }: StoredHook, unsigned: Unsigned, nowMs: number): Message {
+  const { entryId, pageUrl } = unsigned
+  const body = bodyFor(hook.url, unsigned.body, pageUrl)
+  const id = `msg_${entryId}`
+  const timestamp = String(Math.floor(nowMs / 1_000))
+  const signingKey = Buffer.from(secret.slice('whsec_'.length), 'base64')
+  const signature = createHmac('sha256', signingKey).update(`${id}.${timestamp}.${body}`).digest('base64')
+  return {
+    url: hook.url,
+    body,
+    headers: {
+      'content-type': 'application/json',
+      'user-agent': 'flags-mesh',
+      'webhook-id': id,
+      'webhook-timestamp': timestamp,
+      'webhook-signature': `v1,${signature}`,
+    },
+  }
+}

@@ -1,0 +1,116 @@
+import { useState } from 'preact/hooks'
+import { ask } from '../../../dashboard/api/client.ts'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { TextField } from '../../../dashboard/components/fields.tsx'
+import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
+import { clockTime } from '../../../dashboard/components/format.ts'
+import { Table } from '../../../dashboard/components/item-table.tsx'
+import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
+import { SecretDialog } from '../../../dashboard/components/secret-dialog.tsx'
+import { Ago } from '../../../dashboard/components/time.tsx'
+import { texts } from '../../../dashboard/texts.ts'
+import type { ListedHook } from '../schemas.ts'
+import { Deliveries, send } from './deliveries.tsx'
+
+const t = texts.webhooks
+
+/** Creates a webhook, and shows the secret that signs its messages once. */
+function NewWebhook({ onClose }: { readonly onClose: () => void }) {
+  const [secret, setSecret] = useState<string>()
+  async function create(text: (name: string) => string, form: FormData): Promise<void> {
+    const body = { url: text('url'), events: form.getAll('events') }
+    if (body.events.length === 0) throw new Error(t.noEvents)
+    setSecret((await ask<{ secret: string }>('/hooks', { method: 'POST', body, warnings: 'toast' })).body.secret)
+  }
+  if (secret !== undefined) return <SecretDialog heading={t.secretHeading} secret={secret} onClose={onClose} />
+  return (
+    <FormDialog heading={t.create} action={t.createNow} onSubmit={create} onClose={onClose}>
+      <TextField label={t.url} name="url" type="url" required placeholder="https://ci.example/flags" />
+      <fieldset class="form">
+        <legend>{t.receives}</legend>
+        {Object.entries(t.events).map(([name, label], index) => (
+          <label class="check">
+            <input type="checkbox" name="events" value={name} defaultChecked={index === 0} />
+            {label}
+          </label>
+        ))}
+      </fieldset>
+    </FormDialog>
+  )
+}
+
+function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: ListedHook }) {
+  if (disabledAt) return <span class="badge warn">{t.disabled}</span>
+  if (!last) return <span class="badge ok">{t.active}</span>
+  return (
+    <>
+      <span class={last.delivered ? 'badge ok' : 'badge bad'}>{last.delivered ? t.active : t.failing}</span>{' '}
+      <span class="quiet">
+        {last.answer}, <Ago at={last.at} />
+        {last.nextAt && `, ${t.next(clockTime(new Date(last.nextAt)))}`}
+      </span>
+    </>
+  )
+}
+
+/** Lists, creates and deletes webhooks. */
+export function WebhooksScreen() {
+  return (
+    <ListScreen<ListedHook>
+      heading={texts.screens.webhooks}
+      create={t.create}
+      path="/hooks"
+      name="hooks"
+      empty={{ icon: 'webhooks', heading: t.emptyHeading, text: t.emptyText }}
+      Table={WebhookTable}
+      New={NewWebhook}
+      removal={({ url }) => ({
+        heading: t.deleteHeading,
+        text: t.deleteText(url),
+        action: t.delete,
+        done: t.deleted,
+        hasNoReason: true,
+      })}
+    />
+  )
+}
+
+interface WebhookTableProps {
+  readonly items: readonly ListedHook[]
+  readonly onRemove: (hook: ListedHook) => void
+}
+
+function WebhookTable({ items, onRemove }: WebhookTableProps) {
+  const [opened, setOpened] = useState<ListedHook>()
+  return (
+    <div class="card tablecard">
+      {opened && <Deliveries hook={opened} onClose={() => setOpened(undefined)} />}
+      <Table
+        look="webhooks"
+        items={items}
+        columns={{
+          [t.url]: ({ url }) => url,
+          [t.receives]: ({ events }) => events.map((event) => t.events[event]).join(', '),
+          [t.state]: (hook) => <State hook={hook} />,
+          [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
+        }}
+        actions={(hook) => (
+          <>
+            <Button aria-label={t.deliveriesOf(hook.url)} onClick={() => setOpened(hook)}>
+              {t.deliveries}
+            </Button>{' '}
+            <Button
+              aria-label={`${t.test} ${hook.url}`}
+              onClick={() => void send(`/hooks/${encodeURIComponent(hook.id)}/test`)}
+            >
+              {t.test}
+            </Button>{' '}
+            <Button look="danger" aria-label={`${t.delete} ${hook.url}`} onClick={() => onRemove(hook)}>
+              {t.delete}
+            </Button>
+          </>
+        )}
+      />
+    </div>
+  )
+}

@@ -1,0 +1,75 @@
+import { lookup } from 'node:dns'
+import type { LookupFunction } from 'node:net'
+import { request as requestHttp } from '../../base/node-http.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import type { Message } from './message.ts'
+import { isPrivateHost, isPublicAddress } from './public-address.ts'
+import type { HookTest } from './webhooks.ts'
+
+/** Standard Webhooks asks receivers to answer within 15 to 30 s. */
+const answerWithinMs = 15_000
+
+/** The response of a receiver. */
+export interface Answer {
+  readonly status: number
+  /** The pause that the receiver requested; 0 for none. */
+  readonly retryAfterMs: number
+}
+
+/**
+ * Sends a message, and resolves with the response; rejects after a timeout. Follows no redirects. Unless private
+ * networks are allowed, it connects only to public addresses, because an administrator of webhooks could otherwise
+ * reach the network of the node. It checks the same address that it connects to.
+ */
+export function post({ url, headers, body }: Message, allowPrivate: boolean): Promise<Answer> {
+  const target = new URL(url)
+  if (!allowPrivate && isPrivateHost(target)) return Promise.reject(privateAddress(target.hostname))
+  const request = target.protocol === 'https:' ? process.getBuiltinModule('node:https').request : requestHttp
+  return new Promise((resolve, reject) => {
+    const sent = request(
+      target,
+      {
+        method: 'POST',
+        headers: { ...headers, 'content-length': Buffer.byteLength(body) },
+        lookup: allowPrivate ? undefined : lookupPublic,
+        agent: false,
+      },
+      (response) => {
+        resolve({ status: response.statusCode ?? 0, retryAfterMs: retryAfterMs(response.headers['retry-after']) })
+        // The body of the response is not needed.
+        response.destroy()
+      },
+    )
+    const late = new Error(`no response within ${answerWithinMs / 1_000} s`)
+    const timer = setTimeout(() => sent.destroy(late), answerWithinMs).unref()
+    sent.on('close', () => clearTimeout(timer))
+    sent.on('error', reject)
+    sent.end(body)
+  })
+}
+
+/** Returns what administrators see of a response. */
+export function resultOf(answer: Answer | Error): HookTest {
+  if (answer instanceof Error) return { delivered: false, reason: answer.message }
+  return { delivered: answer.status >= 200 && answer.status < 300, status: answer.status }
+}
+
+/** `Retry-After` is a number of seconds or a date (RFC 9110, 10.2.3). */
+function retryAfterMs(text = ''): number {
+  const waitMs = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - nodeTime.wallMs()
+  return waitMs > 0 ? waitMs : 0
+}
+
+const lookupPublic: LookupFunction = (host, options, callback) => {
+  lookup(host, { ...options, all: true }, (error, addresses) => {
+    if (error) return callback(error, '')
+    const [first] = addresses
+    if (!first || !addresses.every(({ address }) => isPublicAddress(address))) return callback(privateAddress(host), '')
+    if (options.all) callback(null, addresses)
+    else callback(null, first.address, first.family)
+  })
+}
+
+function privateAddress(host: string): Error {
+  return new Error(`${host} is in a private network; only nodes with --hooks-private send to private networks`)
+}

@@ -1,0 +1,160 @@
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { reasonCharactersMax } from '../../base/limits.ts'
+import { administeringAll } from '../../http/access/access.ts'
+import { addWarning } from '../../http/add-warning.ts'
+import { missing } from '../../http/openapi/operation.ts'
+import { ackFields } from '../../http/schemas.ts'
+import type { RouteServices } from '../../http/services.ts'
+import type { App } from '../../http/types.ts'
+import { authorOptions } from '../../http/writes/writing.ts'
+import { deliveriesAnswer, hooksAnswer, madeHook, sendAnswer } from './schemas.ts'
+import { type Hook, hookEvents, noHook } from './webhooks.ts'
+
+const newHookBody = z.strictObject({
+  url: z
+    .url({ protocol: /^https?$/ })
+    .max(reasonCharactersMax)
+    .describe('The http or https URL of the receiver'),
+  events: z.array(z.enum(hookEvents)).min(1).max(hookEvents.length),
+  secret: z
+    .string()
+    .regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'must be whsec_ and 24 to 64 bytes in base64')
+    .optional()
+    .describe('Signs the messages. The node generates it if it is absent'),
+})
+const hooksQuery = z.strictObject(ackFields)
+
+/** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
+export function hookRoutes(
+  app: App,
+  services: Pick<RouteServices, 'catalog' | 'lastDelivery' | 'testHook' | 'deliveriesOf' | 'sendAgain'>,
+): void {
+  const { hooks } = services.catalog
+  const { testHook, lastDelivery } = services
+  deliveryRoutes(app, services)
+
+  app.route({
+    method: 'GET',
+    url: '/hooks',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'Webhooks', summary: 'List webhooks', answers: { 200: hooksAnswer } },
+    },
+    handler: () => ({ hooks: hooks.list().map((hook) => ({ ...hook, lastDelivery: lastDelivery?.(hook.id) })) }),
+  })
+
+  app.route({
+    method: 'POST',
+    url: '/hooks',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Webhooks',
+        summary: 'Create a webhook',
+        example: { url: 'https://ci.example/flags', events: ['flag.changed'] },
+        answers: { 201: madeHook },
+      },
+    },
+    schema: { querystring: hooksQuery, body: newHookBody },
+    async handler(request, reply) {
+      const { hook, secret } = await hooks.create(request.body, authorOptions(request, request.query))
+      addWarning(reply, ...duplicateWarnings(hook, hooks.list()))
+      return reply
+        .code(201)
+        .header('cache-control', 'no-store')
+        .send({ ...hook, secret })
+    },
+  })
+
+  app.route({
+    method: 'POST',
+    url: '/hooks/:id/test',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Webhooks',
+        summary: 'Send a test message to a webhook',
+        refusals: missing,
+        answers: { 200: sendAnswer },
+      },
+    },
+    schema: { params: z.object({ id: z.string() }) },
+    async handler({ params: { id } }) {
+      const hook = hooks.find(id)
+      if (!hook) throw noHook(id)
+      return testHook(hook)
+    },
+  })
+
+  app.route({
+    method: 'DELETE',
+    url: '/hooks/:id',
+    config: {
+      access: administeringAll,
+      operation: { tag: 'Webhooks', summary: 'Delete a webhook', refusals: missing, answers: { 204: null } },
+    },
+    schema: { params: z.object({ id: z.string() }), querystring: hooksQuery },
+    async handler(request, reply) {
+      await hooks.remove(request.params.id, authorOptions(request, request.query))
+      return reply.code(204).send()
+    },
+  })
+}
+
+/** Returns a warning for each other active webhook with the same URL and a common event. The URL can be a secret. */
+function duplicateWarnings(added: Hook, all: readonly Hook[]): readonly string[] {
+  const { href } = new URL(added.url)
+  return all.flatMap(({ id, url, events, disabledAt }) => {
+    const common = events.filter((event) => added.events.includes(event))
+    if (id === added.id || disabledAt !== undefined || common.length === 0 || new URL(url).href !== href) return []
+    return `the webhook ${id} already sends ${common.join(', ')} to this URL, which now gets these messages from both: remove one of them`
+  })
+}
+
+/** Adds the list of the last messages of a webhook, each of which can be sent again. */
+function deliveryRoutes(
+  app: App,
+  { catalog: { hooks }, deliveriesOf, sendAgain }: Pick<RouteServices, 'catalog' | 'deliveriesOf' | 'sendAgain'>,
+): void {
+  app.route({
+    method: 'GET',
+    url: '/hooks/:id/deliveries',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Webhooks',
+        summary: 'List the last 20 messages of a webhook',
+        refusals: missing,
+        answers: { 200: deliveriesAnswer },
+      },
+    },
+    schema: { params: z.object({ id: z.string() }) },
+    handler({ params: { id } }) {
+      if (!hooks.find(id)) throw noHook(id)
+      return { deliveries: deliveriesOf?.(id) ?? [] }
+    },
+  })
+
+  app.route({
+    method: 'POST',
+    url: '/hooks/:id/deliveries/:message/again',
+    config: {
+      access: administeringAll,
+      operation: {
+        tag: 'Webhooks',
+        summary: 'Send a message again',
+        refusals: { 404: 'The webhook does not exist, or the audit log does not have the change' },
+        answers: { 200: sendAnswer },
+      },
+    },
+    schema: { params: z.object({ id: z.string(), message: z.string() }) },
+    async handler({ params: { id, message } }) {
+      const hook = hooks.find(id)
+      if (!hook) throw noHook(id)
+      const result = await sendAgain?.(hook, message)
+      if (result) return result
+      throw new FlagsError('NOT_FOUND', `The audit log does not have the change of the message ${message}.`)
+    },
+  })
+}

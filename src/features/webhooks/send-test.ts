@@ -1,0 +1,17 @@
+import { randomBytes } from 'node:crypto'
+import { nodeTime } from '../../base/node-time.ts'
+import { signedMessage } from './message.ts'
+import { post, resultOf } from './post.ts'
+import type { HookTest, StoredHook } from './webhooks.ts'
+
+/** Sends one signed message without changes, and returns the response of the receiver. Never retries. */
+export async function sendTest(
+  hook: StoredHook,
+  { allowPrivate, pageUrl }: { readonly allowPrivate: boolean; readonly pageUrl: string | null },
+): Promise<HookTest> {
+  const wallMs = nodeTime.wallMs()
+  const body = JSON.stringify({ type: 'webhook.test', timestamp: new Date(wallMs).toISOString(), data: {} })
+  const entryId = randomBytes(16).toString('hex')
+  const message = signedMessage(hook, { entryId, body, pageUrl }, wallMs)
+  return resultOf(await post(message, allowPrivate).catch((error: Error) => error))
+}

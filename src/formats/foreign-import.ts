@@ -1,0 +1,126 @@
+import { FlagsError, type InputFault } from '../base/errors.ts'
+import { translatedFault, withoutRepeated } from '../base/translated-faults.ts'
+import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
+import type { Warning } from '../evaluation/model/warnings/warning.ts'
+import { translateFlagd } from '../features/flagd/model/translate-flagd.ts'
+import { translateGoff } from '../features/goff/model/translate-goff.ts'
+import { translateLaunchDarkly } from '../features/launchdarkly/model/translate-launchdarkly.ts'
+import { translateUnleash } from '../features/unleash/model/translate-unleash.ts'
+import { withoutMalformed } from './leave-out.ts'
+import { moveLongLists } from './long-lists.ts'
+import { refuseFaults, type Translated, type TranslatedDocument } from './read-foreign.ts'
+
+const translators = {
+  flagd: translateFlagd,
+  unleash: translateUnleash,
+  goff: translateGoff,
+  launchdarkly: translateLaunchDarkly,
+} satisfies Record<string, (body: unknown) => TranslatedDocument>
+
+/** Formats of other servers that the import accepts. */
+export type ForeignFormat = keyof typeof translators
+
+/** A foreign document in the format of Flags. */
+export interface ImportedDocument {
+  readonly document: { readonly flags: readonly unknown[]; readonly segments: readonly unknown[] }
+  /** Paths of the flags and segments in the original document. */
+  readonly origins: { readonly flags: readonly string[]; readonly segments: readonly string[] }
+  /** Parts that were skipped because no equivalent exists. */
+  readonly skipped: readonly InputFault[]
+  /** Keys of the flags and segments in them. */
+  readonly skippedKeys: readonly string[]
+  /** Parts that the import changes or lacks. */
+  readonly warnings: readonly Warning[]
+}
+
+interface HowToImport {
+  readonly skipInvalid?: boolean
+}
+
+/** Runs `foreignSteps` without pauses. */
+export function foreignToDocument(...asked: Parameters<typeof foreignSteps>): ImportedDocument {
+  const steps = foreignSteps(...asked)
+  let step = steps.next()
+  while (!step.done) step = steps.next()
+  return step.value
+}
+
+/**
+ * Translates a document of another server so that every user keeps their variation. Throws FlagsError MALFORMED or
+ * INVALID with the original path of each fault. With `skipInvalid`, only a wrong overall structure is an error. Yields
+ * after each flag, so that long imports can pause.
+ */
+export function* foreignSteps(
+  format: ForeignFormat,
+  body: unknown,
+  namespace: string,
+  { skipInvalid = false }: HowToImport = {},
+): Generator<void, ImportedDocument> {
+  const read = (document: unknown) => moveLongLists(translators[format](document))
+  const {
+    result: translated,
+    skipped,
+    keys: leftOut,
+    pathOf,
+  } = skipInvalid
+    ? withoutMalformed(body, read, format === 'goff')
+    : { result: read(body), skipped: [], keys: [], pathOf: (path: string) => path }
+  const wellFormed = soundOf(translated, translated.faults)
+  const found = [...translated.faults]
+  for (const flag of wellFormed.flags) {
+    found.push(...faultsOf(flag, namespace, parseFlag))
+    yield
+  }
+  for (const segment of wellFormed.segments) {
+    found.push(...faultsOf(segment, namespace, parseSegment))
+    yield
+  }
+  const faults = withoutRepeated(found)
+  if (!skipInvalid) refuseFaults(faults)
+  const { flags, segments } = soundOf(wellFormed, faults)
+  const inNamespace = ({ definition }: Translated) => ({ ...definition, namespace })
+  const originOf = ({ origin }: Translated) => pathOf(origin)
+  return {
+    document: { flags: flags.map(inNamespace), segments: segments.map(inNamespace) },
+    origins: { flags: flags.map(originOf), segments: segments.map(originOf) },
+    skipped: [...skipped, ...faults.map((fault) => ({ ...fault, path: pathOf(fault.path) }))],
+    skippedKeys: [...leftOut, ...keysOf(translated).difference(keysOf({ flags, segments }))],
+    warnings: (translated.warnings ?? []).map((warning) => ({ ...warning, path: pathOf(warning.path) })),
+  }
+}
+
+function keysOf({ flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>): Set<string> {
+  return new Set([...flags, ...segments].map(({ definition }) => String(definition.key)))
+}
+
+/** Returns the resources without faults. */
+function soundOf(
+  { flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>,
+  faults: readonly InputFault[],
+): Pick<TranslatedDocument, 'flags' | 'segments'> {
+  if (faults.length === 0) return { flags, segments }
+  const faulty = new Set(faults.flatMap(({ path }) => [...beginningsOf(path)]))
+  const isSound = ({ origin }: Translated) => !faulty.has(origin)
+  return { flags: flags.filter(isSound), segments: segments.filter(isSound) }
+}
+
+/** Yields the path and each of its parents. */
+function* beginningsOf(path: string): Iterable<string> {
+  yield path
+  for (let at = 0; at < path.length; at++) if (path[at] === '.' || path[at] === '[') yield path.slice(0, at)
+}
+
+/** Checked here, because later errors would name paths in the translated document, which users have never seen. */
+function faultsOf(
+  { origin, definition }: Translated,
+  namespace: string,
+  parse: (namespace: string, body: unknown) => unknown,
+): InputFault[] {
+  try {
+    parse(namespace, definition)
+    return []
+  } catch (error) {
+    if (!(error instanceof FlagsError)) throw error
+    return error.faults.map((fault) => translatedFault(origin, fault))
+  }
+}

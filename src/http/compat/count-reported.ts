@@ -1,0 +1,31 @@
+import type { Json } from '../../evaluation/model/model.ts'
+import type { Scope } from '../schemas.ts'
+import type { RouteServices } from '../services.ts'
+
+export type CountParts = Pick<RouteServices, 'catalog' | 'meter'>
+
+/** Evaluations of one flag that an SDK has made locally. */
+export interface ReportedFlag {
+  readonly key: string
+  /** The number of evaluations, for flags that do not exist. */
+  readonly total: number
+  /** Returns the number of evaluations per variation. */
+  timesOf(variations: Readonly<Record<string, Json>>): Iterable<readonly [variation: string, times: number]>
+}
+
+/** Counts reported evaluations as usage. The reports do not contain the rule that applied. */
+export function countReported(
+  { catalog: { ruleset }, meter }: CountParts,
+  { namespace, environment }: Scope,
+  { key, total, timesOf }: ReportedFlag,
+  userAgent: string | undefined,
+): void {
+  const flag = ruleset.find(namespace, environment, key)
+  const definition = ruleset.flag(namespace, key)
+  if (!flag || !definition) {
+    if (total > 0) meter.countMissing({ namespace, environment, key }, total)
+    return
+  }
+  for (const [variation, times] of timesOf(definition.variations))
+    if (times > 0) meter.countReported(flag, { variation, reason: 'TARGETING_MATCH' }, times, userAgent)
+}

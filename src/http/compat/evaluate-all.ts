@@ -1,0 +1,68 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
+import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { scopeOfRequest } from '../access/scope.ts'
+import { openBulk } from '../evaluation/ofrep-bulk.ts'
+import { WorkBudget } from '../evaluation/work-budget.ts'
+import type { Asking, EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { Scope } from '../schemas.ts'
+import { revalidated } from '../server/cache-control.ts'
+import { knows, sendJson } from '../writes/writing.ts'
+import type { CountParts } from './count-reported.ts'
+
+/** The format in which the SDKs of another server receive evaluated flags. */
+export interface EvaluatedFormat {
+  /** The flags that the client may receive. */
+  readonly ruleset: Ruleset
+  /** Returns JSON, or undefined to omit the flag. */
+  textOf(flag: CompiledFlag, evaluation: Evaluation): string | undefined
+}
+
+export interface EvaluatedDocument extends EvaluatedFormat {
+  /** Returns the JSON of the answer. */
+  join(texts: readonly string[]): string
+}
+
+/**
+ * Evaluates all flags for an SDK that does not evaluate. Returns the text of each. The SDK reports which of them the
+ * program uses, so they do not count as usage here. Throws LIMIT_EXCEEDED.
+ */
+export async function evaluateAll(
+  { ruleset, textOf }: EvaluatedFormat,
+  meter: Pick<EvaluationMeter, 'enroll'>,
+  request: FastifyRequest,
+  asked: Asking & { readonly scope: Scope },
+): Promise<string[]> {
+  const { scope, context, nowMs } = asked
+  const work = new WorkBudget(request)
+  const texts: string[] = []
+  for (const flag of ruleset.all(scope.namespace, scope.environment)) {
+    work.spendSteps(flag.steps)
+    const evaluation = flag.evaluate(context, nowMs)
+    meter.enroll(flag, evaluation, asked)
+    const text = textOf(flag, evaluation)
+    if (text !== undefined) {
+      work.spendBytes(text.length)
+      texts.push(text)
+    }
+    const pause = work.pause()
+    if (pause) await pause
+  }
+  return texts
+}
+
+/** Responds with all flags for a context, or with 304 if nothing has changed. */
+export async function sendEvaluated(
+  format: EvaluatedDocument,
+  { catalog, meter }: CountParts,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  context: EvaluationContext,
+): Promise<FastifyReply> {
+  const { caller, headers } = request
+  const asked = { scope: scopeOfRequest(request), context, caller, headers, ...meter.askerOf(request), stale: false }
+  const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, asked)
+  reply.header('etag', etag).header('cache-control', revalidated)
+  if (knows(request, etag)) return reply.code(304).send()
+  return sendJson(reply, format.join(await evaluateAll(format, meter, request, bulk)))
+}

@@ -1,0 +1,96 @@
+import type { OutgoingHttpHeaders } from 'node:http'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { scopeOfRequest } from '../access/scope.ts'
+import type { RouteServices } from '../services.ts'
+import type { EventStream } from '../stream/sse.ts'
+import type { StreamClient } from '../stream/stream-client.ts'
+import { networkOf } from '../transport/network-of.ts'
+import type { FrameSince } from './shared-frames.ts'
+import type { TranslationCache } from './translation-cache.ts'
+
+export type FollowParts = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted' | 'streams'>
+
+/**
+ * Opens an event stream that sends the flags of a scope in the format of another server, and then each change. See
+ * `followState`.
+ */
+export function followTranslation<Item>(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { cache, frameSince }: { readonly cache: TranslationCache<Item>; readonly frameSince: FrameSince<Item> },
+  parts: FollowParts,
+): Promise<FastifyReply> {
+  const scope = scopeOfRequest(request)
+  const next = async (sent: string) => {
+    const all = await cache.of(scope)
+    return { state: all.state, frame: frameSince(all, sent) }
+  }
+  return followState(request, reply, next, parts)
+}
+
+/** The current state, and the frame that brings a client to it. null if the client has it already. */
+export interface Update {
+  readonly state: string
+  readonly frame: Buffer | null
+}
+
+/**
+ * Opens an event stream that sends the current state, and then each change. `next` receives the state that the client
+ * has, or '' for none. It runs again after each change, and for a reader that was behind. If it fails, the client
+ * receives the error as the response: immediately, or after it reconnects.
+ */
+export async function followState(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  next: (sent: string) => Promise<Update>,
+  { changes, clients, streams, isAdmitted }: FollowParts,
+): Promise<FastifyReply> {
+  let stream: EventStream | undefined
+  let client: StreamClient | undefined
+  let sent = ''
+  let [isTelling, isDue] = [false, false]
+  async function tell(): Promise<void> {
+    isDue = true
+    if (isTelling) return
+    isTelling = true
+    try {
+      // Changes during this work start another round.
+      while (isDue && !reply.raw.destroyed) {
+        isDue = false
+        const startedMs = performance.now()
+        const { state, frame } = await next(sent)
+        if (reply.raw.destroyed) return
+        stream ??= open()
+        if (frame !== null && !stream.push(frame)) continue
+        sent = state
+        if (client) client.sentMs = startedMs
+      }
+    } finally {
+      isTelling = false
+    }
+  }
+  const update = () => void tell().catch(() => reply.raw.destroy())
+  function open(): EventStream {
+    const { client: kind } = request.routeOptions.config
+    const opened = streams.open({
+      sink: reply.raw,
+      start: () => {
+        reply.header('content-type', 'text/event-stream').header('cache-control', 'no-store').hijack()
+        reply.raw.writeHead(200, reply.getHeaders() as OutgoingHttpHeaders)
+      },
+      key: request.caller?.id,
+      address: networkOf(request.ip),
+      isAdmitted: () => isAdmitted(request),
+      endsMs: request.accessEndsMs,
+      catchUp: () => {
+        update()
+        return undefined
+      },
+    })
+    client = kind && clients.follow(request, reply.raw, { kind, canAnswer: false })
+    return opened
+  }
+  reply.raw.once('close', changes.join(update))
+  await tell()
+  return reply
+}

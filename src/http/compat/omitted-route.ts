@@ -1,0 +1,45 @@
+import { z } from 'zod'
+import { foreignFormats } from '../../base/document-formats.ts'
+import { explaining } from '../access/access.ts'
+import { key, scopeQuery } from '../schemas.ts'
+import type { RouteServices } from '../services.ts'
+import type { App } from '../types.ts'
+
+const query = scopeQuery.extend({
+  format: z.enum(foreignFormats).optional().describe('Only this format; all of them when left out'),
+  key: key.optional().describe('Only this flag'),
+})
+const omittedFlags = () =>
+  z.object({
+    omitted: z.array(z.object({ key: z.string(), format: z.enum(foreignFormats), reason: z.string() })),
+  })
+
+/**
+ * Adds `GET /export/omitted`, which lists the flags that the formats of other servers cannot express. Their clients
+ * return the default of the caller for them.
+ */
+export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'translations'>): void {
+  app.route({
+    method: 'GET',
+    url: '/export/omitted',
+    config: {
+      access: explaining,
+      operation: {
+        tag: 'Flags',
+        summary: 'List the flags that clients of other servers do not receive, with the reasons',
+        answers: { 200: omittedFlags },
+      },
+    },
+    schema: { querystring: query },
+    async handler(request) {
+      const { namespace, environment, format, key: wanted } = request.query
+      const omitted: { key: string; format: string; reason: string }[] = []
+      for (const name of format ? [format] : foreignFormats) {
+        const { missing } = await translations[name].of({ namespace, environment })
+        for (const [flag, reason] of missing)
+          if (wanted === undefined || flag === wanted) omitted.push({ key: flag, format: name, reason })
+      }
+      return { omitted }
+    },
+  })
+}

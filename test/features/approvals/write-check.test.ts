@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
+import { ApprovalRequired, createWriteCheck } from '../../../src/features/approvals/write-check.ts'
+
+const person = (name: string) => ({ id: `person:${name}`, name, from: '' })
+const production = { namespace: 'default', environment: 'production', approvals: 2, createdAt: '', createdBy: 'admin' }
+const after = { key: 'f', namespace: 'default', type: 'boolean', variations: { on: true }, enabled: true } as const
+
+test('a write whose approvals were counted before the environment required more is refused', () => {
+  const check = createWriteCheck({
+    definitions: { flags: () => [], segment: () => undefined },
+    protections: { of: () => [production] },
+    freezes: { inForce: () => [] },
+    keyPatterns: { check: () => undefined },
+    pause: async () => undefined,
+  })
+  const change = {
+    kind: 'flag',
+    namespace: 'default',
+    key: 'f',
+    before: null,
+    after: after satisfies FlagDefinition,
+  } as const
+  const approvedBy = (...names: readonly string[]) => ({
+    actor: person('ada'),
+    approval: { proposal: 'p', by: names.map(person) },
+  })
+  expect(() => check.one(change, approvedBy('bob'))).toThrow(ApprovalRequired)
+  expect(check.counts.approved).toBe(0)
+  expect(check.one(change, approvedBy('bob', 'cyd'))).toEqual(approvedBy('bob', 'cyd'))
+  expect(check.counts.approved).toBe(1)
+})

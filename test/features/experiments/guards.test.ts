@@ -1,0 +1,58 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { type ErrorCode, FlagsError } from '../../../src/base/errors.ts'
+import type { CatalogCore } from '../../../src/catalog/catalog.ts'
+import { type GuardParts, guardRollouts } from '../../../src/features/experiments/guards.ts'
+import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+
+/** Starts guards, of which one has found that a flag must be turned off. */
+function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
+  const outcomes = { n: 1_000, x: 100 }
+  const report = { event: 'error', against: 'off', variation: 'on', served: outcomes, control: outcomes }
+  const fired = { ...report, evidence: 100, needed: 20, fires: true, ...{ ['then' as string]: 'off' } }
+  const logger = { warn: vi.fn(), info: vi.fn(), error: vi.fn() }
+  const guards = guardRollouts({
+    catalog,
+    outcomes: {
+      tracker: { guards: () => [fired] },
+      samples: { flushOnly: () => [] },
+      inForce: () => ({ guarded: [{ flag, environment: 'default', id: 'a' }], bandits: [], ids: new Set(['a']) }),
+    },
+    rank: () => 0,
+    outOfReach: () => 0,
+    now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
+    nodeName: 'a',
+    logger,
+  } as unknown as GuardParts)
+  onTestFinished(() => guards.stop())
+  guards.start()
+  return logger
+}
+
+const deadline = { timeout: 60_000 }
+
+test('a guard that cannot store its change logs the reason and tries again', async () => {
+  const { catalog, replica } = createMemoryCatalog()
+  const actor = { id: 'k', name: 'k', from: '127.0.0.1' }
+  const { value: flag } = await catalog.flags.create('default', { key: 'risky', enabled: true }, { actor })
+  replica.failWrites('the disk is full')
+  const logger = startFired(catalog, flag)
+  const err = expect.objectContaining({ code: 'STORAGE_UNAVAILABLE' })
+  const fields = expect.objectContaining({ err, flag: 'risky' })
+  await vi.waitFor(() => expect(logger.error).toHaveBeenCalledWith(fields, 'failed to change a rollout'), deadline)
+  replica.failWrites(null)
+  await vi.waitFor(() => expect(catalog.flags.get('default', 'risky')?.enabled).toBe(false), deadline)
+})
+
+test('a guard logs an error, unless another node or a user has changed the flag', async () => {
+  const loggerFor = (code: ErrorCode) => {
+    const flags = { patch: () => Promise.reject(new FlagsError(code, 'rejected')) }
+    return startFired({ flags } as unknown as CatalogCore, { namespace: 'default', key: 'risky', version: '1' })
+  }
+  const [changed, full] = [loggerFor('VERSION_MISMATCH'), loggerFor('RULESET_TOO_LARGE')]
+  const newer = 'rollout not changed, because the flag has a newer version'
+  await vi.waitFor(() => expect(changed.info).toHaveBeenCalledWith(expect.anything(), newer), deadline)
+  await vi.waitFor(
+    () => expect(full.error).toHaveBeenCalledWith(expect.anything(), 'failed to change a rollout'),
+    deadline,
+  )
+})

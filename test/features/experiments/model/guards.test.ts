@@ -1,0 +1,146 @@
+import { expect, test } from 'vitest'
+import { seededRandom, unit } from '../../../../src/base/random.ts'
+import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
+import type { Guard } from '../../../../src/evaluation/model/model.ts'
+import { splitFlag } from '../../../../src/evaluation/ruleset/registers.ts'
+import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
+import { GuardChecker } from '../../../../src/features/experiments/model/guard-checker.ts'
+import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
+
+const weights = (on: number) => [
+  { variation: 'on', weight: on },
+  { variation: 'off', weight: 10_000 - on },
+]
+// A constant, because the linter treats an object with the property `then` as a promise.
+const action = 'then'
+const guard: Guard = { event: 'error', against: 'off', [action]: 'off' }
+
+function guarded(nodes: number, rollout: object, more: object = {}) {
+  const mesh = meshOf(nodes, { key: 'risky', enabled: true, fallthrough: { rollout }, ...more })
+  const [watched] = new ComparisonsInForce(mesh.ruleset, sha256).at('root').guarded
+  const keepers = mesh.all.map(({ tracker }) => new GuardChecker(tracker))
+  /** Serves users on one node and reports their errors on another. `rates` are the error rates of `on` and `off`. */
+  function happen(users: number, rates: { readonly on: number; readonly off: number }, seed = 1) {
+    const random = seededRandom(seed)
+    for (let user = 0; user < users; user++) {
+      const context = { targetingKey: `user-${seed}-${user}` }
+      const variation = mesh.all[user % nodes]!.serve(context) as 'on' | 'off'
+      if (unit(random) < rates[variation]) mesh.all[(user + 1) % nodes]!.track({ event: 'error', context })
+    }
+    mesh.exchange()
+    mesh.exchange()
+  }
+  return { ...mesh, happen, watched: watched!, keepers }
+}
+
+test('every one of five nodes finds the harm that each saw a part of; they act in turns', () => {
+  const { happen, watched, keepers } = guarded(5, { weights: weights(5_000), guards: [guard] })
+  happen(400, { on: 0.1, off: 0.05 })
+  expect(keepers.map((keeper) => keeper.judge(watched, startMs, 0))).toEqual(keepers.map(() => undefined))
+  happen(3_000, { on: 0.1, off: 0.05 }, 2)
+  const [first, ...others] = keepers.map((keeper, rank) => keeper.judge(watched, startMs, rank))
+  expect(first).toMatchObject({ namespace: 'default', key: 'risky', patch: { enabled: false } })
+  expect(first!.version).toBe(watched.flag.version)
+  expect(first!.reason).toMatch(
+    /^A guard turned the flag off: \d+ of \d+ subjects .* had "error", .* Evidence .+ to 1\.$/,
+  )
+  expect(others).toEqual(others.map(() => undefined))
+  expect(keepers.map((keeper, rank) => keeper.judge(watched, startMs + 16_000, rank))).toEqual(keepers.map(() => first))
+})
+
+test('a node waits for its turn again after the harm has gone', () => {
+  const { happen, watched, all } = guarded(1, { weights: weights(5_000), guards: [guard] })
+  happen(4_000, { on: 0.2, off: 0.05 })
+  let guards = all[0]!.tracker.guards(watched.flag, watched.environment)
+  const keeper = new GuardChecker({ guards: () => guards })
+  const judgeAfter = (ms: number) => keeper.judge(watched, startMs + ms, 1)
+  const harm = guards
+  expect(judgeAfter(0)).toBeUndefined()
+  guards = []
+  expect(judgeAfter(1_000)).toBeUndefined()
+  guards = harm
+  expect(judgeAfter(16_000)).toBeUndefined()
+  expect(judgeAfter(32_000)).toMatchObject({ patch: { enabled: false } })
+})
+
+test('a harmless rollout continues, and so does one with less than the allowed harm', () => {
+  const harmless = guarded(2, { weights: weights(5_000), guards: [guard] })
+  harmless.happen(4_000, { on: 0.05, off: 0.05 })
+  expect(harmless.keepers[0]!.judge(harmless.watched, startMs, 0)).toBeUndefined()
+  const tolerated = guarded(2, { weights: weights(5_000), guards: [{ ...guard, worseBy: { absolute: 0.05 } }] })
+  tolerated.happen(4_000, { on: 0.1, off: 0.05 })
+  expect(tolerated.keepers[0]!.judge(tolerated.watched, startMs, 0)).toBeUndefined()
+})
+
+test('a guard that pauses keeps the weights in force, ends the schedule, and has nothing to do after the last step', () => {
+  const at = (ms: number) => new Date(startMs + ms).toISOString()
+  const schedule = [
+    { at: at(-3_600_000), weights: weights(3_000) },
+    { at: at(3_600_000), weights: weights(10_000) },
+  ]
+  const rollout = { weights: weights(1_000), schedule, salt: 'kept', guards: [{ ...guard, [action]: 'pause' }] }
+  const { happen, watched, keepers } = guarded(1, rollout)
+  happen(4_000, { on: 0.2, off: 0.05 })
+  const paused = keepers[0]!.judge(watched, startMs, 0)
+  expect(paused!.patch).toEqual({
+    fallthrough: { rollout: { ...rollout, weights: weights(3_000), schedule: null, curve: null } },
+  })
+  expect(keepers[0]!.judge(watched, startMs + 7_200_000, 0)).toBeUndefined()
+})
+
+test('a guard that finds harm when no schedule is left to pause reports it once', () => {
+  const { happen, watched, keepers } = guarded(1, {
+    weights: weights(5_000),
+    guards: [{ ...guard, [action]: 'pause' }],
+  })
+  happen(3_000, { on: 0.1, off: 0.03 })
+  const reported: string[] = []
+  for (let check = 0; check < 2; check++)
+    expect(keepers[0]!.judge(watched, startMs, 0, ({ variation }) => reported.push(variation))).toBeUndefined()
+  expect(reported).toEqual(['on'])
+})
+
+test('a guard that turns the flag off acts although another one fired and has nothing left to pause', () => {
+  const pausing = { ...guard, [action]: 'pause' }
+  const { happen, watched, keepers } = guarded(1, { weights: weights(5_000), guards: [pausing, guard] })
+  happen(4_000, { on: 0.2, off: 0.05 })
+  expect(keepers[0]!.judge(watched, startMs, 0)).toMatchObject({ patch: { enabled: false } })
+})
+
+test('where an environment inherits the rollout, its guards judge by its own subjects and stop it alone', () => {
+  const { ruleset } = guarded(
+    1,
+    { weights: weights(5_000), guards: [guard] },
+    { environments: { qa: { enabled: true } } },
+  )
+  const { guarded: watched } = new ComparisonsInForce(ruleset, sha256).at('root')
+  expect(watched.map(({ environment }) => environment)).toEqual(['default', 'qa'])
+  expect(new Set(watched.map(({ id }) => id)).size).toBe(2)
+})
+
+test('evidence survives all changes except the one that the guard would make', () => {
+  const rollout = (then: string, on = 5_000) => ({ weights: weights(on), guards: [{ ...guard, [action]: then }] })
+  const idsAfter = (then: string) => {
+    const { ruleset } = guarded(1, rollout(then))
+    const watched = new ComparisonsInForce(ruleset, sha256)
+    let writes = 0
+    return (change: object) => {
+      const document = { key: 'risky', enabled: true, fallthrough: { rollout: rollout(then) }, ...change }
+      const stamp = `${(startMs + ++writes).toString(16).padStart(12, '0')}00000000000000000001`
+      const life = ruleset.generation('flag', 'default', 'risky')
+      const [part] = 'description' in change ? ['definition'] : 'enabled' in change ? ['switch'] : ['targeting']
+      const changed = splitFlag(parseFlag('default', document), life).filter(({ key }) => key.includes(`|${part}`))
+      ruleset.apply(changed.map((write) => ({ ...write, stamp })))
+      return watched.at(stamp).guarded[0]!.id
+    }
+  }
+  const stops = idsAfter('off')
+  const first = stops({ description: 'a' })
+  expect(stops({ description: 'b' })).toBe(first)
+  expect(stops({ fallthrough: { rollout: rollout('off', 7_000) } })).toBe(first)
+  expect(stops({ enabled: true })).not.toBe(first)
+  const pauses = idsAfter('pause')
+  const begun = pauses({ description: 'a' })
+  expect(pauses({ enabled: true })).toBe(begun)
+  expect(pauses({ fallthrough: { rollout: rollout('pause') } })).not.toBe(begun)
+})

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest'
+import type { NewGrant } from '../../../src/features/sign-in/grants.ts'
+import { createTestMesh } from '../../catalog/testbed.ts'
+
+async function rightsOf(grants: readonly Partial<NewGrant>[], claims: Record<string, string[]>) {
+  const { catalog, actor } = createTestMesh(1).nodes[0]!
+  for (const grant of grants)
+    await catalog.grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, { actor })
+  const matching = catalog.grants.claimsIn((claim) => (Object.hasOwn(claims, claim) ? claims[claim]! : []))
+  expect(catalog.grants.rightsOf(matching)).toEqual(catalog.grants.rightsOf(claims))
+  return catalog.grants.rightsOf(claims)
+}
+
+test('the highest role decides, and grants with the same role add up their namespaces', async () => {
+  const shop = { role: 'write', namespaces: ['shop'] } as const
+  const bank = { value: 'b', role: 'write', namespaces: ['bank'] } as const
+  expect(await rightsOf([{}, shop], { groups: ['a'] })).toEqual(shop)
+  expect(await rightsOf([shop, bank], { groups: ['a', 'b'] })).toEqual({ role: 'write', namespaces: ['shop', 'bank'] })
+  expect(await rightsOf([shop, { ...bank, namespaces: undefined }], { groups: ['a', 'b'] })).toEqual({ role: 'write' })
+  const inQa = { ...bank, environments: ['qa'] }
+  expect(await rightsOf([shop, inQa], { groups: ['a', 'b'] })).toEqual(shop)
+  expect(await rightsOf([shop, bank], { groups: ['c'] })).toBeUndefined()
+  expect(await rightsOf([{ claim: 'constructor' }], {})).toBeUndefined()
+})
+
+test.each([
+  ['*@example.org', 'Ada@Example.org', true],
+  ['*@example.org', 'ada@example.org.evil', false],
+  ['*@example.org', '@example.com', false],
+  ['a*c*e', 'abcde', true],
+  ['a*c*e', 'ace', true],
+  ['ab*ba', 'aba', false],
+  ['a*b*b', 'ab', false],
+  ['*', '', true],
+  ['ada', 'ada2', false],
+])('the pattern %s matches %s: %s', async (value, email, isMatch) => {
+  const rights = await rightsOf([{ claim: 'email', value }], { email: [email] })
+  expect(rights !== undefined).toBe(isMatch)
+})
+
+test('a grant and the end of a session reach every node', async () => {
+  const mesh = createTestMesh(2)
+  const [a, b] = mesh.nodes
+  const { id } = await a!.catalog.grants.create({ claim: 'groups', value: 'a', role: 'read' }, { actor: a!.actor })
+  await b!.catalog.sessions.end('Ada|1@example.org', { actor: b!.actor })
+  await mesh.converged()
+  expect(b!.catalog.grants.rightsOf({ groups: ['a'] })).toEqual({ role: 'read' })
+  expect(a!.catalog.sessions.endedMs('ada|1@example.org')).toBeGreaterThan(0)
+  await b!.catalog.grants.remove(id, { actor: b!.actor })
+  await mesh.converged()
+  expect(a!.catalog.grants.list()).toEqual([])
+})
+
+test('an ended session stays ended without its entry in the audit log, also on nodes that join later', async () => {
+  const mesh = createTestMesh(2, { logEntriesMax: 5 })
+  const [a, b] = mesh.nodes
+  mesh.cut()
+  await a!.catalog.sessions.end('ada', { actor: a!.actor })
+  for (let index = 0; index < 20; index++)
+    await a!.catalog.flags.create('default', { key: `f${index}` }, { actor: a!.actor })
+  mesh.heal()
+  await mesh.converged()
+  expect(b!.catalog.log.query({ limit: 100 }).entries.some(({ kind }) => kind === 'session')).toBe(false)
+  expect(b!.catalog.sessions.endedMs('ada')).toBeGreaterThan(0)
+})

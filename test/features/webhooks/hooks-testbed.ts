@@ -1,0 +1,53 @@
+import { pino } from 'pino'
+import { onTestFinished, vi } from 'vitest'
+import type { RegisterChange } from '../../../src/base/register.ts'
+import { KeyUses } from '../../../src/counters/key-uses.ts'
+import { noStamp } from '../../../src/crdt/stamp.ts'
+import { deliverHooks } from '../../../src/features/webhooks/dispatcher.ts'
+import type { Counting } from '../../../src/node/counting.ts'
+import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+
+type Listener = Parameters<Counting['listen']>[0]
+
+/**
+ * Connects the webhooks of nodes, in the order of their ranks, with one catalog. Every node receives the counters of
+ * the others immediately. Simulates the date and the intervals.
+ */
+export function connectHooks(count: number) {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const { catalog, replica } = createMemoryCatalog()
+  const now = () => ({ wallMs: Date.now(), monotonicMs: Date.now() })
+  const listeners: Listener[] = []
+  const usage = {
+    get: () => undefined,
+    records: () => [],
+    publish: (_: unknown, changes: readonly RegisterChange[]) => {
+      for (const change of changes) for (const listen of listeners) listen({ ...change, stamp: noStamp, seen: noStamp })
+    },
+  }
+  let runs = 0
+  const counting = {
+    listen: (listener: Listener) => listeners.push(listener),
+    add: () => undefined,
+    newRun: () => `run${runs++}`,
+  } as unknown as Counting
+  const nodes = Array.from({ length: count }, (_, index) => {
+    const node = deliverHooks({
+      catalog,
+      counting,
+      usage,
+      nodeId: `000000000000000${index}`,
+      keyUses: new KeyUses('0000000000000001'),
+      rank: () => index,
+      allowPrivate: true,
+      pageUrl: null,
+      now,
+      logger: pino({ level: 'silent' }),
+    })
+    node.start()
+    onTestFinished(() => node.stop())
+    return node
+  })
+  return { catalog, replica, nodes }
+}

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest'
+import { KeyUses } from '../../../src/counters/key-uses.ts'
+import { staleNews } from '../../../src/features/webhooks/dispatcher.ts'
+import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { createMemoryUsage } from '../../support/in-memory/usage.ts'
+
+const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
+
+test('webhooks receive one message per month about a stale flag, with the same id from every node', async () => {
+  const { catalog } = createMemoryCatalog()
+  await catalog.flags.create('default', { key: 'summer-sale', expectedUntil: '2020-09-01T00:00:00Z' }, { actor })
+  await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
+  const newsOn = (day: string) =>
+    staleNews(catalog, createMemoryUsage(), { nowMs: Date.parse(day), keyUses: new KeyUses('0000000000000001') })
+  const [first, ...others] = await newsOn('2027-01-03')
+  expect(others).toEqual([])
+  expect(JSON.parse(first!.body)).toMatchObject({
+    type: 'flag.stale',
+    data: { namespace: 'default', key: 'summer-sale', reasons: ['overdue'] },
+  })
+  const ids = [first, ...(await newsOn('2027-01-30')), ...(await newsOn('2027-02-01'))].map((news) => news!.id)
+  expect(ids[1]).toBe(ids[0])
+  expect(ids[2]).not.toBe(ids[0])
+})
