@@ -28,6 +28,7 @@ export async function fullAppParts(): Promise<Omit<AppParts, 'settings'>> {
   await catalog.importDocument({ flags }, 'merge', 'default', benchOptions)
   return {
     catalog,
+    features: [],
     node: loneNode({ name: 'bench' }),
     logger: pino({ level: 'info' }),
     receiveBulk: () => false,

@@ -1,7 +1,6 @@
 import { FlagsError } from '../base/errors.ts'
 import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
-import type { Protections } from '../features/approvals/protections.ts'
-import type { Freezes } from '../features/freezes/freezes.ts'
+import type { WritePolicies } from './writes/policies.ts'
 import { type Origin, RegisterTable, type RegisterTableParts } from './writes/register-table.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 
@@ -31,24 +30,17 @@ export interface Environments {
 }
 
 export interface EnvironmentsParts extends RegisterTableParts {
-  readonly protections: Pick<Protections, 'of'>
-  readonly freezes: Pick<Freezes, 'check'>
+  readonly policies: WritePolicies
 }
 
-export function createEnvironments({ protections, freezes, ...parts }: EnvironmentsParts): Environments {
+export function createEnvironments({ policies, ...parts }: EnvironmentsParts): Environments {
   const table = new RegisterTable<StoredEnvironment, object>(parts, {
     kind: 'environment',
     prefix: 'environment',
     read: (id, _content, written) => ({ ...placeOf(id), ...written }),
   })
 
-  /** Creating and deleting an environment changes all flags there, so it would bypass the approval. */
-  function checkUnprotected({ namespace, name }: Place): void {
-    freezes.check(namespace, name)
-    if (!protections.of(namespace).some(({ environment }) => environment === name)) return
-    const message = `The environment ${name} is protected. Nothing was changed. An administrator can remove the protection first.`
-    throw new FlagsError('FORBIDDEN', message)
-  }
+  const checkUnprotected = ({ namespace, name }: Place) => policies.checkEnvironment(namespace, name)
 
   return {
     check: checkUnprotected,

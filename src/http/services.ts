@@ -31,11 +31,22 @@ import type { RecentChanges } from './stream/recent-changes.ts'
 import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
 import type { HttpSettings } from './transport/limits.ts'
+import type { App } from './types.ts'
 import type { Warner } from './writes/change-warnings.ts'
+
+/** A Fastify plugin. Runs with the first request for a route that nodes do not have from their start. */
+export type Routes = (app: App, services: RouteServices) => void | Promise<void>
+
+/** What a feature adds to the HTTP API. */
+export interface HttpFeature {
+  /** Routes for people and their tools. They have security headers for browsers. */
+  readonly routes?: Routes
+}
 
 /** What routes can use. Each route picks the services that it needs. */
 export interface RouteServices {
   readonly catalog: Catalog
+  readonly features: readonly HttpFeature[]
   readonly node: NodeView
   readonly settings: HttpSettings
   readonly logger: Pick<Logger, 'warn'>

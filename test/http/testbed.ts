@@ -1,8 +1,10 @@
 import type { AddressInfo } from 'node:net'
 import { pino } from 'pino'
 import { expect, onTestFinished } from 'vitest'
+import { nodeTime } from '../../src/base/node-time.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { KeyUses } from '../../src/counters/key-uses.ts'
+import { createFeatures } from '../../src/features/server.ts'
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { createApp } from '../../src/http/app.ts'
 import { type CollectedRoute, collectRoutes } from '../../src/http/openapi/route-collector.ts'
@@ -140,6 +142,7 @@ export async function createNewTestbed(
   const usage = more.usage ?? createMemoryUsage()
   const app = await createApp({
     catalog,
+    features: createFeatures({ catalog, now: () => nodeTime.now() }),
     node: nodeView(state, replica),
     settings,
     logger: pino({ level: 'info' }, { write: (line: string) => log.push(JSON.parse(line)) }),

@@ -104,7 +104,7 @@ export class FlagVersions {
       writeNothing: () => nothingWritten,
       onEvent: () => undefined,
     }
-    const writer = new ResourceWriter(model, { writes, log, approvals: { one: (_, options) => options } })
+    const writer = new ResourceWriter(model, { writes, log, policies: { one: (_, options) => options } })
     const before = ruleset.flag(namespace, key)
     const [change = {}] = sample(random, changes, 1)
     const after = model.parse(namespace, { key, ...(before && model.definition(before)), ...change })

@@ -5,7 +5,6 @@ import { resourceKey } from '../../base/register-keys.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import type { WriteCheck } from '../../features/approvals/write-check.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange, Revision } from '../model/resource-change.ts'
@@ -14,6 +13,7 @@ import { unchangedPartsOf } from '../model/segment-parts.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
+import type { WritePolicies } from '../writes/policies.ts'
 import { checkAllPreconditions } from '../writes/preconditions.ts'
 import { checkWrite, logged } from '../writes/resource-writer.ts'
 import type { ApplyBatch, BatchOptions } from '../writes/types.ts'
@@ -27,7 +27,7 @@ export interface BatchParts {
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
-  readonly approvals: Pick<WriteCheck, 'all' | 'frozen'>
+  readonly policies: WritePolicies
   readonly pause: Pause
 }
 
@@ -36,7 +36,7 @@ export interface BatchParts {
  * a flag and its prerequisite can go together. Throws INVALID, NOT_FOUND, FORBIDDEN and VERSION_MISMATCH.
  */
 export function createApplyBatch(parts: BatchParts): ApplyBatch {
-  const { ruleset, writes, locks, log, approvals, pause } = parts
+  const { ruleset, writes, locks, log, policies, pause } = parts
   return async (revisions, options) => {
     const keys = revisions.map(({ kind, namespace, key }) => resourceKey(kind, namespace, key))
     const { spread, ...written } = await locks.run(keys, async () => {
@@ -56,11 +56,11 @@ export function createApplyBatch(parts: BatchParts): ApplyBatch {
       const { change, also = [] } = options
       const checked = options.restores && changes.every(options.restores) ? [] : changes
       if (options.dryRun) {
-        const warnings = await approvals.frozen(checked, options)
+        const { warnings } = await policies.preview(checked, options)
         return { value: warnings.length > 0 ? { ...counts, warnings } : counts, changes, spread: nothingWritten }
       }
       if (planned.length + also.length === 0) return { value: counts, changes, spread: writes.writeNothing() }
-      const all = { ...(await approvals.all(checked, options)), change, resources: planned.length }
+      const all = { ...(await policies.all(checked, options)), change, resources: planned.length }
       const registers = [
         ...(await loggedRegisters({ log, pause }, parts.flags, flags.planned, all)),
         ...(await loggedRegisters({ log, pause }, parts.segments, segments.planned, all)),

@@ -8,7 +8,6 @@ import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-import type { WriteCheck } from '../../features/approvals/write-check.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import { placed } from '../model/broken-dependents.ts'
@@ -18,6 +17,7 @@ import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
+import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
 import type { BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
@@ -59,7 +59,7 @@ export interface ImporterParts<F extends Definition, G extends F & Stored, S ext
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
-  readonly approvals: Pick<WriteCheck, 'all' | 'needed' | 'frozen' | 'checkKey'>
+  readonly policies: WritePolicies
   /** SHA-256 as hex. */
   readonly sha256: (text: string) => string
   readonly pause: Pause
@@ -118,14 +118,13 @@ export function createImporter<F extends Definition, G extends F & Stored, S ext
         if (options.dryRun) {
           const whole = new ChangeSummary(changed, parts.segments.get)
           const shown = await planShown(whole, view, parts.pause)
-          const needed = await parts.approvals.needed(changed)
-          const approvals = needed.map(({ createdAt: _a, createdBy: _b, ...protection }) => protection)
-          const warnings = [...(report.warnings ?? []), ...(await parts.approvals.frozen(changed, options))]
+          const { approvals, warnings: ofPolicies } = await parts.policies.preview(changed, options)
+          const warnings = [...(report.warnings ?? []), ...ofPolicies]
           const value = { ...report, ...(warnings.length > 0 && { warnings }), dryRun: true, plan: planId, ...shown }
           const planned = approvals.length > 0 ? { ...value, approvals } : value
           return { value: planned, changes: changed, spread: nothingWritten }
         }
-        const allowed = await parts.approvals.all(changed, options)
+        const allowed = await parts.policies.all(changed, options)
         if (changed.length === 0) return { value: report, changes: changed, spread: parts.writes.writeNothing() }
         const all = { ...allowed, change: 'imported', resources: changed.length } as const
         const registers = [
@@ -209,7 +208,7 @@ async function faultyOf(checks: Iterable<Checked>, pause: Pause): Promise<readon
 }
 
 async function parseAll<D extends Definition, T extends D & Stored>(
-  { pause, approvals }: { readonly pause: Pause; readonly approvals: Pick<WriteCheck, 'checkKey'> },
+  { pause, policies }: { readonly pause: Pause; readonly policies: WritePolicies },
   model: ResourceModel<D, T>,
   bodies: readonly unknown[],
   {
@@ -244,7 +243,7 @@ async function parseAll<D extends Definition, T extends D & Stored>(
       seen.add(id)
       const held = model.get(definition.namespace, definition.key)
       const { namespace: name, key } = definition
-      approvals.checkKey({ kind: model.kind, namespace: name, key, before: held ?? null, after: definition })
+      policies.validate({ kind: model.kind, namespace: name, key, before: held ?? null, after: definition })
       parsed.push({ definition, index })
       ignored.push(...placed(section, definition.key, model.ignored(body, definition, held)))
     } catch (error) {

@@ -4,16 +4,13 @@ import { wallMsOf } from '../../base/register.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Protections } from '../../features/approvals/protections.ts'
-import { segmentsBehind } from '../../features/approvals/rebase.ts'
-import type { Freezes } from '../../features/freezes/freezes.ts'
 import type { Actor, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { affects, allSettingsIn } from '../writes/protected-effects.ts'
+import type { WritePolicies } from '../writes/policies.ts'
+import { affects, allSettingsIn, segmentsBehind } from '../writes/protected-effects.ts'
 
 export interface RecentUndoParts {
-  readonly protections: Pick<Protections, 'of'>
-  readonly freezes: Pick<Freezes, 'inForce'>
+  readonly policies: WritePolicies
   readonly ruleset: Pick<Ruleset, 'segment'>
   readonly now: () => Now
 }
@@ -23,7 +20,7 @@ export interface RecentUndoParts {
  * protected and frozen environments then serve again what they served a few minutes ago, unless it has changed since.
  */
 export function isRecentUndo(
-  { protections, freezes, ruleset, now }: RecentUndoParts,
+  { policies, ruleset, now }: RecentUndoParts,
   { kind, namespace, key, actor, approval, version, after }: LogEntry,
   before: object | null,
   change: ResourceChange,
@@ -32,14 +29,15 @@ export function isRecentUndo(
   // An emergency during a freeze is part of the entry, but needs no approval by another person.
   const isAffected = ({ environment }: { readonly environment: string }) =>
     affects({ kind: 'flag', namespace, key, before, after: after as object | null }, environment, () => false)
-  const isFree = approval === undefined || ('because' in approval && !protections.of(namespace).some(isAffected))
+  const restrictions = policies.restrictions(namespace)
+  const protections = restrictions.filter(({ approvals }) => approvals !== undefined)
+  const isFree = approval === undefined || ('because' in approval && !protections.some(isAffected))
   const isOwn = kind === 'flag' && actor.id === author.id && isFree
   if (!isOwn || now().wallMs - wallMsOf(version) > undoWithoutApprovalMs) return false
   if (!before || !after || !change.before || !change.after) return false
-  const frozen = freezes.inForce(namespace)
   // A frozen environment keeps what it served at the beginning.
-  if (frozen.some(({ from }) => wallMsOf(version) < Date.parse(from))) return false
-  const names = [...protections.of(namespace), ...frozen].map(({ environment }) => environment)
+  if (restrictions.some(({ from }) => from !== undefined && wallMsOf(version) < Date.parse(from))) return false
+  const names = restrictions.map(({ environment }) => environment)
   const isSame = (one: unknown, other: unknown) =>
     names.every((name) =>
       sameJson(allSettingsIn(one as FlagDefinition, name), allSettingsIn(other as FlagDefinition, name)),

@@ -1,7 +1,8 @@
-import { pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 
 /** The flags and segments of this node. */
@@ -93,4 +94,32 @@ export function segmentsUsedBy(
 
 export function segmentsIn(segment: SegmentDefinition | undefined): Iterable<string> {
   return segment ? segmentReferences(segment).segments.keys() : []
+}
+
+/**
+ * Returns the segments behind the changed flags, each with its version. While no protected environment uses a segment,
+ * it can change without approval, even if a proposal refers to it.
+ */
+export function segmentsBehind(
+  changes: readonly ResourceChange[],
+  definitions: Pick<Ruleset, 'segment'>,
+): readonly string[] {
+  const proposed = new Map(
+    changes.flatMap(({ kind, namespace, key, after }) =>
+      kind === 'segment' ? [[`${namespace}|${key}`, (after ?? undefined) as SegmentDefinition | undefined]] : [],
+    ),
+  )
+  const found = changes.flatMap(({ kind, namespace, after }) => {
+    if (kind !== 'flag' || !after) return []
+    const flag = after as FlagDefinition
+    const environments = [defaultEnvironment, ...Object.keys(flag.environments ?? {})]
+    const named = environments.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
+    const nameOf = (key: string) => `${namespace}|${key}`
+    const segmentOf = (key: string) =>
+      proposed.has(nameOf(key)) ? proposed.get(nameOf(key)) : definitions.segment(namespace, key)
+    return [...reach(named, (key) => segmentsIn(segmentOf(key)))]
+      .filter((key) => !proposed.has(nameOf(key)))
+      .map((key) => `${nameOf(key)}|${definitions.segment(namespace, key)?.version ?? ''}`)
+  })
+  return [...new Set(found)].sort()
 }

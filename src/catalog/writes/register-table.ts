@@ -114,3 +114,19 @@ function parse(value: Uint8Array): { readonly by?: string } {
     return {}
   }
 }
+
+/** Keeps the tables of features up to date. */
+export function createTables(parts: RegisterTableParts & { readonly collection: Pick<Collection, 'records'> }) {
+  const tables: Pick<RegisterTable<unknown, object>, 'onChanged'>[] = []
+  return {
+    add<Row, Content extends object>(options: TableOptions<Row, Content>): RegisterTable<Row, Content> {
+      const table = new RegisterTable(parts, options)
+      table.onChanged(Array.from(parts.collection.records(), ({ key }) => key))
+      tables.push(table)
+      return table
+    },
+    onChanged(registerKeys: readonly string[]): void {
+      for (const table of tables) table.onChanged(registerKeys)
+    },
+  }
+}

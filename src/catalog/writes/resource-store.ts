@@ -9,24 +9,25 @@ import { applyMergePatch } from '../model/merge-patch.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import type { KeyLocks } from './key-locks.ts'
+import type { WritePolicies } from './policies.ts'
 import { checkPreconditions } from './preconditions.ts'
 import { alreadyThere, notThere, ResourceWriter, type VisibleWrite } from './resource-writer.ts'
-import type { ChangeCheck, Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } from './types.ts'
+import type { Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } from './types.ts'
 import type { WriteOptions } from './write-options.ts'
 
 export interface ResourceStoreParts {
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
-  readonly approvals: ChangeCheck
+  readonly policies: WritePolicies
 }
 
 export function createResourceStore<D extends { key: string; namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { writes, locks, log, approvals }: ResourceStoreParts,
+  { writes, locks, log, policies }: ResourceStoreParts,
 ): ResourceStore<T, D> {
   const { kind } = model
-  const writer = new ResourceWriter(model, { writes, log, approvals })
+  const writer = new ResourceWriter(model, { writes, log, policies })
 
   /** Runs one write at a time per key, until it is visible, so that the state that `work` reads stays valid. */
   async function locked<R>(namespace: string, key: string, work: () => Promise<VisibleWrite<R>>): Promise<Written<R>> {

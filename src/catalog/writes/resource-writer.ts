@@ -8,7 +8,8 @@ import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
-import type { ChangeCheck, Deletion, Written } from './types.ts'
+import type { WritePolicies } from './policies.ts'
+import type { Deletion, Written } from './types.ts'
 import type { Spread, WriteOptions } from './write-options.ts'
 
 /** A write to a resource, for the log. */
@@ -66,7 +67,7 @@ export function checkWrite<D, T extends D & Stored>(
 export interface ResourceWriterParts {
   readonly writes: DurableWrites
   readonly log: ChangeLog
-  readonly approvals: ChangeCheck
+  readonly policies: Pick<WritePolicies, 'one'>
 }
 
 /** Writes resources of one kind, each together with its log entry. The caller holds the lock of the resource. */
@@ -74,13 +75,13 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   readonly #model: ResourceModel<D, T>
   readonly #writes: DurableWrites
   readonly #log: ChangeLog
-  readonly #approvals: ChangeCheck
+  readonly #policies: Pick<WritePolicies, 'one'>
 
-  constructor(model: ResourceModel<D, T>, { writes, log, approvals }: ResourceWriterParts) {
+  constructor(model: ResourceModel<D, T>, { writes, log, policies }: ResourceWriterParts) {
     this.#model = model
     this.#writes = writes
     this.#log = log
-    this.#approvals = approvals
+    this.#policies = policies
   }
 
   /** Writes all registers of a definition, and deletes those that only `before` has. Throws INVALID. */
@@ -158,7 +159,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   /** Throws ApprovalRequired. */
   #approved(before: T | undefined, after: D | null, options: WriteOptions): WriteOptions {
     const { namespace, key } = (after ?? before) as D
-    return this.#approvals.one({ kind: this.#model.kind, namespace, key, before: before ?? null, after }, options)
+    return this.#policies.one({ kind: this.#model.kind, namespace, key, before: before ?? null, after }, options)
   }
 
   #check(before: D | undefined, after: D): void {

@@ -91,12 +91,3 @@ export interface BatchWritten<T = BatchReport> extends Spread {
 
 /** Changes several flags and segments. */
 export type ApplyBatch = (revisions: readonly Revision[], options: BatchOptions) => Promise<BatchWritten>
-
-/** Decides whether a change of one flag or segment may be written. */
-export interface ChangeCheck {
-  /**
-   * Returns the options for the write. Their `approval` is part of the log entry, and absent if the write requires
-   * none. Throws ApprovalRequired.
-   */
-  one(change: ResourceChange, options: WriteOptions): WriteOptions
-}

@@ -170,3 +170,6 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
     }
 }
 export type Start = ReturnType<typeof sessionStarter>
+
+/** Adds the commands of a feature. */
+export type AddCommands = (program: Command, start: Start, env: NodeJS.ProcessEnv, terminal: Terminal) => void

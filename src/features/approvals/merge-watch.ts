@@ -9,13 +9,13 @@ import { unseenMerges } from './unseen-merges.ts'
  * know that an environment is protected or frozen.
  */
 export function watchMerges(
-  catalog: Pick<Catalog, 'approvalCounts' | 'flags' | 'freezes' | 'log' | 'onChange' | 'protections' | 'ruleset'>,
+  catalog: Pick<Catalog, 'flags' | 'log' | 'onChange' | 'policies' | 'protections' | 'ruleset'>,
   logger: Pick<Logger, 'warn'>,
   nodeId: string,
 ): void {
   catalog.onChange((change) => {
     for (const merge of unseenMerges(catalog, change)) {
-      catalog.approvalCounts.concurrent++
+      catalog.policies.counts.concurrent++
       logger.warn(merge, 'concurrent changes combined without approval')
     }
     reportUnapproved(change).catch((error) =>
@@ -25,7 +25,7 @@ export function watchMerges(
 
   async function reportUnapproved(change: CatalogChange): Promise<void> {
     for (const place of await yieldEvery(unapprovedChanges({ ...catalog, nodeId }, change))) {
-      catalog.approvalCounts.concurrent++
+      catalog.policies.counts.concurrent++
       logger.warn(place, 'a separated node changed a protected or frozen environment')
     }
   }

@@ -15,6 +15,7 @@ import { withoutProvenance } from '../../catalog/model/resource-change.ts'
 import type { Pause } from '../../catalog/run-with-pauses.ts'
 import type { DurableWrites } from '../../catalog/writes/durable-writes.ts'
 import type { KeyLocks } from '../../catalog/writes/key-locks.ts'
+import { segmentsBehind } from '../../catalog/writes/protected-effects.ts'
 import type { ApplyBatch } from '../../catalog/writes/types.ts'
 import type { WriteApproval, WriteOptions } from '../../catalog/writes/write-options.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -27,7 +28,6 @@ import {
   type ProposalRecordsParts,
 } from './proposal-records.ts'
 import { outdated, ProposalReview, type ProposalReviewParts } from './proposal-review.ts'
-import { segmentsBehind } from './rebase.ts'
 import { ServedBefore } from './served-before.ts'
 
 export interface ProposalsParts extends ProposalRecordsParts, ProposalReviewParts {

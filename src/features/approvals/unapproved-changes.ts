@@ -16,7 +16,7 @@ export interface UnapprovedChange extends UnseenMerge {
   readonly segment?: string
 }
 
-export interface UnapprovedChangesParts extends Pick<Catalog, 'freezes' | 'log' | 'protections' | 'ruleset'> {
+export interface UnapprovedChangesParts extends Pick<Catalog, 'log' | 'policies' | 'ruleset'> {
   /** Id of this node. */
   readonly nodeId: string
 }
@@ -72,15 +72,10 @@ export function* unapprovedChanges(
   return found
 }
 
-function rulesOf({ protections, freezes }: UnapprovedChangesParts, namespace: string): readonly Rule[] {
-  return [
-    ...protections.of(namespace).map(({ environment, createdAt }) => {
-      return { environment, sinceMs: Date.parse(createdAt) }
-    }),
-    ...freezes.inForce(namespace).map(({ environment, createdAt, from }) => {
-      return { environment, sinceMs: Math.max(Date.parse(from), Date.parse(createdAt)) }
-    }),
-  ]
+function rulesOf({ policies }: UnapprovedChangesParts, namespace: string): readonly Rule[] {
+  return policies.restrictions(namespace).map(({ environment, createdAt, from = createdAt }) => {
+    return { environment, sinceMs: Math.max(Date.parse(from), Date.parse(createdAt)) }
+  })
 }
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */

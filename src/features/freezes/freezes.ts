@@ -1,5 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
-import { type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { EnvironmentPolicy } from '../../catalog/writes/policies.ts'
+import type { Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
@@ -19,20 +21,15 @@ type Period = Pick<Freeze, 'from' | 'until'>
 export interface Freezes {
   /** Also those that have ended or begin later. */
   list(): readonly Freeze[]
-  /** Returns those that are in force. */
-  inForce(namespace: string): readonly Freeze[]
-  /** Throws FORBIDDEN if an environment is frozen. */
-  check(namespace: string, environment: string): void
   /** Replaces an earlier period of the environment. */
   set(freeze: Omit<Freeze, keyof Origin>, options: WriteOptions): Promise<Freeze>
   /** Throws NOT_FOUND. */
   remove(namespace: string, environment: string, options: WriteOptions): Promise<void>
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void
 }
 
-export function createFreezes(parts: RegisterTableParts, wallMs: () => number): Freezes {
-  const table = new RegisterTable<Freeze, { data: Period }>(parts, {
+/** Adds the policy that rejects changes of frozen environments. */
+export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wallMs: () => number): Freezes {
+  const table = catalog.table<Freeze, { data: Period }>({
     // Shares the history of the protection.
     kind: 'protection',
     prefix: 'freeze',
@@ -46,16 +43,16 @@ export function createFreezes(parts: RegisterTableParts, wallMs: () => number): 
       .filter((one) => one.namespace === namespace && Date.parse(one.from) <= nowMs && nowMs < Date.parse(one.until))
   }
 
+  const policy: EnvironmentPolicy<Freeze> = {
+    restrictions: inForce,
+    admit: ([first], _changes, options) => (exceptionOf(options) ?? refuseFrozen(first as Freeze)) === 'emergency',
+    warnings: (affected, options) => (exceptionOf(options) ? [] : affected.map(frozenWarning)),
+    refuse: refuseFrozen,
+  }
+  catalog.policies.add(policy)
+
   return {
     list: () => table.rows(),
-    onChanged: (registerKeys) => void table.onChanged(registerKeys),
-
-    inForce,
-
-    check(namespace, environment) {
-      const freeze = inForce(namespace).find((one) => one.environment === environment)
-      if (freeze) refuseFrozen(freeze)
-    },
 
     async set({ namespace, environment, from, until }, options) {
       const data = { from, until }
@@ -79,14 +76,19 @@ function readFreeze(id: string, { data }: { readonly data?: Partial<Period> }, w
     : { namespace, environment, from, until, ...written }
 }
 
+/** Guards and bandits continue, and administrators can override a freeze. */
+function exceptionOf({ approval }: WriteOptions) {
+  return approval && 'because' in approval && approval.because !== 'reviewed' ? approval.because : undefined
+}
+
 /** Throws FORBIDDEN. */
-export function refuseFrozen({ environment, until }: Freeze): never {
+function refuseFrozen({ environment, until }: Freeze): never {
   const message = `The environment ${environment} is frozen until ${until}. Nothing was changed. Turning off a flag always works, and administrators can add emergency=true.`
   throw new FlagsError('FORBIDDEN', message)
 }
 
 /** Returns the warning of a dry run whose changes a node would reject. */
-export function frozenWarning({ environment, until }: Freeze): Warning {
+function frozenWarning({ environment, until }: Freeze): Warning {
   const message = `is frozen until ${until}, and nodes reject these changes until then`
   return { code: 'ENVIRONMENT_FROZEN', path: joinPath('environments', environment), message }
 }

@@ -5,14 +5,14 @@ import { nodeTime } from '../../base/node-time.ts'
 import { isOnIn } from '../../catalog/writes/protected-effects.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, instant, key, namespace, reason } from '../../http/schemas.ts'
-import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
-import type { Freeze } from './freezes.ts'
+import type { Freeze, Freezes } from './freezes.ts'
 
 const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
 const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
@@ -28,7 +28,7 @@ const freezeShape = {
 }
 
 /** Adds `/freezes`, the periods in which environments do not change. */
-export function freezeRoutes(app: App, { catalog: { freezes, ruleset } }: Pick<RouteServices, 'catalog'>): void {
+export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void {
   app.route({
     method: 'GET',
     url: '/freezes',

@@ -1,6 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
-import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { library } from '../../evaluation/compile/libraries.ts'
 import { partMark } from '../../evaluation/model/part-keys.ts'
@@ -15,18 +15,15 @@ export interface KeyPattern extends Origin {
 /** Patterns for keys as replicated registers. */
 export interface KeyPatterns {
   list(): readonly KeyPattern[]
-  /** Throws INVALID for a new flag or segment with another key. Existing ones stay valid. */
-  check(change: ResourceChange): void
   /** Throws INVALID for an invalid pattern. */
   set(namespace: string, pattern: string, options: WriteOptions): Promise<KeyPattern>
   /** Throws NOT_FOUND. */
   remove(namespace: string, options: WriteOptions): Promise<void>
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void
 }
 
-export function createKeyPatterns(parts: RegisterTableParts): KeyPatterns {
-  const table = new RegisterTable<KeyPattern, { readonly pattern: string }>(parts, {
+/** Adds the policy that new flags and segments match the pattern. Existing ones stay valid. */
+export function createKeyPatterns(catalog: Pick<Catalog, 'policies' | 'table'>): KeyPatterns {
+  const table = catalog.table<KeyPattern, { readonly pattern: string }>({
     // Administrators manage both.
     kind: 'protection',
     prefix: 'keypattern',
@@ -34,11 +31,8 @@ export function createKeyPatterns(parts: RegisterTableParts): KeyPatterns {
       compiled(pattern) ? { namespace, pattern, ...written } : undefined,
   })
 
-  return {
-    list: () => table.rows(),
-    onChanged: (registerKeys) => void table.onChanged(registerKeys),
-
-    check({ kind, namespace, key, before, after }) {
+  catalog.policies.add({
+    validate({ kind, namespace, key, before, after }) {
       const pattern = before === null && after !== null ? table.get(namespace)?.pattern : undefined
       if (pattern === undefined || key.includes(partMark) || compiled(pattern)?.test(key)) return
       const faults = [{ path: 'key', message: `must match ${pattern}, the pattern of the namespace ${namespace}` }]
@@ -46,6 +40,10 @@ export function createKeyPatterns(parts: RegisterTableParts): KeyPatterns {
         faults,
       })
     },
+  })
+
+  return {
+    list: () => table.rows(),
 
     async set(namespace, pattern, options) {
       if (!compiled(pattern)) {

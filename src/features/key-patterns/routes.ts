@@ -1,12 +1,12 @@
 import { z } from 'zod'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, key, reason } from '../../http/schemas.ts'
-import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
-import type { KeyPattern } from './key-patterns.ts'
+import type { KeyPattern, KeyPatterns } from './key-patterns.ts'
 
 const writeQuery = z.strictObject({ ...ackFields, reason })
 const params = z.object({ namespace: key })
@@ -21,10 +21,7 @@ const answer = z.object({
 })
 
 /** Adds `/key-patterns`, which the keys of new flags and segments match. */
-export function keyPatternRoutes(
-  app: App,
-  { catalog: { keyPatterns, ruleset } }: Pick<RouteServices, 'catalog'>,
-): void {
+export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ruleset): void {
   app.route({
     method: 'GET',
     url: '/key-patterns',

@@ -15,7 +15,7 @@ Create a key that can change only one environment, store it as a profile, and ad
 With keys that are not restricted to environments, you confirm each change.`
 
 /** `mcp`: lets AI agents use the flags with the Model Context Protocol. */
-export function addMcpCommand(program: Command, env: NodeJS.ProcessEnv, terminal: Terminal): void {
+export function addMcpCommand(program: Command, _start: unknown, env: NodeJS.ProcessEnv, terminal: Terminal): void {
   const command = program
     .command('mcp')
     .description('serve AI agents with the Model Context Protocol, over standard input and output')

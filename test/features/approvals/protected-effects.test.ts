@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { WritePolicies } from '../../../src/catalog/writes/policies.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { createWriteCheck } from '../../../src/features/approvals/write-check.ts'
@@ -60,9 +61,7 @@ test('a change that needs no approval turns a flag off, or changes nothing that 
       const flags = withProperty(name, held.flags, others.flags)
       const after = rulesetOf(flags, withProperty(name, held.segments, others.segments))
       const protections = { of: () => [production] }
-      const keyPatterns = { check: () => undefined }
-      const [freezes, pause] = [{ inForce: () => [] }, async () => undefined]
-      const find = createWriteCheck({ definitions: before, protections, freezes, keyPatterns, pause }).finder()
+      const find = createWriteCheck(new WritePolicies(before, async () => undefined), protections).finder()
       if (changesBetween(before, after).some((change) => find(change).length > 0)) return
       const [then, now] = [answersOf(before, asked), answersOf(after, asked)]
       // Other flags can depend on a flag that is turned off. Nodes reject changes that break references.

@@ -2,6 +2,7 @@ import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
+import { createFreezes } from '../../../src/features/freezes/freezes.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
 
 const place = { namespace: 'default', environment: 'production' }
@@ -31,14 +32,14 @@ async function warnings(
   await mesh.converged()
   // The check pauses for at most one turn after each flag and segment.
   for (let turn = 0; turn < 20; turn++) await setImmediate()
-  const counts = mesh.nodes.map(({ catalog }) => catalog.approvalCounts.concurrent)
+  const counts = mesh.nodes.map(({ catalog }) => catalog.policies.counts.concurrent)
   expect(counts).toEqual([warn.mock.calls.length, 0])
   return warn.mock.calls.map(([fields]) => fields)
 }
 
 const freeze = (node: TestNode) => {
   const [from, until] = [0, 3_600_000].map((ms) => new Date(Date.now() + ms).toISOString()) as [string, string]
-  return node.catalog.freezes.set({ ...place, from, until }, node)
+  return createFreezes(node.catalog, Date.now).set({ ...place, from, until }, node)
 }
 const protect = (node: TestNode) => node.catalog.protections.set({ ...place, approvals: 1 }, node)
 const turnOn = (node: TestNode) =>

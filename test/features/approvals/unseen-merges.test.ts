@@ -25,7 +25,7 @@ async function warnings(one: object, other: object): Promise<readonly unknown[]>
   const version = first.catalog.flags.get('default', 'checkout')?.version ?? ''
   const namespaces = new Map([['default', { flags: new Map([['checkout', version]]), segments: new Map() }]])
   expect(unseenMerges(unlogged, { namespaces })).toEqual([])
-  const counted = mesh.nodes.reduce((sum, { catalog }) => sum + catalog.approvalCounts.concurrent, 0)
+  const counted = mesh.nodes.reduce((sum, { catalog }) => sum + catalog.policies.counts.concurrent, 0)
   expect(counted).toBe(warn.mock.calls.length)
   return warn.mock.calls.map(([fields]) => fields)
 }

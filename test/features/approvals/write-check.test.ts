@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { WritePolicies } from '../../../src/catalog/writes/policies.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { ApprovalRequired, createWriteCheck } from '../../../src/features/approvals/write-check.ts'
 
@@ -7,13 +8,8 @@ const production = { namespace: 'default', environment: 'production', approvals:
 const after = { key: 'f', namespace: 'default', type: 'boolean', variations: { on: true }, enabled: true } as const
 
 test('a write whose approvals were counted before the environment required more is refused', () => {
-  const check = createWriteCheck({
-    definitions: { flags: () => [], segment: () => undefined },
-    protections: { of: () => [production] },
-    freezes: { inForce: () => [] },
-    keyPatterns: { check: () => undefined },
-    pause: async () => undefined,
-  })
+  const check = new WritePolicies({ flags: () => [], segment: () => undefined }, async () => undefined)
+  createWriteCheck(check, { of: () => [production] })
   const change = {
     kind: 'flag',
     namespace: 'default',

@@ -1,0 +1,160 @@
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import type { Pause } from '../run-with-pauses.ts'
+import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
+import type { Origin } from './register-table.ts'
+import type { WriteOptions } from './write-options.ts'
+
+/** An environment in which a policy restricts changes. */
+export interface Restriction extends Origin {
+  readonly namespace: string
+  readonly environment: string
+  /** RFC 3339. The beginning of a period. */
+  readonly from?: string
+  /** Number of people who can approve a change. Absent if approvals do not help. */
+  readonly approvals?: number
+}
+
+/** A rule for the definitions of flags and segments. Imports report its faults for each definition. */
+export interface DefinitionPolicy {
+  /** Throws INVALID. */
+  validate(change: ResourceChange): void
+}
+
+/** A rule for changes of certain environments. */
+export interface EnvironmentPolicy<Own extends Restriction = Restriction> {
+  /** Returns those in force. The same restriction is the same object in each call. */
+  restrictions(namespace: string): readonly Own[]
+  /**
+   * Throws to reject a write that affects these restrictions. Returns true if only `options.approval` permits it, which
+   * the audit log then records.
+   */
+  admit(affected: readonly Own[], changes: readonly ResourceChange[], options: WriteOptions): boolean
+  /** Returns the warnings of a dry run that affects these restrictions. */
+  warnings?(affected: readonly Own[], options: WriteOptions): readonly Warning[]
+  /** Throws FORBIDDEN, because creating or deleting the environment would change all flags there. */
+  refuse(restriction: Own): never
+}
+
+export type WritePolicy = DefinitionPolicy | EnvironmentPolicy
+
+type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
+
+/** Changes between two checks of the clock, less than 1 ms. */
+const checkedAtOnce = 20
+
+/** Applies the policies of all features. Every write of flags, segments and environments passes it. */
+export class WritePolicies {
+  /**
+   * Changes of restricted environments on this node since its start, by the reason why they were allowed. `concurrent`
+   * counts changes that a separated node allowed.
+   */
+  readonly counts = { approved: 0, emergency: 0, reviewed: 0, automatic: 0, concurrent: 0 }
+  readonly #ofDefinitions: DefinitionPolicy[] = []
+  readonly #ofEnvironments: EnvironmentPolicy[] = []
+  readonly #definitions: Definitions
+  readonly #pause: Pause
+
+  constructor(definitions: Definitions, pause: Pause) {
+    this.#definitions = definitions
+    this.#pause = pause
+  }
+
+  add(policy: WritePolicy): void {
+    if ('validate' in policy) this.#ofDefinitions.push(policy)
+    else this.#ofEnvironments.push(policy)
+  }
+
+  restrictions(namespace: string): readonly Restriction[] {
+    return this.#ofEnvironments.flatMap((policy) => policy.restrictions(namespace))
+  }
+
+  /** Throws INVALID. */
+  validate(change: ResourceChange): void {
+    for (const policy of this.#ofDefinitions) policy.validate(change)
+  }
+
+  /** Returns the options for the write. Their `approval` is part of the log entry, and absent if it requires none. */
+  one(change: ResourceChange, options: WriteOptions): WriteOptions {
+    this.validate(change)
+    const affected = this.#ofEnvironments.map((policy) => [policy, this.finder(policy)(change)] as const)
+    return this.#admit(affected, [change], options)
+  }
+
+  /** The same as `one` for several changes, with pauses. */
+  async all(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
+    for (const change of changes) this.validate(change)
+    return this.#admit(await this.#affectedBy(changes), changes, options)
+  }
+
+  /** Returns what a dry run reports. */
+  async preview(changes: readonly ResourceChange[], options: WriteOptions) {
+    const affected = await this.#affectedBy(changes)
+    return {
+      warnings: affected.flatMap(([policy, own]) => policy.warnings?.(own, options) ?? []),
+      approvals: affected
+        .flatMap(([, own]) => own)
+        .flatMap(({ namespace, environment, approvals }) =>
+          approvals === undefined ? [] : { namespace, environment, approvals },
+        ),
+    }
+  }
+
+  /** Throws FORBIDDEN if the environment is restricted. */
+  checkEnvironment(namespace: string, name: string): void {
+    const affected = this.#ofEnvironments.map(
+      (policy) => [policy, policy.restrictions(namespace).filter(({ environment }) => environment === name)] as const,
+    )
+    for (const [policy, own] of refusalsFirst(affected)) policy.refuse(own[0] as Restriction)
+  }
+
+  /** Returns a function that returns the restrictions that a change affects. It is valid until a flag changes. */
+  finder<Own extends Restriction>(
+    policy: Pick<EnvironmentPolicy<Own>, 'restrictions'>,
+  ): (change: ResourceChange) => readonly Own[] {
+    const used = new Map<Own, ReadonlySet<string>>()
+    const isUsedIn = (place: Own) => (segment: string) => {
+      const found = used.get(place) ?? segmentsUsedIn(this.#definitions, place.namespace, place.environment)
+      used.set(place, found)
+      return found.has(segment)
+    }
+    return (change) =>
+      policy.restrictions(change.namespace).filter((one) => affects(change, one.environment, isUsedIn(one)))
+  }
+
+  /** Returns the restrictions that `find` returns for any of the changes, with pauses. */
+  async collect<Own>(
+    changes: readonly ResourceChange[],
+    find: (change: ResourceChange) => readonly Own[],
+  ): Promise<readonly Own[]> {
+    const found = new Set<Own>()
+    for (const [index, change] of changes.entries()) {
+      if (index % checkedAtOnce === checkedAtOnce - 1) await this.#pause()
+      for (const restriction of find(change)) found.add(restriction)
+    }
+    return [...found]
+  }
+
+  async #affectedBy(changes: readonly ResourceChange[]): Promise<Affected> {
+    const affected: Affected[number][] = []
+    for (const policy of this.#ofEnvironments) affected.push([policy, await this.collect(changes, this.finder(policy))])
+    return affected
+  }
+
+  #admit(affected: Affected, changes: readonly ResourceChange[], options: WriteOptions): WriteOptions {
+    const needsApproval = refusalsFirst(affected)
+      .map(([policy, own]) => policy.admit(own, changes, options))
+      .includes(true)
+    const { approval, ...others } = options
+    if (!approval) return options
+    if (needsApproval) this.counts['by' in approval ? 'approved' : approval.because]++
+    // The people who approved a proposal stay in the history, even if its environment is no longer restricted.
+    return needsApproval || 'by' in approval ? options : others
+  }
+}
+
+/** Returns the affected policies. Refusals come first, so that a change that must fail is not proposed. */
+function refusalsFirst(affected: Affected): Affected {
+  const rankOf = ([, own]: Affected[number]) => Number(own.some(({ approvals }) => approvals !== undefined))
+  return affected.filter(([, own]) => own.length > 0).sort((a, b) => rankOf(a) - rankOf(b))
+}
