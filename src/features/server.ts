@@ -1,8 +1,12 @@
 import type { Feature, NodeServices } from '../node/feature.ts'
+import { flagd } from './flagd/index.ts'
 import { freezes } from './freezes/index.ts'
+import { goff } from './goff/index.ts'
 import { keyPatterns } from './key-patterns/index.ts'
+import { launchDarkly } from './launchdarkly/index.ts'
+import { unleash } from './unleash/index.ts'
 
 /** Creates the features of a node. A feature that needs another one receives it as an argument. */
 export function createFeatures(node: NodeServices): readonly Feature[] {
-  return [freezes(node), keyPatterns(node)]
+  return [freezes(node), keyPatterns(node), flagd, unleash, goff, launchDarkly]
 }

@@ -1,24 +1,15 @@
+import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputFault } from '../base/errors.ts'
 import { translatedFault, withoutRepeated } from '../base/translated-faults.ts'
 import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
 import type { Warning } from '../evaluation/model/warnings/warning.ts'
-import { translateFlagd } from '../features/flagd/model/translate-flagd.ts'
-import { translateGoff } from '../features/goff/model/translate-goff.ts'
-import { translateLaunchDarkly } from '../features/launchdarkly/model/translate-launchdarkly.ts'
-import { translateUnleash } from '../features/unleash/model/translate-unleash.ts'
+import { importers } from '../features/importers.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
 import { refuseFaults, type Translated, type TranslatedDocument } from './read-foreign.ts'
 
-const translators = {
-  flagd: translateFlagd,
-  unleash: translateUnleash,
-  goff: translateGoff,
-  launchdarkly: translateLaunchDarkly,
-} satisfies Record<string, (body: unknown) => TranslatedDocument>
-
 /** Formats of other servers that the import accepts. */
-export type ForeignFormat = keyof typeof translators
+export type ForeignFormat = Exclude<DocumentFormat, 'flags'>
 
 /** A foreign document in the format of Flags. */
 export interface ImportedDocument {
@@ -56,7 +47,9 @@ export function* foreignSteps(
   namespace: string,
   { skipInvalid = false }: HowToImport = {},
 ): Generator<void, ImportedDocument> {
-  const read = (document: unknown) => moveLongLists(translators[format](document))
+  const translate = importers[format]
+  if (!translate) throw new FlagsError('MALFORMED', `This program cannot import the format ${format}.`)
+  const read = (document: unknown) => moveLongLists(translate(document))
   const {
     result: translated,
     skipped,

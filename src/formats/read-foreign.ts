@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputFault, refusalOfDocument } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import { shapeFaults } from '../evaluation/model/values/shape-faults.ts'
@@ -21,6 +22,9 @@ export interface TranslatedDocument {
   /** Parts that the import changes or lacks. */
   readonly warnings?: readonly Warning[]
 }
+
+/** Translates documents of other servers, by the name of their format. */
+export type Importers = { readonly [Name in DocumentFormat]?: (body: unknown) => TranslatedDocument }
 
 /** A description of the expected structure, and the mapping of paths to the original document. */
 export interface Expected {

@@ -13,7 +13,7 @@ import type { HookTest, StoredHook } from '../features/webhooks/webhooks.ts'
 import type { NodeReach } from '../schemas/reach.ts'
 import type { Caller, Callers } from './access/callers.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
-import type { Translations } from './compat/translations.ts'
+import type { SdkFormat, Translations } from './compat/translation-cache.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { EvaluationMeter } from './metering/evaluation-meter.ts'
 import type { Claim, RecentBatches, ReportedSequences } from './metering/repeated-reports.ts'
@@ -41,6 +41,10 @@ export type Routes = (app: App, services: RouteServices) => void | Promise<void>
 export interface HttpFeature {
   /** Routes for people and their tools. They have security headers for browsers. */
   readonly routes?: Routes
+  /** Routes for the SDKs of another server, in a scope of their own. */
+  readonly sdkRoutes?: Routes
+  /** Writes warn of flags that this format cannot express. */
+  readonly sdkFormat?: SdkFormat
 }
 
 /** What routes can use. Each route picks the services that it needs. */

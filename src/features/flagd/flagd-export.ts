@@ -13,6 +13,7 @@ import { jsonMapParts } from '../../http/server/response-cache.ts'
 import { yieldEvery } from '../../http/transport/in-turns.ts'
 import { knows } from '../../http/writes/writing.ts'
 import { shareConditions } from './model/share-conditions.ts'
+import { flagdFormat, shortFlagdFormat } from './sdk-format.ts'
 
 /**
  * The providers for Java, Node.js and Python, whose engines have a strict `in`. Without shorter conditions, the one for
@@ -40,7 +41,7 @@ export function createFlagdExport({
     const scope = scopeOfRequest(request)
     warnOfScope(reply, meter, scope, catalog.ruleset)
     const [, language] = strictProviders.exec(request.headers['user-agent'] ?? '') ?? []
-    const translation = await translations[language ? 'shortFlagd' : 'flagd'].of(scope)
+    const translation = await translations.in(language ? shortFlagdFormat : flagdFormat).of(scope)
     const { items, environment, etag } = translation
     reply.header('etag', etag).header('cache-control', revalidated)
     reportOmitted(reply, scope, translation)

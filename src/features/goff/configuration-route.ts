@@ -11,6 +11,7 @@ import { revalidated } from '../../http/server/cache-control.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
 import { knows, weakEtagOf } from '../../http/writes/writing.ts'
+import { goffFormat } from './sdk-format.ts'
 
 const body = z.looseObject({ flags: z.array(z.string()).max(importedAtOnceMax).nullish() }).nullish()
 
@@ -32,7 +33,7 @@ export function configurationRoute(app: App, { documents, logger, node, sdkUses,
     async handler(request, reply) {
       checkReady(node)
       const scope = scopeOfRequest(request)
-      const translation = await translations.goff.of(scope)
+      const translation = await translations.in(goffFormat).of(scope)
       const wanted = request.body?.flags?.length ? [...new Set(request.body.flags)].sort() : undefined
       const selection = wanted ? hash('sha256', JSON.stringify(wanted), 'base64url').slice(0, 22) : ''
       const etag = wanted ? weakEtagOf(`${translation.etag.replace(/^W\/|"/g, '')}-${selection}`) : translation.etag

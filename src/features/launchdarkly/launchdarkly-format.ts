@@ -1,4 +1,4 @@
-import type { ForeignFormat } from '../../http/compat/translation-cache.ts'
+import type { SdkFormat } from '../../http/compat/translation-cache.ts'
 import type { ExportedSegment } from './model/export-document.ts'
 import { exportFlag } from './model/export-flag.ts'
 
@@ -26,7 +26,9 @@ export function versioned(text: string, version: number): string {
 }
 
 /** The format of LaunchDarkly's server SDKs. */
-export const launchDarklyFormat: ForeignFormat<ServerFlag> = {
+export const launchDarklyFormat: SdkFormat<ServerFlag> = {
+  name: 'launchdarkly',
+  algorithms: ['launchdarkly'],
   server: 'LaunchDarkly',
   omitsInvalid: true,
   translate(flag, { environment }, source) {

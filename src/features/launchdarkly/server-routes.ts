@@ -10,7 +10,7 @@ import type { PolledParts } from '../../http/compat/translations.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import type { App } from '../../http/types.ts'
 import { knows, sendJson } from '../../http/writes/writing.ts'
-import { versioned } from './launchdarkly-format.ts'
+import { launchDarklyFormat, versioned } from './launchdarkly-format.ts'
 import { sdkConfig } from './sdk-config.ts'
 import { documentParts, flagParts, serverFrameSince, versionOf } from './server-events.ts'
 import { transferEvents, transferParts, transferUpdate } from './transfer-events.ts'
@@ -20,7 +20,7 @@ export type ServerParts = FollowParts & PolledParts
 /** Adds the routes for LaunchDarkly's server SDKs, which evaluate locally: by stream, by polling and for PHP. */
 export function serverRoutes(app: App, parts: ServerParts): void {
   const { documents, logger, sdkUses } = parts
-  const cache = parts.translations.launchdarkly
+  const cache = parts.translations.in(launchDarklyFormat)
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that launchdarkly SDKs do not support'),
     (scope) => sdkUses.note('launchdarkly', scope),
@@ -102,7 +102,7 @@ const schema = { querystring: foreignQuery.extend({ basis: z.string().optional()
 /** Adds the routes of the newer protocol (FDv2) for LaunchDarkly's server SDKs. */
 function transferRoutes(app: App, parts: FollowParts & PolledParts, reportOmitted: ReportOmitted): void {
   const { documents } = parts
-  const cache = parts.translations.launchdarkly
+  const cache = parts.translations.in(launchDarklyFormat)
 
   app.route({
     method: 'GET',

@@ -1,11 +1,12 @@
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
-import type { Translations } from '../../http/compat/translations.ts'
+import type { Translations } from '../../http/compat/translation-cache.ts'
 import { allowBrowsers, answerPreflights } from '../../http/server/allow-browsers.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
 import { type UnleashClientParts, unleashClientRoutes } from './client-routes.ts'
 import { readEnvironmentAsField, type UnleashFrontendParts, unleashFrontendRoutes } from './frontend-routes.ts'
 import { type UnleashReportParts, unleashReportRoutes } from './report-routes.ts'
+import { unleashFormat } from './sdk-format.ts'
 
 export interface UnleashParts
   extends Omit<UnleashClientParts, 'book'>,
@@ -19,7 +20,7 @@ export interface UnleashParts
 export async function unleashRoutes(app: App, parts: UnleashParts): Promise<void> {
   await app.register(
     async (scope: App) => {
-      unleashClientRoutes(scope, { ...parts, book: parts.translations.unleash })
+      unleashClientRoutes(scope, { ...parts, book: parts.translations.in(unleashFormat) })
       unleashReportRoutes(scope, { ...parts, access: readingUnleash })
     },
     { prefix: '/api/client' },

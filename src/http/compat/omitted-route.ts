@@ -34,8 +34,10 @@ export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'tr
     async handler(request) {
       const { namespace, environment, format, key: wanted } = request.query
       const omitted: { key: string; format: string; reason: string }[] = []
-      for (const name of format ? [format] : foreignFormats) {
-        const { missing } = await translations[name].of({ namespace, environment })
+      for (const known of translations.formats) {
+        const { name } = known
+        if (format !== undefined && name !== format) continue
+        const { missing } = await translations.in(known).of({ namespace, environment })
         for (const [flag, reason] of missing)
           if (wanted === undefined || flag === wanted) omitted.push({ key: flag, format: name, reason })
       }

@@ -2,22 +2,13 @@ import type { DocumentFormat } from '../../base/document-formats.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { type KeyUses, sdkUse } from '../../counters/key-uses.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../../evaluation/model/model.ts'
+import type { EnvironmentSettings, FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Scope } from '../schemas.ts'
 import type { WarnOfClients } from '../writes/change-warnings.ts'
-import type { TranslationCache } from './translation-cache.ts'
+import type { SdkFormat, Translations } from './translation-cache.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
-type Translations = Readonly<Record<Format, Pick<TranslationCache<unknown>, 'server' | 'reasonAgainst'>>>
-
-/** The algorithms of each format, the first of which is the more common one. */
-const algorithmsOf: Readonly<Record<Format, readonly RolloutAlgorithm[]>> = {
-  flagd: ['flagd'],
-  goff: ['goff'],
-  launchdarkly: ['launchdarkly'],
-  unleash: ['unleash', 'unleashVariants'],
-}
 
 /** The environments whose flags SDKs of other servers fetch, at any node. */
 export class SdkUses {
@@ -41,22 +32,22 @@ export class SdkUses {
     this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, namespace, environment = ''] = use.split('|')
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
-      const translation = this.#translations[format as Format]
-      const reasonAgainst = (one: FlagDefinition) => translation.reasonAgainst(one, environment, result)
-      return warningOf(flag, environment, { format: format as Format, server: translation.server, reasonAgainst })
+      const known = this.#translations.formats.find(({ name }) => name === format)
+      if (!known) return []
+      const reasonAgainst = (one: FlagDefinition) =>
+        this.#translations.in(known).reasonAgainst(one, environment, result)
+      return warningOf(flag, environment, { ...known, reasonAgainst })
     })
 }
 
-interface Sdks {
-  readonly format: Format
-  readonly server: string
+interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
   readonly reasonAgainst: (flag: FlagDefinition) => string | undefined
 }
 
 function warningOf(
   flag: FlagDefinition,
   environment: string,
-  { format, server, reasonAgainst }: Sdks,
+  { algorithms, server, reasonAgainst }: Sdks,
 ): readonly Warning[] {
   // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
   const isOn = changed(flag, environment, { enabled: true })
@@ -65,7 +56,7 @@ function warningOf(
   const { targeting, pathOf } = settingsIn(flag, environment)
   const { fallthrough } = targeting
   const path = pathOf('fallthrough')
-  const algorithm = algorithmsOf[format].find((one) => {
+  const algorithm = algorithms.find((one) => {
     if (!fallthrough || !('rollout' in fallthrough)) return false
     const rollout = { ...fallthrough.rollout, algorithm: one }
     return reasonAgainst(changed(isOn, environment, { fallthrough: { rollout } })) === undefined

@@ -1,11 +1,12 @@
 import { hash } from 'node:crypto'
 import type { Logger } from 'pino'
+import type { DocumentFormat } from '../../base/document-formats.ts'
 import { translatedTextMax, translationsKeptMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
-import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { Flag, FlagDefinition, RolloutAlgorithm, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { Scope } from '../schemas.ts'
 import type { ResponseCache } from '../server/response-cache.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
@@ -239,3 +240,17 @@ export class TranslationCache<Item> {
 }
 
 const tooMuch: Made<never> = { item: 'the previous flags contain too much text', text: 0, passed: 0, from: [] }
+
+/** The format in which the SDKs of another server fetch flags. */
+export interface SdkFormat<Item = unknown> extends ForeignFormat<Item> {
+  readonly name: Exclude<DocumentFormat, 'flags'>
+  /** The algorithms of rollouts that it can express, the more common one first. */
+  readonly algorithms: readonly RolloutAlgorithm[]
+}
+
+/** The flags in the formats of other servers, which all routes share. */
+export interface Translations {
+  /** In alphabetical order. */
+  readonly formats: readonly SdkFormat[]
+  in<Item>(format: ForeignFormat<Item>): TranslationCache<Item>
+}

@@ -1,8 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import { flagdFormat } from '../../../src/features/flagd/sdk-format.ts'
+import { goffFormat } from '../../../src/features/goff/sdk-format.ts'
+import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdarkly-format.ts'
 import { TranslationCache } from '../../../src/http/compat/translation-cache.ts'
-import { createTranslations } from '../../../src/http/compat/translations.ts'
 import { createTestMesh, type TestNode } from '../../catalog/testbed.ts'
 import { createTestbed } from '../testbed.ts'
+
+const formats = { flagd: flagdFormat, goff: goffFormat, launchdarkly: launchDarklyFormat }
 
 afterEach(() => {
   vi.useRealTimers()
@@ -59,7 +63,7 @@ test.each(['flagd', 'goff', 'launchdarkly'] as const)(
     const [a, b] = mesh.nodes as [TestNode, TestNode]
     const scope = { namespace: 'default', environment: 'default' }
     const parent = { key: 'parent', enabled: true }
-    const cache = createTranslations(a.catalog, a.catalog.root)[format]
+    const cache = new TranslationCache<unknown>(formats[format], a.catalog, a.catalog.root)
     await a.catalog.flags.create('default', parent, a)
     await a.catalog.flags.create('default', { key: 'child', enabled: true }, a)
     await mesh.converged()

@@ -1,0 +1,5 @@
+import type { Feature } from '../../node/feature.ts'
+import { flagdFormat } from './sdk-format.ts'
+
+/** Serves the providers of flagd. */
+export const flagd: Feature = { sdkFormat: flagdFormat }

@@ -1,0 +1,13 @@
+import type { Importers } from '../formats/read-foreign.ts'
+import { translateFlagd } from './flagd/model/translate-flagd.ts'
+import { translateGoff } from './goff/model/translate-goff.ts'
+import { translateLaunchDarkly } from './launchdarkly/model/translate-launchdarkly.ts'
+import { translateUnleash } from './unleash/model/translate-unleash.ts'
+
+/** The formats of other servers that imports accept. */
+export const importers: Importers = {
+  flagd: translateFlagd,
+  goff: translateGoff,
+  launchdarkly: translateLaunchDarkly,
+  unleash: translateUnleash,
+}

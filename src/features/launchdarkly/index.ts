@@ -1,0 +1,6 @@
+import type { Feature } from '../../node/feature.ts'
+import { launchDarklyFormat } from './launchdarkly-format.ts'
+import { launchDarklyRoutes } from './launchdarkly-routes.ts'
+
+/** Serves the SDKs of LaunchDarkly. */
+export const launchDarkly: Feature = { sdkFormat: launchDarklyFormat, sdkRoutes: launchDarklyRoutes }

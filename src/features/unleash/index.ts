@@ -1,0 +1,7 @@
+import type { Feature } from '../../node/feature.ts'
+import { edgeRoutes } from './edge-routes.ts'
+import { unleashFormat } from './sdk-format.ts'
+import { unleashRoutes } from './unleash-routes.ts'
+
+/** Serves the SDKs of Unleash, and Unleash Edge. */
+export const unleash: Feature = { sdkFormat: unleashFormat, sdkRoutes: unleashRoutes, routes: edgeRoutes }
