@@ -35,7 +35,6 @@ export async function fullAppParts(): Promise<Omit<AppParts, 'settings'>> {
     bulkSenderOf: () => null,
     claim: async () => true,
     requestSync: () => undefined,
-    testHook: async () => ({ delivered: true, status: 200 }),
     usage: createMemoryUsage(),
     outcomes: createMemoryOutcomes(catalog),
     keyUses: new KeyUses('0000000000000001'),

@@ -1,7 +1,6 @@
 import { usageRegistersMax } from '../base/limits.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { countsKeptMs, isCovered, sliceOf } from '../features/usage/model/slice.ts'
-import { deliveryKind } from '../features/webhooks/delivery-marks.ts'
 import type { CollectionDeclaration } from '../replica/collection-parts.ts'
 import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
@@ -9,6 +8,8 @@ import type { Retention } from '../replica/retention.ts'
 import { type GetRegister, parseCounterKey } from './counter-register.ts'
 
 export const usageName = 'usage'
+/** The kind of the counters in which nodes note the messages that they have delivered to webhooks. */
+export const deliveryKind = 'hook'
 
 /**
  * Counter registers are never deleted. They expire: slices after their time if a longer one contains them, and others a

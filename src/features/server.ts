@@ -5,8 +5,9 @@ import { goff } from './goff/index.ts'
 import { keyPatterns } from './key-patterns/index.ts'
 import { launchDarkly } from './launchdarkly/index.ts'
 import { unleash } from './unleash/index.ts'
+import { webhooks } from './webhooks/index.ts'
 
 /** Creates the features of a node. A feature that needs another one receives it as an argument. */
 export function createFeatures(node: NodeServices): readonly Feature[] {
-  return [freezes(node), keyPatterns(node), flagd, unleash, goff, launchDarkly]
+  return [freezes(node), keyPatterns(node), webhooks(node), flagd, unleash, goff, launchDarkly]
 }

@@ -8,8 +8,6 @@ import type { OutcomeTracker } from '../features/experiments/model/outcome-track
 import type { TrackAnswer } from '../features/experiments/track-schemas.ts'
 import type { People } from '../features/sign-in/create-people.ts'
 import type { Usage } from '../features/usage/model/usage.ts'
-import type { Delivery, LastDelivery } from '../features/webhooks/delivery-marks.ts'
-import type { HookTest, StoredHook } from '../features/webhooks/webhooks.ts'
 import type { NodeReach } from '../schemas/reach.ts'
 import type { Caller, Callers } from './access/callers.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
@@ -18,7 +16,7 @@ import type { Freshness } from './evaluation/freshness.ts'
 import type { EvaluationMeter } from './metering/evaluation-meter.ts'
 import type { Claim, RecentBatches, ReportedSequences } from './metering/repeated-reports.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
-import type { EventSink, NodeView, TestHook } from './ports.ts'
+import type { EventSink, NodeView } from './ports.ts'
 import type { PageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import type { FrameSender } from './server/read-frame.ts'
@@ -111,13 +109,6 @@ export interface RouteServices {
 
   /** Returns the package of the TypeScript client. By default, a checkout packs it and others read the packed file. */
   readonly readClientPackage?: (() => Promise<Buffer>) | undefined
-  readonly testHook: TestHook
-  /** Returns the last attempt of any node to deliver a message of a webhook. */
-  readonly lastDelivery?: ((hook: string) => LastDelivery | undefined) | undefined
-  /** Returns the last messages of a webhook, newest first. */
-  readonly deliveriesOf?: ((hook: string) => readonly Delivery[]) | undefined
-  /** Sends a message again. Resolves with undefined if its change is unknown. */
-  readonly sendAgain?: ((hook: StoredHook, id: string) => Promise<HookTest | undefined>) | undefined
   /**
    * Processes a frame from a peer. Returns false if the frame does not come from this mesh. Such frames are counted and
    * dropped.

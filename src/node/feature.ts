@@ -1,12 +1,35 @@
+import type { Logger } from 'pino'
 import type { Now } from '../base/clock.ts'
 import type { Catalog } from '../catalog/ports.ts'
+import type { Config } from '../config/config.ts'
+import type { KeyUses } from '../counters/key-uses.ts'
 import type { HttpFeature } from '../http/services.ts'
+import type { Collection, ReplicaEvent } from '../replica/ports.ts'
+import type { Counting } from './counting.ts'
 
 /** What a feature can use. Each feature picks the services that it needs. */
 export interface NodeServices {
   readonly catalog: Catalog
+  readonly config: Config
+  readonly nodeId: string
   readonly now: () => Now
+  readonly logger: Logger
+  /** Writes counters of the mesh, which `usage` contains. */
+  readonly counting: Counting
+  readonly usage: Collection
+  readonly keyUses: KeyUses
+  /** Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. */
+  readonly rank: () => number
+  /** Calls `listener` with every event of the ruleset's collection. */
+  readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
 }
 
 /** What a feature adds to a node. Its tables and write policies go directly to the catalog. */
-export type Feature = HttpFeature
+export interface Feature extends HttpFeature {
+  /** Monotonic values for metrics. `{ webhooks: { failed } }` becomes `flags_webhooks_failed_total`. */
+  readonly counters?: Readonly<Record<string, Readonly<Record<string, number>>>>
+  /** Runs when the node listens and has loaded the counters of the mesh. */
+  start?(): void
+  /** Runs before the replica stops. */
+  stop?(): void
+}

@@ -1,10 +1,8 @@
 import type { AddressInfo } from 'node:net'
 import { pino } from 'pino'
 import { expect, onTestFinished } from 'vitest'
-import { nodeTime } from '../../src/base/node-time.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { KeyUses } from '../../src/counters/key-uses.ts'
-import { createFeatures } from '../../src/features/server.ts'
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { createApp } from '../../src/http/app.ts'
 import { type CollectedRoute, collectRoutes } from '../../src/http/openapi/route-collector.ts'
@@ -13,6 +11,7 @@ import type { AppParts } from '../../src/http/shared-parts.ts'
 import type { HttpSettings } from '../../src/http/transport/limits.ts'
 import type { App } from '../../src/http/types.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { createMemoryFeatures } from '../support/in-memory/features.ts'
 import { loneNode } from '../support/in-memory/node-view.ts'
 import { createMemoryOutcomes } from '../support/in-memory/outcomes.ts'
 import type { MemoryReplica } from '../support/in-memory/replica.ts'
@@ -142,7 +141,7 @@ export async function createNewTestbed(
   const usage = more.usage ?? createMemoryUsage()
   const app = await createApp({
     catalog,
-    features: createFeatures({ catalog, now: () => nodeTime.now() }),
+    features: createMemoryFeatures(catalog),
     node: nodeView(state, replica),
     settings,
     logger: pino({ level: 'info' }, { write: (line: string) => log.push(JSON.parse(line)) }),
@@ -151,7 +150,6 @@ export async function createNewTestbed(
     claim: async () => true,
     requestSync: () => undefined,
     readClientPackage: async () => Buffer.from('the client'),
-    testHook: async () => ({ delivered: true, status: 200 }),
     usage,
     outcomes: createMemoryOutcomes(catalog),
     keyUses: new KeyUses('0000000000000001'),

@@ -233,7 +233,6 @@ export class ApprovedChanges {
       compression,
       logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
       rulesetBytesMax: 1e8,
-      hooksPrivate: true,
       now: () => node.now(),
       delay: (ms) => new Promise((resolve) => queue.after(ms, () => node.life === life && resolve())),
       secrets: { newId: () => randomHex(random, 8), newSecret: () => '', sha256, equal: (a, b) => a === b },

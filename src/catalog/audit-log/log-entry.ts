@@ -175,3 +175,6 @@ function seenOf({ version, saw, life }: LogEntry, name: string): string {
   const forgottenMs = wallMsOf(version) - deletionKeptMs
   return life.parts[name] ?? life.gone?.[name] ?? forgottenMs.toString(16).padStart(12, '0')
 }
+
+/** Id of the actor of changes that guards make. */
+export const guardActor = 'guard'

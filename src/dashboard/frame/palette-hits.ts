@@ -1,7 +1,7 @@
 import type { Flag, Segment } from '../api/types.ts'
 import { percent } from '../components/format.ts'
 import type { IconName } from '../components/icon.tsx'
-import { flagPath, paths, segmentPath, userPath } from '../screens/paths.ts'
+import { flagPath, segmentPath, userPath } from '../screens/paths.ts'
 import { environment, flags } from '../state/scope.ts'
 import { rolledOut, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
@@ -53,14 +53,6 @@ export function segmentHits(wanted: string, segments: readonly Segment[]): reado
     .filter(({ key, description = '' }) => `${key} ${description}`.toLowerCase().includes(wanted))
     .slice(0, segmentsShownMax)
     .map(({ key, description }) => ({ icon: 'segments', label: key, path: segmentPath(key), note: description }))
-}
-
-export function screenHits(wanted: string): readonly Hit[] {
-  const names = Object.keys(paths) as (keyof typeof paths)[]
-  const iconOf = (name: keyof typeof paths): IconName => (name === 'flags' ? 'flag' : name === 'keys' ? 'key' : name)
-  return names
-    .map((name) => ({ icon: iconOf(name), label: texts.screens[name], path: paths[name] }))
-    .filter(({ label }) => label.toLowerCase().includes(wanted))
 }
 
 /** Any text can be the key of a user. */

@@ -2,13 +2,16 @@ import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
 import { Dialog } from '../components/dialog.tsx'
+import type { IconName } from '../components/icon.tsx'
 import { Icon } from '../components/icon.tsx'
 import { NotLoaded } from '../components/states.tsx'
 import { toggle } from '../flags/switch.tsx'
+import { paths } from '../screens/paths.ts'
 import { environment } from '../state/scope.ts'
 import { useSegments } from '../state/use-answer.ts'
 import { texts } from '../texts.ts'
-import { flagHits, type Hit, screenHits, segmentHits, userHits } from './palette-hits.ts'
+import { featureScreens } from './later-screen.tsx'
+import { flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
 
 export const isSearching = signal(false)
 const t = texts.palette
@@ -135,4 +138,11 @@ function Marked({ label, text }: { readonly label: string; readonly text: string
       {label.slice(end)}
     </span>
   )
+}
+
+function screenHits(wanted: string): readonly Hit[] {
+  const names = Object.keys(paths) as (keyof typeof paths)[]
+  const iconOf = (name: keyof typeof paths): IconName => (name === 'flags' ? 'flag' : name === 'keys' ? 'key' : name)
+  const ofCore = names.map((name) => ({ icon: iconOf(name), label: texts.screens[name], path: paths[name] }))
+  return [...ofCore, ...featureScreens].filter(({ label }) => label.toLowerCase().includes(wanted))
 }

@@ -10,6 +10,7 @@ import { arrivalText } from '../state/travel.ts'
 import { lastWrite } from '../state/writes.ts'
 import { texts } from '../texts.ts'
 import { AccountDetails, isMenuOpen, NamespaceChoice, ThemeButton } from './header.tsx'
+import { featureScreens } from './later-screen.tsx'
 
 type PlaceName = keyof typeof paths
 
@@ -40,7 +41,6 @@ const groups: Readonly<Record<keyof typeof texts.groups, readonly Place[]>> = {
   administration: [
     { name: 'keys', icon: 'key', role: 'admin' },
     { name: 'people', icon: 'people', role: 'admin' },
-    { name: 'webhooks', icon: 'webhooks', role: 'admin' },
     { name: 'import', icon: 'import', role: 'write' },
     { name: 'audit', icon: 'audit' },
     { name: 'mesh', icon: 'mesh' },
@@ -49,7 +49,7 @@ const groups: Readonly<Record<keyof typeof texts.groups, readonly Place[]>> = {
 }
 
 /** The screens in the bar of a narrow window. The dialog behind its last button has all of them. */
-const alwaysShown: ReadonlySet<PlaceName> = new Set(['flags', 'rollouts', 'now'])
+const alwaysShown: ReadonlySet<string> = new Set(['flags', 'rollouts', 'now'])
 
 export function SideBar() {
   const here = useHere()
@@ -75,33 +75,45 @@ export function SideBar() {
   )
 }
 
-/** Returns the current screen. */
-function useHere(): PlaceName {
+/** Returns the name of the current screen, or its path for a screen of a feature. */
+function useHere(): string {
   const { path } = useLocation()
-  const names = Object.keys(paths) as PlaceName[]
-  return names.find((name) => path === paths[name] || path.startsWith(`${paths[name]}/`)) ?? 'flags'
+  const places = [...Object.entries(paths), ...featureScreens.map((screen) => [screen.path, screen.path] as const)]
+  return places.find(([, start]) => path === start || path.startsWith(`${start}/`))?.[0] ?? 'flags'
 }
 
-function Places({ here }: { readonly here: PlaceName }) {
+type Entry = Omit<Place, 'name'> & { readonly name: string; readonly path: string; readonly label: string }
+
+/** Returns the entry of a screen, after those of the features that precede it. */
+function entriesOf(place: Place): readonly Entry[] {
+  const ofFeatures = featureScreens.filter(({ before }) => before === place.name)
+  const own = { ...place, path: paths[place.name], label: texts.screens[place.name] }
+  return [...ofFeatures.map((screen) => ({ ...screen, name: screen.path })), own]
+}
+
+function Places({ here }: { readonly here: string }) {
   const isEmpty = isLoaded.value && flags.value.size === 0
-  const isShown = ({ name, role, needsFlags, needsApprovals }: Place) =>
+  const isShown = ({ name, role, needsFlags, needsApprovals }: Entry) =>
     name === here || ((!role || may(role)) && !(needsFlags && isEmpty) && !(needsApprovals && !hasApprovals.value))
   return (Object.keys(groups) as (keyof typeof groups)[]).map((group) => (
     <>
       <p class="group">{texts.groups[group]}</p>
-      {groups[group].filter(isShown).map(({ name, icon }) => (
-        <a
-          key={name}
-          href={paths[name]}
-          class={alwaysShown.has(name) ? '' : 'more'}
-          aria-current={name === here ? 'page' : undefined}
-        >
-          <Icon name={icon} />
-          <span class="lbl">{texts.screens[name]}</span>
-          {name === 'flags' && <i>{flags.value.size.toLocaleString('en')}</i>}
-          {name === 'proposals' && <OpenProposals />}
-        </a>
-      ))}
+      {groups[group]
+        .flatMap(entriesOf)
+        .filter(isShown)
+        .map(({ name, icon, path, label }) => (
+          <a
+            key={name}
+            href={path}
+            class={alwaysShown.has(name) ? '' : 'more'}
+            aria-current={name === here ? 'page' : undefined}
+          >
+            <Icon name={icon} />
+            <span class="lbl">{label}</span>
+            {name === 'flags' && <i>{flags.value.size.toLocaleString('en')}</i>}
+            {name === 'proposals' && <OpenProposals />}
+          </a>
+        ))}
     </>
   ))
 }

@@ -15,7 +15,6 @@ export const paths = {
   audit: `${root}/ui/audit`,
   keys: `${root}/ui/keys`,
   people: `${root}/ui/people`,
-  webhooks: `${root}/ui/webhooks`,
   import: `${root}/ui/import`,
 } as const
 

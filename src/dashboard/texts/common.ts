@@ -49,7 +49,6 @@ export const commonTexts = {
     audit: 'Audit log',
     keys: 'API keys',
     people: 'People',
-    webhooks: 'Webhooks',
     import: 'Import',
   },
 

@@ -8,6 +8,7 @@ import type { DeliveryMarks } from './delivery-marks.ts'
 import { bodyOf, type News, signedMessage } from './message.ts'
 import { Outages } from './outages.ts'
 import { post, resultOf } from './post.ts'
+import type { Hooks } from './webhooks.ts'
 import { type Hook, type HookEvent, type HookTest, hookEventOf, type StoredHook, withoutSecrets } from './webhooks.ts'
 
 /** Milliseconds until each retry, similar to the proposal of Standard Webhooks. */
@@ -29,7 +30,7 @@ const unavailable: readonly number[] = [502, 503, 504]
 const tooMany = 429
 
 export interface DeliveriesParts {
-  readonly hooks: Pick<Catalog['hooks'], 'list' | 'find' | 'disable'>
+  readonly hooks: Pick<Hooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
   readonly marks: DeliveryMarks
   /**

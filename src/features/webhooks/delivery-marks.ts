@@ -3,13 +3,14 @@ import { deliveriesMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { counterKey, parseCounterKey, type RunId } from '../../counters/counter-register.ts'
 import { readJson, writeJson } from '../../counters/json-value.ts'
+import { deliveryKind } from '../../counters/usage-collection.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 
-/**
+/*
  * Registers of deliveries have the names `HOOK` (a node takes care of it), `HOOK.PAGE` (finished messages),
  * `HOOK.last` (the last attempt) and `HOOK.recent` (the last messages).
  */
-export const deliveryKind = 'hook'
+
 /** Ids of messages in one register, which is published again with each further one. */
 const pageSize = 512
 /**

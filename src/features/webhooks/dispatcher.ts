@@ -18,7 +18,7 @@ import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
 import type { News } from './message.ts'
 import { sendTest } from './send-test.ts'
-import type { HookEvent, StoredHook } from './webhooks.ts'
+import type { HookEvent, Hooks, StoredHook } from './webhooks.ts'
 
 /** Webhooks skip older changes. This is longer than all retries of a delivery take. */
 const newsMs = 2 * 86_400_000
@@ -31,6 +31,7 @@ const settleMs = 180_000
 
 export interface HookParts {
   readonly catalog: Catalog
+  readonly hooks: Hooks
   readonly counting: Counting
   readonly usage: Pick<Collection, 'publish' | 'get' | 'records'>
   readonly keyUses: KeyUses
@@ -47,7 +48,8 @@ export interface HookParts {
 /** Connects webhooks with the audit log and with the counters, in which nodes share what they have delivered. */
 export function deliverHooks(parts: HookParts) {
   const { catalog, counting, usage, nodeId, rank, allowPrivate, pageUrl, now, logger } = parts
-  const { hooks, log } = catalog
+  const { hooks } = parts
+  const { log } = catalog
   const marks = shareMarks({ counting, usage, now })
   const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
@@ -129,13 +131,16 @@ export function deliverHooks(parts: HookParts) {
 }
 
 /** Offers what happened without a write: expired proposals and stale flags. */
-async function offerNews({ catalog, counting, usage, keyUses, now }: HookParts, deliveries: Deliveries): Promise<void> {
+async function offerNews(
+  { catalog, hooks, counting, usage, keyUses, now }: HookParts,
+  deliveries: Deliveries,
+): Promise<void> {
   const offer = (type: HookEvent, found: readonly News[]) => {
-    for (const hook of catalog.hooks.list())
+    for (const hook of hooks.list())
       if (hook.events.includes(type)) for (const news of found) deliveries.tell(hook, news)
   }
   offer('proposal.changed', catalog.proposals.expired().map(expiredNews))
-  if (!catalog.hooks.list().some(({ events }) => events.includes('flag.stale'))) return
+  if (!hooks.list().some(({ events }) => events.includes('flag.stale'))) return
   const counts = new Usage(usage, counting.evaluations)
   offer('flag.stale', await staleNews(catalog, counts, { nowMs: now().wallMs, keyUses }))
 }
@@ -153,7 +158,7 @@ function shareMarks({ counting, usage, now }: Pick<HookParts, 'counting' | 'usag
 }
 
 interface Undelivered {
-  readonly hooks: Pick<Catalog['hooks'], 'list'>
+  readonly hooks: Pick<Hooks, 'list'>
   readonly log: Pick<Catalog['log'], 'query' | 'registerOf' | 'entry' | 'definitionBefore'>
   readonly deliveries: Deliveries
 }

@@ -5,10 +5,11 @@ import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { missing } from '../../http/openapi/operation.ts'
 import { ackFields } from '../../http/schemas.ts'
-import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
+import type { deliverHooks } from './dispatcher.ts'
 import { deliveriesAnswer, hooksAnswer, madeHook, sendAnswer } from './schemas.ts'
+import type { Hooks } from './webhooks.ts'
 import { type Hook, hookEvents, noHook } from './webhooks.ts'
 
 const newHookBody = z.strictObject({
@@ -25,14 +26,12 @@ const newHookBody = z.strictObject({
 })
 const hooksQuery = z.strictObject(ackFields)
 
+type Sender = Pick<ReturnType<typeof deliverHooks>, 'testHook' | 'lastDelivery' | 'deliveriesOf' | 'sendAgain'>
+
 /** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
-export function hookRoutes(
-  app: App,
-  services: Pick<RouteServices, 'catalog' | 'lastDelivery' | 'testHook' | 'deliveriesOf' | 'sendAgain'>,
-): void {
-  const { hooks } = services.catalog
-  const { testHook, lastDelivery } = services
-  deliveryRoutes(app, services)
+export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
+  const { testHook, lastDelivery } = sender
+  deliveryRoutes(app, hooks, sender)
 
   app.route({
     method: 'GET',
@@ -41,7 +40,7 @@ export function hookRoutes(
       access: administeringAll,
       operation: { tag: 'Webhooks', summary: 'List webhooks', answers: { 200: hooksAnswer } },
     },
-    handler: () => ({ hooks: hooks.list().map((hook) => ({ ...hook, lastDelivery: lastDelivery?.(hook.id) })) }),
+    handler: () => ({ hooks: hooks.list().map((hook) => ({ ...hook, lastDelivery: lastDelivery(hook.id) })) }),
   })
 
   app.route({
@@ -113,10 +112,7 @@ function duplicateWarnings(added: Hook, all: readonly Hook[]): readonly string[]
 }
 
 /** Adds the list of the last messages of a webhook, each of which can be sent again. */
-function deliveryRoutes(
-  app: App,
-  { catalog: { hooks }, deliveriesOf, sendAgain }: Pick<RouteServices, 'catalog' | 'deliveriesOf' | 'sendAgain'>,
-): void {
+function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sender): void {
   app.route({
     method: 'GET',
     url: '/hooks/:id/deliveries',
@@ -132,7 +128,7 @@ function deliveryRoutes(
     schema: { params: z.object({ id: z.string() }) },
     handler({ params: { id } }) {
       if (!hooks.find(id)) throw noHook(id)
-      return { deliveries: deliveriesOf?.(id) ?? [] }
+      return { deliveries: deliveriesOf(id) }
     },
   })
 
@@ -152,7 +148,7 @@ function deliveryRoutes(
     async handler({ params: { id, message } }) {
       const hook = hooks.find(id)
       if (!hook) throw noHook(id)
-      const result = await sendAgain?.(hook, message)
+      const result = await sendAgain(hook, message)
       if (result) return result
       throw new FlagsError('NOT_FOUND', `The audit log does not have the change of the message ${message}.`)
     },

@@ -1,7 +1,8 @@
 import { FlagsError } from '../../base/errors.ts'
 import { hooksMax } from '../../base/limits.ts'
-import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
-import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import { guardActor, type LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { isPrivateHost } from './public-address.ts'
 
@@ -62,18 +63,14 @@ export interface Hooks {
   disable(id: string, options: WriteOptions): Promise<void>
   /** Returns undefined for a deleted webhook. */
   find(id: string): StoredHook | undefined
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(keys: readonly string[]): void
 }
 
-export interface HooksParts extends RegisterTableParts {
+export interface HooksParts {
+  readonly catalog: Pick<Catalog, 'table'>
   readonly secrets: { newId(): string; newSecret(): string }
   /** Allows webhooks in private networks. */
   readonly allowPrivate: boolean
 }
-
-/** Id of the actor of changes that guards make. */
-export const guardActor = 'guard'
 
 /** Returns the event type for an audit log entry, or undefined if the webhook does not receive it. */
 export function hookEventOf(
@@ -86,8 +83,8 @@ export function hookEventOf(
   return events.find((event) => event === `${kind}.changed`)
 }
 
-export function createHooks({ secrets, allowPrivate, ...parts }: HooksParts): Hooks {
-  const hooks = new RegisterTable<StoredHook, HookContent>(parts, { kind: 'hook', prefix: 'hook', read: readHook })
+export function createHooks({ catalog, secrets, allowPrivate }: HooksParts): Hooks {
+  const hooks = catalog.table<StoredHook, HookContent>({ kind: 'hook', prefix: 'hook', read: readHook })
 
   return {
     list: () =>
@@ -96,7 +93,6 @@ export function createHooks({ secrets, allowPrivate, ...parts }: HooksParts): Ho
         .map(({ hook }) => hook)
         .sort(byCreation),
     find: (id) => hooks.get(id),
-    onChanged: (registerKeys) => void hooks.onChanged(registerKeys),
 
     async create({ secret = `whsec_${toBase64(secrets.newSecret())}`, ...wanted }, options) {
       if (!allowPrivate && isPrivateHost(new URL(wanted.url))) {

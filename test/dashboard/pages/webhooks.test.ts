@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { withSender } from '../../features/webhooks/memory-hooks.ts'
 import { adminKey, createGuardedTestbed } from '../../http/access-keys.ts'
 import { openPage } from './open-page.ts'
 
@@ -7,13 +8,13 @@ test('a click lists the last messages of a webhook with their responses, and sen
   const delivery = { id: 'm1', type: 'flag.changed', key: 'checkout', at: '2026-01-01T00:00:00Z' }
   const node = await createGuardedTestbed(
     {},
-    {
+    withSender({
       deliveriesOf: () => [{ ...delivery, delivered: sent.length > 0, answer: sent.length > 0 ? '204' : '500' }],
       async sendAgain(_, id) {
         sent.push(id)
         return { delivered: true, status: 204 }
       },
-    },
+    }),
   )
   await node.as(adminKey, 'POST', '/hooks', { url: 'https://ci.example/flags', events: ['flag.changed'] })
   const page = await openPage(node, '/ui/webhooks', adminKey)

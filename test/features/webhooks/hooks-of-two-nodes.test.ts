@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { connectHooks } from './hooks-testbed.ts'
+import { hooksOf } from './memory-hooks.ts'
 import { receive } from './receiver.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
@@ -7,7 +8,7 @@ const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 test('two nodes deliver a change once, also after the second node could have taken over', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, replica, nodes } = connectHooks(2)
-  await catalog.hooks.create({ url, events: ['flag.changed'] }, { actor })
+  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
   const keys = Array.from(replica.records(), ({ key }) => key)
   for (const node of nodes) node.onEvent({ type: 'changed', keys, local: true })
@@ -22,7 +23,7 @@ test('two nodes deliver a change once, also after the second node could have tak
 test('a webhook receives a scheduled change whose time passes while the write is being stored', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, replica, nodes } = connectHooks(1)
-  await catalog.hooks.create({ url, events: ['flag.changed'] }, { actor })
+  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   const atMs = Date.now() + 10
   const { write } = replica
   vi.spyOn(replica, 'write').mockImplementationOnce((...change) => {
@@ -44,7 +45,7 @@ test('a webhook receives a scheduled change whose time passes while the write is
 test('a webhook receives a message when a proposal expires, also if another change is proposed then', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, nodes } = connectHooks(2)
-  await catalog.hooks.create({ url, events: ['proposal.changed'] }, { actor })
+  await hooksOf(catalog).create({ url, events: ['proposal.changed'] }, { actor })
   const propose = (key: string) => {
     const change = { kind: 'flag', namespace: 'default', key, before: null, after: { key } } as const
     return catalog.proposals.propose([change], { actor, reason: 'for the sale' })

@@ -6,6 +6,7 @@ import { noStamp } from '../../../src/crdt/stamp.ts'
 import { deliverHooks } from '../../../src/features/webhooks/dispatcher.ts'
 import type { Counting } from '../../../src/node/counting.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { hooksOf } from './memory-hooks.ts'
 
 type Listener = Parameters<Counting['listen']>[0]
 
@@ -35,6 +36,7 @@ export function connectHooks(count: number) {
   const nodes = Array.from({ length: count }, (_, index) => {
     const node = deliverHooks({
       catalog,
+      hooks: hooksOf(catalog),
       counting,
       usage,
       nodeId: `000000000000000${index}`,

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { hooksMax } from '../../../src/base/limits.ts'
 import { createTestbed } from '../../http/testbed.ts'
+import { hooksOf, withSender } from './memory-hooks.ts'
 
 const hook = { url: 'https://ci.example/flags', events: ['flag.changed'] }
 
@@ -19,7 +20,7 @@ test('a webhook is made, listed without its secret, and deleted; the audit log s
   const audit = await send('GET', '/audit')
   expect(audit.text).toContain('"kind":"hook"')
   expect(audit.text).not.toContain(secret)
-  expect(catalog.hooks.find(shown.id)).toBeUndefined()
+  expect(hooksOf(catalog).find(shown.id)).toBeUndefined()
 })
 
 test.each<[string, object, string]>([
@@ -66,10 +67,10 @@ test('the last messages of a webhook are listed, and one is sent again', async (
   }
   const { send } = await createTestbed(
     {},
-    {
+    withSender({
       deliveriesOf: () => [delivery],
       sendAgain: async (_, id) => (id === 'm1' ? { delivered: true, status: 200 } : undefined),
-    },
+    }),
   )
   const { id } = (await send('POST', '/hooks', hook)).json as { id: string }
   expect((await send('GET', `/hooks/${id}/deliveries`)).json).toEqual({ deliveries: [delivery] })

@@ -14,7 +14,6 @@ export function createMemoryCatalog(): { readonly catalog: CatalogCore; readonly
     compression,
     logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
     rulesetBytesMax: 1e8,
-    hooksPrivate: true,
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     delay: (ms) => delay(ms, undefined, { ref: false }),
     secrets: {

@@ -8,8 +8,9 @@ import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { DeliveriesAnswer, SendAnswer } from '../schemas.ts'
+import { webhookTexts } from './texts.ts'
 
-const t = texts.webhooks
+const t = webhookTexts
 
 /** Sends a message to the receiver, and shows its response. */
 export async function send(path: string): Promise<void> {

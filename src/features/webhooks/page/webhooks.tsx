@@ -11,8 +11,9 @@ import { Ago } from '../../../dashboard/components/time.tsx'
 import { texts } from '../../../dashboard/texts.ts'
 import type { ListedHook } from '../schemas.ts'
 import { Deliveries, send } from './deliveries.tsx'
+import { webhookTexts } from './texts.ts'
 
-const t = texts.webhooks
+const t = webhookTexts
 
 /** Creates a webhook, and shows the secret that signs its messages once. */
 function NewWebhook({ onClose }: { readonly onClose: () => void }) {
@@ -57,7 +58,7 @@ function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: Li
 export function WebhooksScreen() {
   return (
     <ListScreen<ListedHook>
-      heading={texts.screens.webhooks}
+      heading={webhookTexts.title}
       create={t.create}
       path="/hooks"
       name="hooks"
