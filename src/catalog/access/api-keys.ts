@@ -1,5 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { type Role, roles } from '../../base/roles.ts'
+import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
 import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../writes/register-table.ts'
 import type { Confinement, WriteOptions } from '../writes/write-options.ts'
 
@@ -163,4 +165,18 @@ function readKey(id: string, { hash, data }: Partial<KeyContent>, written: Origi
   if (!data || !keyRoles.includes(data.role) || typeof hash !== 'string') return undefined
   const expiresAtMs = data.expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(data.expiresAt)
   return { key: { ...data, id, ...written }, hash, expiresAtMs }
+}
+
+/**
+ * Returns the environments that an alert for `default` leaves as they are, because they have settings of their own.
+ */
+export function environmentsLeft(
+  flag: Flag | undefined,
+  key: Pick<ApiKey, 'alert' | 'environments'>,
+): readonly string[] {
+  const [environment = defaultEnvironment] = key.environments ?? []
+  if (!flag || environment !== defaultEnvironment) return []
+  return key.alert?.action === 'back'
+    ? environmentsWith(flag, 'fallthrough')
+    : environmentsWith(flag, 'enabled', 'switchSchedule')
 }

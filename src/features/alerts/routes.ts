@@ -1,9 +1,10 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import type { AlertKey, ApiKey } from '../../catalog/access/api-keys.ts'
+import type { AlertKey } from '../../catalog/access/api-keys.ts'
+import { environmentsLeft } from '../../catalog/access/api-keys.ts'
 import { applyMergePatch } from '../../catalog/model/merge-patch.ts'
-import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { open } from '../../http/access/access.ts'
 import { textOf } from '../../http/server/json-body.ts'
@@ -94,20 +95,6 @@ function textIn(body: unknown): string {
   } catch {
     return ''
   }
-}
-
-/**
- * Returns the environments that an alert for `default` leaves as they are, because they have settings of their own.
- */
-export function environmentsLeft(
-  flag: Flag | undefined,
-  key: Pick<ApiKey, 'alert' | 'environments'>,
-): readonly string[] {
-  const [environment = defaultEnvironment] = key.environments ?? []
-  if (!flag || environment !== defaultEnvironment) return []
-  return key.alert?.action === 'back'
-    ? environmentsWith(flag, 'fallthrough')
-    : environmentsWith(flag, 'enabled', 'switchSchedule')
 }
 
 function changeFor({ alert, environments }: AlertKey, held: Flag, nowMs: number): unknown {

@@ -3,10 +3,15 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { confinedToMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import { type ApiKey, alertActions, keyRoles, type NewApiKey } from '../../../catalog/access/api-keys.ts'
+import {
+  type ApiKey,
+  alertActions,
+  environmentsLeft,
+  keyRoles,
+  type NewApiKey,
+} from '../../../catalog/access/api-keys.ts'
 import type { Catalog, Confinement } from '../../../catalog/ports.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import { environmentsLeft } from '../../../features/alerts/routes.ts'
 import { administering } from '../../access/access.ts'
 import type { Caller } from '../../access/callers.ts'
 import { ignoresKeys } from '../../access/guard.ts'
