@@ -2,13 +2,16 @@ import { expect, test } from 'vitest'
 import { runCli } from '../../src/cli/cli.ts'
 import { createMeshToAsk } from '../cli/mesh-to-ask.ts'
 import { answerInputs, brokenInputs } from './inputs.ts'
-import { readRecorded, releases } from './recordings.ts'
+import { readRecorded, releases, signIn } from './recordings.ts'
 
 const promise =
   'Programs, scripts and files that worked with an earlier release keep working. Accept this input with its earlier result, and warn of a probable mistake.'
 
 test('input of earlier releases is accepted with the same result', async () => {
-  const { env, urls } = await createMeshToAsk(0, { rateLimitPerMinute: 1_000 })
+  // The recorded nodes let people sign in, without which no environment can be protected.
+  const { FLAGS_SIGN_IN_ISSUER: issuer, FLAGS_SIGN_IN_CLIENT: client } = signIn
+  const provider = { issuer, client, secret: undefined, url: issuer, scope: 'openid', hours: 8 }
+  const { env, urls } = await createMeshToAsk(0, { rateLimitPerMinute: 1_000, signIn: provider })
   const [url = ''] = urls
   const node = { runCli, url, admin: String(env.FLAGS_API_KEY), home: String(env.XDG_CONFIG_HOME) }
   const current = await answerInputs(node)
