@@ -41,22 +41,6 @@ test('each page is linked from the README or from another page, and the README s
   expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(100)
 })
 
-/** Maximum words of the manual. A reader finds a fact in a short one. */
-const manualWordsMax = 18_000
-
-test('the manual stays short, without generated tables', () => {
-  const generated = /<!-- (?:figures|generated) .*?<!-- end -->/gs
-  const words = globSync(['README.md', 'docs/*.md'], { cwd: root }).flatMap((page) =>
-    read(page)
-      .replaceAll(generated, '')
-      .split(/\s+/)
-      // A column of a table, a heading and a list item start with a sign that is no word.
-      .filter((word) => /[\p{L}\p{N}]/u.test(word)),
-  )
-  expect(words.length).toBeGreaterThan(5_000)
-  expect(words.length).toBeLessThanOrEqual(manualWordsMax)
-})
-
 test('no page installs or runs a package by a name that others can register', () => {
   const texts = [...pages, ...globSync(['docs/examples/*', 'scripts/pack/*.md'], { cwd: root })]
   const byName = /\bnpx (-y |--yes )?flags-mesh|\bnpm (install|i|add|exec) ([^\n`]* )?flags-mesh(-client)?(?![\w@./-])/

@@ -6,8 +6,6 @@ export interface SourceFacts {
   readonly imports: readonly string[]
   /** Module specifiers of `import type` declarations. */
   readonly typeImports: readonly string[]
-  /** Names of exported declarations and re-exports. */
-  readonly exports: readonly string[]
   /** Members of each type with three or more, sorted and without whitespace, with its line. */
   readonly shapes: readonly { readonly members: string; readonly line: number }[]
   /** Uses of features that only adapters can use, such as `Date.now` or `async`, with their lines. */
@@ -45,14 +43,12 @@ function findFacts(text: string, lang: 'ts' | 'tsx'): SourceFacts {
   const program: unknown = parseAst(text, { lang })
   const imports: string[] = []
   const typeImports: string[] = []
-  const exports: string[] = []
   const shapes: { members: string; line: number }[] = []
   const impurities: { what: string; line: number }[] = []
   const lineOf = (node: SyntaxNode) => text.slice(0, node.start).split('\n').length
   for (const node of nodesBelow(program, () => false)) {
     imports.push(...importsOf(node))
     if (node.importKind === 'type') typeImports.push(...importsOf(node))
-    exports.push(...exportsOf(node))
     const members = membersOf(node).map(({ start, end }) => text.slice(start, end).replace(/readonly |[\s;,]/g, ''))
     if (members.length > 2) shapes.push({ members: members.sort().join(' '), line: lineOf(node) })
   }
@@ -60,7 +56,7 @@ function findFacts(text: string, lang: 'ts' | 'tsx'): SourceFacts {
     const what = impurityOf(node)
     if (what !== null) impurities.push({ what, line: lineOf(node) })
   }
-  return { imports, typeImports, exports, shapes, impurities }
+  return { imports, typeImports, shapes, impurities }
 }
 
 /** Collects all nodes in one list. Nested generators took most of the time. */
@@ -110,13 +106,6 @@ function importsOf(node: SyntaxNode): string[] {
   const source = node.type === 'TSImportType' ? (node.source ?? node.argument) : node.source
   const isImport = /^(Import|ExportAll|ExportNamed|TSImportType)/.test(node.type)
   return isImport && isNode(source) && typeof source.value === 'string' ? [source.value] : []
-}
-
-function exportsOf({ type, declaration, exported }: SyntaxNode): string[] {
-  if (type === 'ExportSpecifier' && isNode(exported)) return [String(exported.name)]
-  if (type !== 'ExportNamedDeclaration' || !isNode(declaration)) return []
-  const declared: unknown[] = Array.isArray(declaration.declarations) ? declaration.declarations : [declaration]
-  return declared.flatMap((one) => (isNode(one) && isNode(one.id) ? [String(one.id.name)] : []))
 }
 
 /** Returns a name such as `Date.now` for a member of an impure global or of Math. */
