@@ -3,8 +3,22 @@ import type { ClientOptions, FlagSelection, Overrides } from './options.ts'
 
 /** The type requires all names. */
 const known: Readonly<Record<keyof ClientOptions, 1>> = {
-  ...{ urls: 1, apiKey: 1, namespace: 1, environment: 1, private: 1, only: 1, overrides: 1, assignments: 1 },
-  ...{ bootstrap: 1, cache: 1, timeoutMs: 1, pollMs: 1, staleAfterMs: 1, reportMs: 1, discover: 1, fetch: 1 },
+  urls: 1,
+  apiKey: 1,
+  namespace: 1,
+  environment: 1,
+  private: 1,
+  only: 1,
+  overrides: 1,
+  assignments: 1,
+  bootstrap: 1,
+  cache: 1,
+  timeoutMs: 1,
+  pollMs: 1,
+  staleAfterMs: 1,
+  reportMs: 1,
+  discover: 1,
+  fetch: 1,
 }
 const knownOfOnly: Readonly<Record<keyof FlagSelection, 1>> = { keys: 1, prefix: 1, tag: 1 }
 

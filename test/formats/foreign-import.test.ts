@@ -193,8 +193,14 @@ test('a rule with 10,000 values becomes a segment in each format, with the same 
   const launchDarkly = {
     flags: {
       vip: {
-        ...{ key: 'vip', version: 1, on: true, salt: 's', variations: [true, false], offVariation: 1 },
-        ...{ fallthrough: { variation: 1 }, rules: [{ id: 'r', variation: 0, clauses }] },
+        key: 'vip',
+        version: 1,
+        on: true,
+        salt: 's',
+        variations: [true, false],
+        offVariation: 1,
+        fallthrough: { variation: 1 },
+        rules: [{ id: 'r', variation: 0, clauses }],
       },
     },
     segments: {},

@@ -5,9 +5,12 @@ const ns = 'default'
 const keys = Array.from({ length: 30 }, (_, index) => `f${index}`)
 const document = (edition: string) => ({
   flags: keys.map((key) => ({
-    ...{ key, type: 'string', enabled: true },
+    key,
+    type: 'string',
+    enabled: true,
     variations: { [`off-${edition}`]: 'off', [`on-${edition}`]: edition },
-    ...{ offVariation: `off-${edition}`, fallthrough: { variation: `on-${edition}` } },
+    offVariation: `off-${edition}`,
+    fallthrough: { variation: `on-${edition}` },
   })),
 })
 

@@ -30,7 +30,9 @@ test('an override also applies to the flags that depend on it', async () => {
         prerequisites: [{ flag: 'cart', variations: ['on'] }],
       },
       {
-        ...{ ...off, key: 'hint', fallthrough: { variation: 'off' } },
+        ...off,
+        key: 'hint',
+        fallthrough: { variation: 'off' },
         rules: [{ if: { flag: 'cart', variations: ['on'] }, serve: { variation: 'on' } }],
       },
     ],

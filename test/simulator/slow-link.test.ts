@@ -78,9 +78,13 @@ test('changes of single flags do not wait for an import on a slow link', () => {
   const text = () => Array.from({ length: 400 }, () => random.uint32().toString(36)).join(' ')
   const edition = (name: string) =>
     Array.from({ length: 400 }, (_, index) => ({
-      ...{ key: `f${index}`, type: 'string' as const, description: text(), enabled: true },
+      key: `f${index}`,
+      type: 'string' as const,
+      description: text(),
+      enabled: true,
       variations: { [`off-${name}`]: 'off', [`on-${name}`]: name },
-      ...{ offVariation: `off-${name}`, fallthrough: { variation: `on-${name}` } },
+      offVariation: `off-${name}`,
+      fallthrough: { variation: `on-${name}` },
     }))
   const [author, ...peers] = simulation.nodes as [SimNode, ...SimNode[]]
   views.write(author, [...edition('old'), { key: 'other', description: text(), enabled: true }])

@@ -111,8 +111,15 @@ test.each<Row>([
 ])('%s causes a hint, and %s causes none', (_problem, _healthy, hint, parts, similar) => {
   const nobody = () => []
   const quiet: HintParts = {
-    ...{ incompatibleHosts: nobody, otherKeyHosts: nobody, seeds: nobody, unreachable: nobody, silent: nobody },
-    ...{ lost: nobody, isOffline: () => false, liveCount: () => 0, self: () => '10.0.0.1:7946' },
+    incompatibleHosts: nobody,
+    otherKeyHosts: nobody,
+    seeds: nobody,
+    unreachable: nobody,
+    silent: nobody,
+    lost: nobody,
+    isOffline: () => false,
+    liveCount: () => 0,
+    self: () => '10.0.0.1:7946',
     logger: { warn: vi.fn() },
   }
   expect(new Hints({ ...quiet, ...parts }).list()).toEqual([expect.stringMatching(hint)])
