@@ -1,0 +1,296 @@
+import { hostname } from 'node:os'
+import { nameCharactersMax } from '../mesh/transport/fields.ts'
+import { setting } from './option-parser.ts'
+import {
+  atLeast,
+  directoryMistake,
+  explainDirectory,
+  namespaceMistake,
+  openMeshMistake,
+  portOf,
+  readAdminKey,
+  readAdvertised,
+  readDirectory,
+  readHost,
+  readKeyring,
+  readMulticast,
+  readName,
+  readNames,
+  readOrigins,
+  readPort,
+  readPublicUrl,
+  readSeeds,
+  readSwitch,
+  readWhole,
+  readWorkers,
+} from './read-values.ts'
+import { resourceSettings } from './resource-settings.ts'
+import { signInSettings } from './sign-in-settings.ts'
+
+const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
+
+/** The settings of a node. Each has an option and a variable: `meshPort`, `--mesh-port`, `FLAGS_MESH_PORT`. */
+export const settings = {
+  /** Bind address for HTTP (TCP) and the mesh (UDP). The default is loopback because a new node has no keys. */
+  host: setting(
+    { value: 'HOST', default: '127.0.0.1', help: 'Address that HTTP and the mesh listen on; 0.0.0.0 for all.' },
+    'an address or a host name',
+    readHost,
+  ),
+  /** TCP port of the HTTP API. */
+  port: setting(
+    { value: 'PORT', default: '8080', help: 'Port for HTTP; 0 lets the system choose.' },
+    'a whole number from 0 to 65535',
+    readPort,
+  ),
+  /** UDP port of the mesh. memberlist and Serf use the same default. */
+  meshPort: setting(
+    {
+      value: 'PORT',
+      default: '7946',
+      help: 'UDP port of the mesh; 0 lets the system choose. By default, the next free port from 7946 on.',
+    },
+    'a whole number from 0 to 65535',
+    readPort,
+  ),
+  /** Providers of flagd use port 8015 by default. */
+  flagdPort: setting(
+    {
+      value: 'PORT',
+      otherwise: 'off',
+      help: 'Port for providers of flagd that evaluate in process (gRPC), usually 8015.',
+    },
+    'a whole number from 0 to 65535',
+    (text) => (text === '' ? { port: null } : portOf(text)),
+  ),
+  /** Host that the node sends to its peers. null selects `host`, or the first external address if `host` is 0.0.0.0. */
+  advertise: setting(
+    {
+      value: 'HOST[:PORT]',
+      otherwise: 'host, or the first external address',
+      help: 'Address under which peers reach this node; with another mesh port, if the network translates it.',
+    },
+    'an address or a host name that peers can reach',
+    (text) => (text === '' ? { host: null, port: null } : readAdvertised(text)),
+  ),
+  advertisePort: setting(
+    {
+      value: 'PORT',
+      otherwise: 'port',
+      help: 'HTTP port under which peers reach this node, if the network translates it.',
+    },
+    'a whole number from 1 to 65535',
+    (text) => (text === '' ? { port: null } : portOf(text, 1)),
+  ),
+  /** Clients receive the URLs of all nodes for failover. Behind a proxy they cannot use the URLs of the peers. */
+  publicUrl: setting(
+    { value: 'URL', help: 'Where clients reach this node, if a proxy or a load balancer is in front of it.' },
+    'a URL that begins with https:// or http://, without a query',
+    (text) => (text === '' ? { url: null } : readPublicUrl(text)),
+  ),
+  /** At most 64 characters, because each HELLO packet contains the name. */
+  cluster: setting(
+    { value: 'NAME', default: 'flags', help: 'Name of the mesh; meshes of different names ignore each other.' },
+    '1 to 64 letters, digits, dots, dashes and underscores',
+    (text) => (/^[A-Za-z0-9._-]{1,64}$/.test(text) ? text : null),
+  ),
+  /** 239.255/16 is the local scope of multicast (RFC 2365). */
+  multicast: setting(
+    {
+      value: 'GROUP:PORT',
+      default: '239.255.70.71:7947',
+      help: 'Multicast group for finding peers in the same network; off uses only the seeds.',
+    },
+    'off, or a group from 224.0.0.0 to 239.255.255.255 and a port, like 239.255.70.71:7947',
+    readMulticast,
+  ),
+  /** First peers where multicast does not work. The node resolves their names every 60 s, because containers move. */
+  seeds: setting(
+    { value: 'HOST:PORT,...', help: 'Mesh addresses of peers; host names are resolved again every 60 s.' },
+    'mesh addresses with ports, separated by commas, like 10.0.0.5:7946,flags.internal:7946',
+    readSeeds,
+  ),
+  /** Without it, a node without data is not ready until a seed answers. See `src/node/readiness.ts`. */
+  newMesh: setting(
+    {
+      default: 'false',
+      help: 'Start a new mesh: be ready without flags before a seed answers. For the first node only.',
+      mistakeIn: (text) =>
+        readSwitch(text)
+          ? 'is for the first start: after the loss of its disk, the node would answer without flags'
+          : undefined,
+    },
+    'true or false',
+    readSwitch,
+  ),
+  /** The new node id prevents that the copy and its original count as one node. */
+  renameMesh: setting(
+    {
+      default: 'false',
+      help: 'Use a copy of the data of another mesh under the name of --cluster, with a new node id.',
+      mistakeIn: (text) =>
+        readSwitch(text) ? 'is for one start: afterwards, the node would accept a wrong disk' : undefined,
+    },
+    'true or false',
+    readSwitch,
+  ),
+  /** The node creates the directory if it is missing, and locks it. */
+  dataDir: setting(
+    {
+      value: 'DIR',
+      otherwise: './data/PORT',
+      help: 'Directory of the stored state, for this node alone; :memory: stores nothing.',
+      explain: explainDirectory,
+      mistakeIn: directoryMistake,
+    },
+    'the path of a directory: nothing expands ~ or variables in it, or removes quotes and comments',
+    // Otherwise the node would start with an empty database in a directory of that name.
+    readDirectory,
+  ),
+  /** AES-256 keys. Several keys allow a rotation without downtime. */
+  meshKey: setting(
+    {
+      value: 'KEY,...',
+      secret: true,
+      help: 'Keys of the mesh; the first encrypts, all decrypt; none also accepts messages without encryption. Create one: flags-mesh keygen mesh.',
+      mistakeIn: openMeshMistake,
+    },
+    '32-byte keys in base64, separated by commas; create one with: flags-mesh keygen mesh',
+    readKeyring,
+  ),
+  /** An empty text leaves the node open. Fewer than 16 characters are easy to guess. */
+  adminKey: setting(
+    { value: 'KEY', secret: true, help: 'API key with all rights. Create one: flags-mesh keygen api.' },
+    'at least 16 characters of ASCII without blanks; create one with: flags-mesh keygen api',
+    readAdminKey,
+  ),
+  ...signInSettings,
+  insecure: setting(
+    { default: 'false', help: 'Accept connections from other machines without a mesh key or an admin key.' },
+    'true or false',
+    readSwitch,
+  ),
+  /**
+   * The default does not apply to keys with the role evaluate, because one such key serves an application or all
+   * visitors of a web page. An open node has no limit.
+   */
+  rateLimit: setting(
+    {
+      value: 'NUMBER',
+      default: '1000',
+      help: 'Requests per minute for API keys without their own limit; 0 for no limit. For keys with the role evaluate only if you set it.',
+    },
+    'a whole number from 0 to 10000000',
+    (text) => readWhole(text, 10_000_000),
+  ),
+  /** No limit by default, because scripts send bursts of requests with this key. */
+  adminRateLimit: setting(
+    { value: 'NUMBER', default: '0', help: 'Requests per minute for the admin key; 0 for no limit.' },
+    'a whole number from 0 to 10000000',
+    (text) => readWhole(text, 10_000_000),
+  ),
+  ...resourceSettings,
+  /** Samples subjects rather than events, so that all events of an exported subject are complete. */
+  eventPercent: setting(
+    {
+      value: 'NUMBER',
+      default: '100',
+      help: 'Percentage of subjects whose evaluations go to the OpenTelemetry collector.',
+    },
+    'a whole number from 0 to 100',
+    (text) => readWhole(text, 100),
+  ),
+  /** For flags that describe infrastructure. A flag can say otherwise with `availableTo`. */
+  serverNamespaces: setting(
+    {
+      value: 'NAME,...',
+      help: 'Namespaces whose new flags are never sent to web pages. Set it on all nodes.',
+      mistakeIn: namespaceMistake,
+    },
+    'names of namespaces, separated by commas',
+    readNames,
+  ),
+  /** Otherwise the owner of a webhook could send requests to servers that only the node reaches. */
+  hooksPrivate: setting(
+    { default: 'false', help: 'Allow webhooks to send to this machine and private networks.' },
+    'true or false',
+    readSwitch,
+  ),
+  tlsCert: setting(
+    { value: 'FILE', help: 'Certificate chain for HTTPS (PEM); reloaded when it changes.' },
+    'a file',
+    (text) => text,
+  ),
+  /** Not marked as a secret: the value is only the name of the file. */
+  tlsKey: setting({ value: 'FILE', help: 'Private key of --tls-cert (PEM).' }, 'a file', (text) => text),
+  /** Any origin by default, because evaluations require an API key unless the node is open. */
+  corsOrigins: setting(
+    {
+      value: 'ORIGIN,...',
+      default: '*',
+      help: 'Origins of web pages that may evaluate; * for any, off for none.',
+    },
+    'off, *, or origins separated by commas, like https://shop.example,http://localhost:3000',
+    readOrigins,
+  ),
+  /** Appears in logs, `/mesh` and `members`. */
+  name: setting(
+    { value: 'NAME', otherwise: 'the host name', help: 'Name of the node in logs and lists.' },
+    `1 to ${nameCharactersMax} characters in one line`,
+    (text) => readName(text === '' ? hostname().slice(0, nameCharactersMax) : text),
+  ),
+  /**
+   * Time after SIGTERM in which the node reports that it is not ready, answers requests and closes their connections.
+   * Behind a load balancer: the interval of its health checks plus one second.
+   */
+  drainMs: setting(
+    {
+      value: 'MS',
+      default: '0',
+      help: 'Time to answer requests after SIGTERM, until load balancers stop sending. The container sets 3000.',
+    },
+    'a whole number from 0 to 600000',
+    (text) => readWhole(text, 600_000),
+  ),
+  /**
+   * Maximum time after the drain time in which a peer receives all writes, because the disk may be deleted. Containers
+   * drain for 3 s, and Docker kills them after 10 s.
+   */
+  handOverMs: setting(
+    {
+      value: 'MS',
+      default: '6000',
+      help: 'Maximum time to give the last writes to another node before stopping. Increase it for slow links.',
+    },
+    'a whole number from 0 to 600000',
+    (text) => readWhole(text, 600_000),
+  ),
+  /**
+   * Idle connections must last longer than in the load balancer in front. Otherwise it sends requests to connections
+   * that the node is closing, and returns 502.
+   */
+  idleSeconds: setting(
+    {
+      value: 'SECONDS',
+      default: '72',
+      help: 'Time until an idle connection closes. Set more than in the load balancer in front: 620 for Google Cloud.',
+    },
+    'a whole number from 5 to 86400',
+    (text) => atLeast(5, readWhole(text, 86_400)),
+  ),
+  /** Each thread needs memory for itself and for its copy of the ruleset (docs/operations.md). */
+  workers: setting(
+    {
+      value: 'NUMBER',
+      default: '1',
+      help: 'Threads that answer evaluations; auto is one per core. The container sets auto.',
+    },
+    'auto, or a whole number from 1 to 64',
+    readWorkers,
+  ),
+  logLevel: setting(
+    { value: 'LEVEL', default: 'info', help: `Lowest severity that the node logs: ${logLevels.join(', ')}.` },
+    `one of ${logLevels.join(', ')}`,
+    (text) => logLevels.find((level) => level === text.toLowerCase()) ?? null,
+  ),
+}
