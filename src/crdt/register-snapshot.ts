@@ -23,9 +23,8 @@ export class RegisterSnapshot {
   /** The map calls it before it changes a register at this position. */
   keep(key: string, position: number, entry: Entry | undefined): void {
     const bucket = bucketOf(position)
-    const replaced = this.#replaced.get(bucket) ?? new Map<string, Entry | undefined>()
-    this.#replaced.set(bucket, replaced)
-    if (!replaced.has(key)) replaced.set(key, entry)
+    const replaced = this.#replaced.getOrInsertComputed(bucket, () => new Map())
+    replaced.getOrInsert(key, entry)
   }
 
   entriesIn(range: KeyRange): Entry[] {

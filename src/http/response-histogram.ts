@@ -17,6 +17,10 @@ interface Route {
   readonly byStatus: Map<number, Responses>
 }
 
+function noResponses(): Responses {
+  return { counts: new Array(buckets.length + 1).fill(0), seconds: 0 }
+}
+
 /** Histogram of response times. That of prom-client takes ten times as long per request, 3 % of an evaluation. */
 export class ResponseHistogram {
   readonly #routes = new Map<string, Route>()
@@ -34,16 +38,13 @@ export class ResponseHistogram {
 
   /** Returns a function that adds a response of the route. */
   of({ method, url }: Omit<Route, 'byStatus'>): (status: number, seconds: number) => void {
-    const name = `${method} ${url}`
-    const route = this.#routes.get(name) ?? { method, url, byStatus: new Map<number, Responses>() }
-    this.#routes.set(name, route)
-    const { byStatus } = route
+    const { byStatus } = this.#routes.getOrInsertComputed(`${method} ${url}`, () => ({
+      method,
+      url,
+      byStatus: new Map(),
+    }))
     return (status, seconds) => {
-      let responses = byStatus.get(status)
-      if (!responses) {
-        responses = { counts: new Array(buckets.length + 1).fill(0), seconds: 0 }
-        byStatus.set(status, responses)
-      }
+      const responses = byStatus.getOrInsertComputed(status, noResponses)
       let bucket = 0
       while (seconds > (buckets[bucket] ?? Number.POSITIVE_INFINITY)) bucket++
       responses.counts[bucket] = (responses.counts[bucket] as number) + 1

@@ -113,8 +113,9 @@ export class SeedDiscovery {
     join(due)
     for (const address of due) {
       if (this.#probes.size >= addressesMax) this.#probes.clear()
-      const probe = this.#probes.get(address) ?? { seq: cookieBit + Math.floor(unit(random) * cookieBit) }
-      this.#probes.set(address, probe)
+      const probe = this.#probes.getOrInsertComputed(address, () => ({
+        seq: cookieBit + Math.floor(unit(random) * cookieBit),
+      }))
       ping(address, probe.seq)
     }
   }
