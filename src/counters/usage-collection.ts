@@ -1,11 +1,11 @@
 import { usageRegistersMax } from '../base/limits.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
-import { countsKeptMs, isCovered, sliceOf } from '../features/usage/model/slice.ts'
 import type { CollectionDeclaration } from '../replica/collection-parts.ts'
 import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
 import type { Retention } from '../replica/retention.ts'
 import { type GetRegister, parseCounterKey } from './counter-register.ts'
+import { countsKeptMs, isCovered, sliceOf } from './evaluations/slice.ts'
 
 export const usageName = 'usage'
 /** The kind of the counters in which nodes note the messages that they have delivered to webhooks. */

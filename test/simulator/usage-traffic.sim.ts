@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { below, randomHex } from '../../src/base/random.ts'
+import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
 import { Flush } from '../../src/counters/flush.ts'
-import { EvaluationCounter } from '../../src/features/usage/model/evaluation-counter.ts'
 import type { SimNode } from './sim-node.ts'
 import { Simulation } from './simulation.ts'
 

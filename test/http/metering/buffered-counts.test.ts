@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { BulkTable } from '../../../src/evaluation/compile/bulk-table.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { clientReason } from '../../../src/features/usage/model/cells.ts'
 import { AnswerCounts } from '../../../src/http/metering/buffered-counts.ts'
 import { createEvaluationMeter } from '../../../src/http/metering/evaluation-meter.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { meteredFlagsMax, usageFlagsMax } from '../../../src/base/limits.ts'
-import { clientReason } from '../../../src/features/usage/model/cells.ts'
+import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { createEvaluationMeter } from '../../../src/http/metering/evaluation-meter.ts'
 
 /** Counts evaluations of flags in one namespace. `existing` has the keys of the flags that are not deleted. */

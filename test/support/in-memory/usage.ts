@@ -1,7 +1,7 @@
+import type { Cell } from '../../../src/counters/evaluations/cells.ts'
+import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
 import type { RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
-import type { Cell } from '../../../src/features/usage/model/cells.ts'
-import { EvaluationCounter } from '../../../src/features/usage/model/evaluation-counter.ts'
 import { Usage } from '../../../src/features/usage/model/usage.ts'
 
 /** Creates the usage counters of a node without a mesh. They never flush, and reads include what is buffered. */

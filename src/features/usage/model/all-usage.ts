@@ -1,7 +1,7 @@
 import type { Now } from '../../../base/clock.ts'
-import { type Cell, clientReason, missingReason } from './cells.ts'
+import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
+import { countsKeptMs } from '../../../counters/evaluations/slice.ts'
 import type { TakeCount } from './read-counts.ts'
-import { countsKeptMs } from './slice.ts'
 import type { Usage } from './usage.ts'
 
 const hourMs = 3_600_000

@@ -1,5 +1,5 @@
 import type { Now } from '../../../base/clock.ts'
-import { type Cell, clientReason, missingReason } from './cells.ts'
+import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
 

@@ -1,8 +1,16 @@
 import { parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
+import { type Cell, cellsKind, readPage } from '../../../counters/evaluations/cells.ts'
+import {
+  isCovered,
+  type Level,
+  levels,
+  readCounts,
+  type SliceName,
+  sliceOf,
+  untilOf,
+} from '../../../counters/evaluations/slice.ts'
 import type { RegisterRecord } from '../../../crdt/register.ts'
 import type { Collection } from '../../../replica/ports.ts'
-import { type Cell, cellsKind, readPage } from './cells.ts'
-import { isCovered, type Level, levels, readCounts, type SliceName, sliceOf, untilOf } from './slice.ts'
 
 const [minute, hour, day] = levels
 

@@ -1,6 +1,6 @@
 import type { Now } from '../../../base/clock.ts'
+import type { EvaluationCounter } from '../../../counters/evaluations/evaluation-counter.ts'
 import type { Collection } from '../../../replica/ports.ts'
-import type { EvaluationCounter } from './evaluation-counter.ts'
 import { type CountsQuery, countsOf } from './read-counts.ts'
 
 const minuteMs = 60_000

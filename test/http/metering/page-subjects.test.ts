@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest'
-import {
-  PageSubjects,
-  pageNetworksMax,
-  pageSubjectsPerHourMax,
-} from '../../../src/features/experiments/page-subjects.ts'
-import { adminKey, createGuardedTestbed } from '../../http/access-keys.ts'
+import { PageSubjects, pageNetworksMax, pageSubjectsPerHourMax } from '../../../src/http/metering/page-subjects.ts'
+import { adminKey, createGuardedTestbed } from '../access-keys.ts'
 
 const hourMs = 3_600_000
 

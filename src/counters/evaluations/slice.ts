@@ -1,4 +1,4 @@
-import { counterKey, type GetRegister, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
+import { counterKey, type GetRegister, parseCounterKey, type RunId } from '../counter-register.ts'
 import { bitsFor, blockCounts, packedAt, packedBytes, writePacked } from './packed-counts.ts'
 import { VarintReader, writeVarint } from './varint.ts'
 

@@ -1,6 +1,6 @@
-import type { RegisterChange } from '../../../base/register.ts'
-import { counterKey, type RunId } from '../../../counters/counter-register.ts'
-import { readJson, writeJson } from '../../../counters/json-value.ts'
+import type { RegisterChange } from '../../base/register.ts'
+import { counterKey, type RunId } from '../counter-register.ts'
+import { readJson, writeJson } from '../json-value.ts'
 
 /** The reason for requests of missing flags. */
 export const missingReason = 'FLAG_NOT_FOUND'

@@ -3,7 +3,7 @@ import type { FastifyRequest } from 'fastify'
 import { nodeTime } from '../../base/node-time.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
-import { networkOf } from '../../http/transport/network-of.ts'
+import { networkOf } from '../transport/network-of.ts'
 
 /** Subjects per client address and hour: enough for a household, too few to invent the users that a guard needs. */
 export const pageSubjectsPerHourMax = 3

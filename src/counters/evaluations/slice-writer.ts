@@ -1,6 +1,6 @@
-import type { Now } from '../../../base/clock.ts'
-import type { RegisterChange } from '../../../base/register.ts'
-import type { RunId } from '../../../counters/counter-register.ts'
+import type { Now } from '../../base/clock.ts'
+import type { RegisterChange } from '../../base/register.ts'
+import type { RunId } from '../counter-register.ts'
 import { encodeSlice, type Level, levels, sliceKey } from './slice.ts'
 
 /** Interval for publishing the current hour. After a crash, only minutes exist for at most this time. */

@@ -1,7 +1,7 @@
-import type { Now } from '../../../base/clock.ts'
-import { usageCellsInMeshMax, usageCellsMax } from '../../../base/limits.ts'
-import type { RegisterChange } from '../../../base/register.ts'
-import type { CounterSource, RunId } from '../../../counters/counter-register.ts'
+import type { Now } from '../../base/clock.ts'
+import { usageCellsInMeshMax, usageCellsMax } from '../../base/limits.ts'
+import type { RegisterChange } from '../../base/register.ts'
+import type { CounterSource, RunId } from '../counter-register.ts'
 import { type Cell, CellNumbers } from './cells.ts'
 import { SliceWriter } from './slice-writer.ts'
 
