@@ -6,13 +6,14 @@ import { registerHooks } from 'node:module'
  */
 
 if (process.argv[2] === 'uncounted') {
+  const counting = "EvaluationMeter['count'] {\n  return (flag, evaluation, asking) => {\n"
   registerHooks({
     load(url, context, next) {
       const loaded = next(url, context)
-      if (!url.endsWith('/http/evaluation/evaluation-meter.ts')) return loaded
-      const [before, after, ...rest] = String(loaded.source).split('    count(flag, evaluation, asking) {\n')
+      if (!url.endsWith('/http/metering/evaluation-meter.ts')) return loaded
+      const [before, after, ...rest] = String(loaded.source).split(counting)
       if (after === undefined || rest.length > 0) throw new Error('The function that counts is not where it was.')
-      return { ...loaded, source: `${before}    count(flag, evaluation, asking) {\n      return\n${after}` }
+      return { ...loaded, source: `${before}${counting}return\n${after}` }
     },
   })
 }
@@ -26,7 +27,7 @@ const flushMs = 5_000
 const parts = await fullAppParts()
 const app = await createApp({ ...parts, settings: {} })
 setInterval(() => {
-  parts.usage.evaluations.flush({ monotonicMs: performance.now(), wallMs: Date.now() }, false)
+  parts.evaluations.flush({ monotonicMs: performance.now(), wallMs: Date.now() }, false)
 }, flushMs)
 await app.listen({ host: '127.0.0.1', port: 0 })
 tellDriver({ url: originOf(app.server) + evaluatePath })

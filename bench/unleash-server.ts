@@ -1,5 +1,4 @@
 import { fastify } from 'fastify'
-import { unleash } from '../src/features/unleash/index.ts'
 import { foreignToDocument } from '../src/formats/foreign-import.ts'
 import { createApp } from '../src/http/app.ts'
 import { benchOptions, fullAppParts, originOf, tellDriver } from './support/http-served.ts'
@@ -11,7 +10,7 @@ import { makeFeatures } from './support/unleash-features.ts'
  */
 
 const path = '/api/client/features'
-const parts = { ...(await fullAppParts()), features: [unleash] }
+const parts = await fullAppParts()
 const { document } = foreignToDocument('unleash', { features: makeFeatures(1_000) }, 'default')
 await parts.catalog.importDocument(document, 'replace', 'default', benchOptions)
 const app = await createApp({ ...parts, settings: {} })

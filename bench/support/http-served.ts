@@ -1,11 +1,10 @@
 import type { AddressInfo, Server } from 'node:net'
 import { pino } from 'pino'
-import { KeyUses } from '../../src/counters/key-uses.ts'
+import type { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
 import type { AppParts } from '../../src/http/shared-parts.ts'
 import { createMemoryCatalog } from '../../test/support/in-memory/catalog.ts'
+import { createMemoryFeatures } from '../../test/support/in-memory/features.ts'
 import { loneNode } from '../../test/support/in-memory/node-view.ts'
-import { createMemoryOutcomes } from '../../test/support/in-memory/outcomes.ts'
-import { createMemoryUsage } from '../../test/support/in-memory/usage.ts'
 
 /** The request that http-load.ts sends: evaluates one of a thousand flags with a rule and a rollout. */
 export const evaluatePath = '/api/v1/flags/flag-500/evaluate?user_id=user-1&country=DE&plan=pro'
@@ -16,7 +15,9 @@ const flagsCount = 1_000
 process.on('disconnect', () => process.exit())
 
 /** Returns the parts of an app with a healthy node without peers and a full catalog. */
-export async function fullAppParts(): Promise<Omit<AppParts, 'settings'>> {
+export async function fullAppParts(): Promise<
+  Omit<AppParts, 'settings'> & { readonly evaluations: EvaluationCounter }
+> {
   const { catalog } = createMemoryCatalog()
   const flags = Array.from({ length: flagsCount }, (_, i) => ({
     key: `flag-${i}`,
@@ -28,16 +29,13 @@ export async function fullAppParts(): Promise<Omit<AppParts, 'settings'>> {
   await catalog.importDocument({ flags }, 'merge', 'default', benchOptions)
   return {
     catalog,
-    features: [],
+    ...createMemoryFeatures(catalog),
     node: loneNode({ name: 'bench' }),
     logger: pino({ level: 'info' }),
     receiveBulk: () => false,
     bulkSenderOf: () => null,
     claim: async () => true,
     requestSync: () => undefined,
-    usage: createMemoryUsage(),
-    outcomes: createMemoryOutcomes(catalog),
-    keyUses: new KeyUses('0000000000000001'),
   }
 }
 

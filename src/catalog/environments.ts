@@ -1,7 +1,7 @@
 import { FlagsError } from '../base/errors.ts'
 import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
 import type { WritePolicies } from './writes/policies.ts'
-import { type Origin, RegisterTable, type RegisterTableParts } from './writes/register-table.ts'
+import type { CreateTable, Origin } from './writes/register-table.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 
 /** An environment in which flags are disabled until they are enabled there. */
@@ -25,16 +25,10 @@ export interface Environments {
   create(place: Place, options: WriteOptions): Promise<StoredEnvironment>
   /** Flags then inherit from `default`. Does nothing if there is no register. Throws FORBIDDEN. */
   remove(place: Place, options: WriteOptions): Promise<void>
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void
 }
 
-export interface EnvironmentsParts extends RegisterTableParts {
-  readonly policies: WritePolicies
-}
-
-export function createEnvironments({ policies, ...parts }: EnvironmentsParts): Environments {
-  const table = new RegisterTable<StoredEnvironment, object>(parts, {
+export function createEnvironments(createTable: CreateTable, policies: WritePolicies): Environments {
+  const table = createTable<StoredEnvironment, object>({
     kind: 'environment',
     prefix: 'environment',
     read: (id, _content, written) => ({ ...placeOf(id), ...written }),
@@ -44,7 +38,6 @@ export function createEnvironments({ policies, ...parts }: EnvironmentsParts): E
 
   return {
     check: checkUnprotected,
-    onChanged: (registerKeys) => void table.onChanged(registerKeys),
     of: (namespace) =>
       table
         .rows()

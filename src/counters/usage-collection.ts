@@ -36,7 +36,7 @@ const keptMsByKind: Readonly<Record<string, number>> = {
 
 /**
  * Declares the collection of counters. It has its own database, which opens after the node has started to answer.
- * - To write a counter, implement a `CounterSource` and add it in `src/node/counting.ts`.
+ * - To write a counter, implement a `CounterSource` and pass it to `counting.add`.
  * - To read one, select its kind with `parseCounterKey` from `collection.records()`, and add up the runs.
  * - `keptMsByKind` sets a retention other than 90 days.
  *

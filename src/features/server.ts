@@ -1,16 +1,41 @@
 import type { Feature, NodeServices } from '../node/feature.ts'
 import { alerts } from './alerts/index.ts'
+import { approvalsFeature } from './approvals/index.ts'
 import { codegen } from './codegen/index.ts'
+import { experiments } from './experiments/index.ts'
 import { flagd } from './flagd/index.ts'
 import { freezes } from './freezes/index.ts'
 import { goff } from './goff/index.ts'
 import { keyPatterns } from './key-patterns/index.ts'
 import { launchDarkly } from './launchdarkly/index.ts'
 import { mcp } from './mcp/index.ts'
+import { signInFeature } from './sign-in/index.ts'
 import { unleash } from './unleash/index.ts'
+import { usageFeature } from './usage/index.ts'
 import { webhooks } from './webhooks/index.ts'
 
 /** Creates the features of a node. A feature that needs another one receives it as an argument. */
-export function createFeatures(node: NodeServices): readonly Feature[] {
-  return [freezes(node), keyPatterns(node), webhooks(node), alerts, codegen, mcp, flagd, unleash, goff, launchDarkly]
+export function createFeatures(node: NodeServices) {
+  const signIn = signInFeature(node)
+  const approvals = approvalsFeature(node, signIn.grants)
+  const usage = usageFeature(node)
+  return {
+    signIn,
+    approvals,
+    freezes: freezes(node),
+    keyPatterns: keyPatterns(node),
+    usage,
+    experiments: experiments(node, usage.counts),
+    webhooks: webhooks(node, {
+      expiredProposals: approvals.proposals.expired,
+      staleFlags: usage.staleFlags,
+    }),
+    alerts,
+    codegen,
+    mcp,
+    flagd: flagd(node),
+    unleash,
+    goff,
+    launchDarkly,
+  } satisfies Record<string, Feature>
 }

@@ -1,22 +1,21 @@
-import type { FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import type { Registry } from 'prom-client'
 import type { Catalog } from '../catalog/ports.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
-import type { ComparisonData } from '../features/experiments/comparison-data.ts'
-import type { OutcomeTracker } from '../features/experiments/model/outcome-tracker.ts'
-import type { TrackAnswer } from '../features/experiments/track-schemas.ts'
-import type { People } from '../features/sign-in/create-people.ts'
-import type { Usage } from '../features/usage/model/usage.ts'
+import type { OutcomeObserver } from '../counters/outcome-observer.ts'
+import type { FlagDefinition } from '../evaluation/model/model.ts'
 import type { NodeReach } from '../schemas/reach.ts'
+import type { Authenticator } from './access/authenticator.ts'
 import type { Caller, Callers } from './access/callers.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
 import type { SdkFormat, Translations } from './compat/translation-cache.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { EvaluationMeter } from './metering/evaluation-meter.ts'
-import type { Claim, RecentBatches, ReportedSequences } from './metering/repeated-reports.ts'
+import type { Claim, ReportedSequences } from './metering/repeated-reports.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
+import type { Scope } from './schemas.ts'
 import type { PageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import type { FrameSender } from './server/read-frame.ts'
@@ -30,27 +29,79 @@ import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
 import type { HttpSettings } from './transport/limits.ts'
 import type { App } from './types.ts'
-import type { Warner } from './writes/change-warnings.ts'
+import type { Warn, Warner } from './writes/change-warnings.ts'
 
-/** A Fastify plugin. Runs with the first request for a route that nodes do not have from their start. */
+/** A Fastify plugin. */
 export type Routes = (app: App, services: RouteServices) => void | Promise<void>
 
-/** What a feature adds to the HTTP API. */
+/** Sends the flags of one namespace and environment in the format of another server. */
+export type SendExport = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>
+
+/**
+ * What a feature adds to the HTTP API. Routes are added with the first request for one of them, except for
+ * `browserRoutes`.
+ */
 export interface HttpFeature {
   /** Routes for people and their tools. They have security headers for browsers. */
   readonly routes?: Routes
+  /** Adds hooks or an error handler to the routes for people, both of the core and of all features. */
+  readonly beforeRoutes?: Routes
+  /**
+   * Routes that clients call from pages of any origin, by their prefix. They exist from the start, and are added a
+   * second time with the others, so they must keep their state in the feature.
+   */
+  readonly browserRoutes?: Readonly<Record<string, Routes>>
   /** Routes for the SDKs of another server, in a scope of their own. */
   readonly sdkRoutes?: Routes
   /** Writes warn of flags that this format cannot express. */
   readonly sdkFormat?: SdkFormat
+  /** Returns the handler of `GET /export?format=NAME` for the name of `sdkFormat`. */
+  readonly sdkExport?: (services: RouteServices) => SendExport
+  /** Only one feature can have it. */
+  readonly authenticator?: Authenticator | undefined
+  /** Only one feature can have it. */
+  readonly observer?: OutcomeObserver
+  /** Returns warnings about a flag after a write, a dry run or a proposal. */
+  readonly warnings?: Warn<FlagDefinition>
+  /** Returns problems for `GET /mesh`, about the namespaces and environments that the caller sees. */
+  hints?(isInView: (scope: Scope) => boolean): Promise<readonly string[]>
+  /** Adds metrics to `GET /metrics`. */
+  metrics?(registry: Registry): void
 }
 
-/** What routes can use. Each route picks the services that it needs. */
-export interface RouteServices {
+/** What the node provides to the HTTP API. */
+export interface NodeApi {
   readonly catalog: Catalog
   readonly features: readonly HttpFeature[]
   readonly node: NodeView
   readonly settings: HttpSettings
+  /** Records when each key was last used. */
+  readonly keyUses: KeyUses
+  /** Receives individual evaluations and outcomes. */
+  readonly events?: EventSink | undefined
+  /**
+   * Determines whether this node is the first in the mesh to accept a name with this number or a greater one. Clients
+   * without an answer send their batch again, to any node.
+   */
+  readonly claim: Claim
+  /** Asks another node. Resolves with undefined if it does not answer. */
+  readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
+  /** Returns the package of the TypeScript client. By default, a checkout packs it and others read the packed file. */
+  readonly readClientPackage?: (() => Promise<Buffer>) | undefined
+  /**
+   * Processes a frame from a peer. Returns false if the frame does not come from this mesh. Such frames are counted and
+   * dropped.
+   */
+  readonly receiveBulk: (body: Buffer) => boolean
+  /**
+   * Returns the claimed sender from the first bytes of a frame, null if it is not in this mesh, or undefined if more
+   * bytes are needed.
+   */
+  readonly bulkSenderOf: (beginning: Buffer) => FrameSender | null | undefined
+}
+
+/** What routes can use. Each route picks the services that it needs. */
+export interface RouteServices extends NodeApi {
   readonly logger: Pick<Logger, 'warn'>
   readonly logError: ErrorLog
   /** The program version. */
@@ -63,11 +114,8 @@ export interface RouteServices {
   readonly callers: Callers | undefined
   /** True if requests need a key. */
   readonly keyed: boolean
-  /** Records when each key was last used. */
-  readonly keyUses: KeyUses
   /** Requests per minute for keys without a limit of their own. 0 means no limit. */
   readonly rateLimitPerMinute: number
-  readonly people: People | undefined
   /** True while the key of the request is valid. */
   readonly isAdmitted: (request: FastifyRequest) => boolean
   /**
@@ -77,13 +125,7 @@ export interface RouteServices {
   readonly headersForPages: PageHeaders
 
   readonly meter: EvaluationMeter
-  readonly usage: Usage
-  readonly outcomes: OutcomeTracker
-  readonly comparisons: ComparisonData
-  /** Receives individual evaluations and outcomes. */
-  readonly events?: EventSink | undefined
-  readonly claim: Claim
-  readonly batches: RecentBatches<TrackAnswer>
+  readonly outcomes: OutcomeObserver
   readonly reports: ReportedSequences
 
   readonly freshness: Freshness
@@ -99,24 +141,9 @@ export interface RouteServices {
   readonly clients: ConnectedClients
   /** Returns whether this node and its clients have a version of a flag. */
   readonly reachHere: (question: ReachQuestion) => Promise<NodeReach>
-  /** Asks another node. Resolves with undefined if it does not answer. */
-  readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
   readonly translations: Translations
   readonly sdkUses: SdkUses
   readonly warner: Warner
   readonly documents: ResponseCache
   readonly budgets: Budgets
-
-  /** Returns the package of the TypeScript client. By default, a checkout packs it and others read the packed file. */
-  readonly readClientPackage?: (() => Promise<Buffer>) | undefined
-  /**
-   * Processes a frame from a peer. Returns false if the frame does not come from this mesh. Such frames are counted and
-   * dropped.
-   */
-  readonly receiveBulk: (body: Buffer) => boolean
-  /**
-   * Returns the claimed sender from the first bytes of a frame, null if it is not in this mesh, or undefined if more
-   * bytes are needed.
-   */
-  readonly bulkSenderOf: (beginning: Buffer) => FrameSender | null | undefined
 }

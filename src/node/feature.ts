@@ -4,6 +4,7 @@ import type { Catalog } from '../catalog/ports.ts'
 import type { Config } from '../config/config.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
 import type { HttpFeature } from '../http/services.ts'
+import type { App } from '../http/types.ts'
 import type { Collection, ReplicaEvent } from '../replica/ports.ts'
 import type { Counting } from './counting.ts'
 
@@ -14,20 +15,30 @@ export interface NodeServices {
   readonly nodeId: string
   readonly now: () => Now
   readonly logger: Logger
-  /** Writes counters of the mesh, which `usage` contains. */
-  readonly counting: Counting
-  readonly usage: Collection
+  /** The replicated counters of all nodes. */
+  readonly counters: Pick<Collection, 'get' | 'publish' | 'records'>
+  /** Writes the counters of this node. */
+  readonly counting: Pick<Counting, 'add' | 'evaluations' | 'listen' | 'newRun'>
   readonly keyUses: KeyUses
   /** Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. */
   readonly rank: () => number
+  /** Returns the number of dead nodes. */
+  readonly outOfReach: () => number
   /** Calls `listener` with every event of the ruleset's collection. */
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
+}
+
+/** A server of a feature beside the HTTP API. */
+export interface OtherServer {
+  close(): void
 }
 
 /** What a feature adds to a node. Its tables and write policies go directly to the catalog. */
 export interface Feature extends HttpFeature {
   /** Monotonic values for metrics. `{ webhooks: { failed } }` becomes `flags_webhooks_failed_total`. */
   readonly counters?: Readonly<Record<string, Readonly<Record<string, number>>>>
+  /** Opens another port after that of the API. An error ends the start of the node. */
+  listen?(app: App): Promise<OtherServer | undefined>
   /** Runs when the node listens and has loaded the counters of the mesh. */
   start?(): void
   /** Runs before the replica stops. */

@@ -69,8 +69,8 @@ test('only the listed routes are open, and only evaluations and their reports ac
   // The tools of `/mcp` check the key of the caller again.
   expect(writes.filter((name) => !name.includes('/evaluate'))).toEqual([
     'POST /stream',
-    'POST /track',
     'POST /usage',
+    'POST /track',
     'POST /whatif',
     'POST /login',
     'POST /mcp',

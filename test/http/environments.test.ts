@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Flag } from '../../src/evaluation/model/model.ts'
+import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import { connect, startTestbed, until } from '../sdk/testbed.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
@@ -74,7 +75,10 @@ test('an existing environment keeps its settings, and a protected one needs an a
     expect((await send('GET', `/flags/${key}/evaluate?environment=staging`)).json).toMatchObject({ value })
   expect((await send('PUT', '/environments/default')).status).toBe(422)
   const actor = { id: 'admin', name: 'admin', from: '' }
-  await catalog.protections.set({ namespace: 'default', environment: 'production', approvals: 1 }, { actor })
+  await approvalsOf(catalog).protections.set(
+    { namespace: 'default', environment: 'production', approvals: 1 },
+    { actor },
+  )
   expect((await send('PUT', '/environments/production')).status).toBe(403)
   await send('POST', '/flags', { key: 'named', environments: { production: { rules: [] } } })
   expect((await send('PUT', '/environments/production')).status).toBe(403)

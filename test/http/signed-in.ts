@@ -2,6 +2,7 @@ import { createSecretKey, randomBytes } from 'node:crypto'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { createSessions } from '../../src/features/sign-in/sessions.ts'
 import { createSeals } from '../../src/http/access/seals.ts'
+import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 
 /** Settings of a node with sign-in. No provider is running, because sessions need none. */
@@ -19,7 +20,10 @@ export const signInMeshKeyring = [createSecretKey(randomBytes(32))]
 /** Returns a function that creates the session of a person, or of a CI job if `issuer` is set. */
 export function sessionsOf(catalog: CatalogCore) {
   const context = `${signIn.issuer} ${signIn.client}`
-  const sessions = createSessions(catalog, createSeals({ meshKeyring: signInMeshKeyring, adminKey, context }))
+  const sessions = createSessions(
+    approvalsOf(catalog),
+    createSeals({ meshKeyring: signInMeshKeyring, adminKey, context }),
+  )
   return (name: string, groups: readonly string[] = ['staff'], issuer?: string): string => {
     const now = Date.now()
     const session = { name, claims: { groups }, provenMs: now, untilMs: now + 3_600_000 }
@@ -37,7 +41,7 @@ export interface PeopleTestbed extends GuardedTestbed {
 export async function createPeopleTestbed(): Promise<PeopleTestbed> {
   const bed = await createGuardedTestbed({ signIn, meshKeyring: signInMeshKeyring })
   const actor = { id: 'admin', name: 'admin', from: 'test' }
-  await bed.catalog.grants.create({ claim: 'groups', value: 'staff', role: 'write' }, { actor })
-  await bed.catalog.grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, { actor })
+  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'staff', role: 'write' }, { actor })
+  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, { actor })
   return { ...bed, session: sessionsOf(bed.catalog) }
 }

@@ -2,8 +2,6 @@ import type { AddressInfo } from 'node:net'
 import { pino } from 'pino'
 import { expect, onTestFinished } from 'vitest'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
-import { KeyUses } from '../../src/counters/key-uses.ts'
-import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { createApp } from '../../src/http/app.ts'
 import { type CollectedRoute, collectRoutes } from '../../src/http/openapi/route-collector.ts'
 import type { MeshMember, NodeView } from '../../src/http/ports.ts'
@@ -13,9 +11,8 @@ import type { App } from '../../src/http/types.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { createMemoryFeatures } from '../support/in-memory/features.ts'
 import { loneNode } from '../support/in-memory/node-view.ts'
-import { createMemoryOutcomes } from '../support/in-memory/outcomes.ts'
 import type { MemoryReplica } from '../support/in-memory/replica.ts'
-import { createMemoryUsage } from '../support/in-memory/usage.ts'
+import { createMemoryUsage, type MemoryUsage } from '../support/in-memory/usage.ts'
 
 // Fastify searches all loaded modules for the name of a plugin without this property. With the modules of many test
 // files, this takes half of the time to create an API.
@@ -35,7 +32,7 @@ export interface Testbed {
     /** Notifies the API of a change that took `tookMs` to arrive. */
     arrived(tookMs: number): void
   }
-  readonly usage: Usage
+  readonly usage: MemoryUsage
   /** Bodies that the mesh received. */
   readonly frames: Buffer[]
   /** The parsed log lines. */
@@ -45,6 +42,9 @@ export interface Testbed {
   /** Sends a request. A string or Buffer is sent as it is, any other `body` as JSON. */
   send(method: Method, url: string, body?: unknown, headers?: Record<string, string>): Promise<Answer>
 }
+
+/** Replaces parts of the node. */
+type TestbedParts = Partial<AppParts> & { readonly usage?: MemoryUsage }
 
 type Method = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS'
 
@@ -64,7 +64,7 @@ const idle = { file: '', apis: new Map<string, Testbed[]>() }
  * settings is used again by the next test of the file. Its caches, meters and limits then continue: tests of these
  * call `createNewTestbed`.
  */
-export function createTestbed(settings: HttpSettings = {}, more?: Partial<AppParts>): Promise<Testbed> {
+export function createTestbed(settings: HttpSettings = {}, more?: TestbedParts): Promise<Testbed> {
   return reuse(settings, more, false)
 }
 
@@ -74,14 +74,14 @@ export interface ListeningTestbed extends Testbed {
 }
 
 /** Like `createTestbed`, with an open port. */
-export async function startTestbed(settings: HttpSettings = {}, more?: Partial<AppParts>): Promise<ListeningTestbed> {
+export async function startTestbed(settings: HttpSettings = {}, more?: TestbedParts): Promise<ListeningTestbed> {
   const api = await reuse(settings, more, true)
   const { server } = api.app
   if (!server.listening) await api.app.listen({ host: '127.0.0.1', port: 0 })
   return { ...api, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
 }
 
-async function reuse(settings: HttpSettings, more: Partial<AppParts> | undefined, isOpen: boolean): Promise<Testbed> {
+async function reuse(settings: HttpSettings, more: TestbedParts | undefined, isOpen: boolean): Promise<Testbed> {
   const { adminKey, ...others } = settings
   if (more || Object.keys(others).length > 0) return createNewTestbed(settings, more)
   const api = (await idleApis(adminKey, isOpen)).pop() ?? (await createNewTestbed(settings, {}, () => undefined))
@@ -130,7 +130,7 @@ async function clear({ catalog, replica, usage, node, frames, log }: Testbed): P
 /** Creates an API for one test, or with `afterAll` for all tests of the file. */
 export async function createNewTestbed(
   settings: HttpSettings = {},
-  more: Partial<AppParts> = {},
+  more: TestbedParts = {},
   whenOver: (close: () => Promise<void>) => void = onTestFinished,
 ): Promise<Testbed> {
   const { catalog, replica } = createMemoryCatalog()
@@ -138,21 +138,19 @@ export async function createNewTestbed(
   const frames: Buffer[] = []
   const log: Record<string, unknown>[] = []
   let routes: readonly CollectedRoute[] = []
-  const usage = more.usage ?? createMemoryUsage()
+  const { usage = createMemoryUsage(), keyUses } = more
+  const logger = pino({ level: 'info' }, { write: (line: string) => log.push(JSON.parse(line)) })
   const app = await createApp({
     catalog,
-    features: createMemoryFeatures(catalog),
+    ...createMemoryFeatures(more.catalog ?? catalog, settings, { usage, logger, keyUses }),
     node: nodeView(state, replica),
     settings,
-    logger: pino({ level: 'info' }, { write: (line: string) => log.push(JSON.parse(line)) }),
+    logger,
     receiveBulk: (body) => body.length > 0 && body[0] === 0xf1 && frames.push(body) > 0,
     bulkSenderOf: (beginning) => (beginning[0] === 0xf1 ? { address: '127.0.0.1:7947', isMember: true } : null),
     claim: async () => true,
     requestSync: () => undefined,
     readClientPackage: async () => Buffer.from('the client'),
-    usage,
-    outcomes: createMemoryOutcomes(catalog),
-    keyUses: new KeyUses('0000000000000001'),
     instrument: async (app) => {
       routes = collectRoutes(app)
     },

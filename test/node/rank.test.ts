@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { rankOf } from '../../src/node/usage-services.ts'
+import { rankOf } from '../../src/node/node-services.ts'
 import type { MemberState, MemberView } from '../../src/replica/ports.ts'
 
 const member = (id: string, state: MemberState): MemberView => ({

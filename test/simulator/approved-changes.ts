@@ -11,6 +11,7 @@ import type { FlagDefinition, SegmentDefinition } from '../../src/evaluation/mod
 import { ApprovalRequired } from '../../src/features/approvals/write-check.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { Collection } from '../../src/replica/ports.ts'
+import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -84,7 +85,9 @@ export class ApprovedChanges {
 
   /** Creates the flags and protects the environment. */
   async begin(): Promise<void> {
-    const { flags, segments, grants, protections } = this.#catalogOf(this.#simulation.node(0))
+    const catalog = this.#catalogOf(this.#simulation.node(0))
+    const { flags, segments } = catalog
+    const { grants, protections } = approvalsOf(catalog)
     const options = { actor: admin }
     const settings = { enabled: true, fallthrough: on }
     const made = Promise.all([
@@ -107,7 +110,8 @@ export class ApprovedChanges {
     if (!node || !person || node.isPaused) return
     const catalog = this.#catalogOf(node)
     const requestId = randomHex(random, 8)
-    const knows = catalog.protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
+    const knows =
+      approvalsOf(catalog).protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
     if (!knows) this.#exempt.add(requestId)
     const { id, name, view } = person
     const options = { actor: { id, name, from: '' }, view, requestId }
@@ -141,7 +145,7 @@ export class ApprovedChanges {
       this.counters[this.#exempt.has(options.requestId ?? '') ? 'unprotected' : 'free']++
     } catch (error) {
       if (!(error instanceof ApprovalRequired)) throw error
-      const { id } = await catalog.proposals.propose(error.changes, error.options)
+      const { id } = await approvalsOf(catalog).proposals.propose(error.changes, error.options)
       this.#proposed.set(id, error.changes)
       this.counters.proposed++
     }
@@ -151,22 +155,22 @@ export class ApprovedChanges {
     const { random } = this.#simulation
     const [id] = sample(random, [...this.#proposed.keys()], 1)
     if (id === undefined) return
-    const proposal = await catalog.proposals.get(id)
+    const proposal = await approvalsOf(catalog).proposals.get(id)
     const { author } = proposal
     const kind = below(random, 10)
-    if (kind === 0) return catalog.proposals.withdraw(id, options)
+    if (kind === 0) return approvalsOf(catalog).proposals.withdraw(id, options)
     const agrees = kind > 1
     const known = this.#agreed.get(id) ?? new Set<string>()
     this.#agreed.set(id, known)
     // The author tries it too.
     if (agrees && author.id !== person.id) {
       known.add(person.id)
-      for (const { before, after } of catalog.proposals.shownChanges(proposal))
+      for (const { before, after } of approvalsOf(catalog).proposals.shownChanges(proposal))
         this.#see(describeChanges(before, after).flatMap(({ added }) => added.join().match(roles) ?? []))
     }
     const { applied } = await (kind === 2
-      ? catalog.proposals.apply(id, options)
-      : catalog.proposals.decide(id, { agrees }, person, options))
+      ? approvalsOf(catalog).proposals.apply(id, options)
+      : approvalsOf(catalog).proposals.decide(id, { agrees }, person, options))
     if (applied !== undefined) this.counters.applied++
   }
 
@@ -239,6 +243,7 @@ export class ApprovedChanges {
     })
     this.#catalogs.set(node, { life, catalog })
     catalog.load()
+    approvalsOf(catalog, { now: () => node.now(), newId: () => randomHex(random, 8) })
     return catalog
   }
 }

@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto'
+import type { TrackedOutcome } from '../../src/counters/outcome-observer.ts'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
-import { OutcomeTracker, type TrackedOutcome } from '../../src/features/experiments/model/outcome-tracker.ts'
+import { OutcomeTracker } from '../../src/features/experiments/model/outcome-tracker.ts'
 import { Samples } from '../../src/features/experiments/model/samples.ts'
 
 export const startMs = Date.UTC(2026, 0, 1)

@@ -2,7 +2,8 @@ import { FlagsError } from '../../base/errors.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../writes/register-table.ts'
+import type { Collection } from '../../replica/ports.ts'
+import { byCreation, type CreateTable, type Origin } from '../writes/register-table.ts'
 import type { Confinement, WriteOptions } from '../writes/write-options.ts'
 
 /** `alert` only permits the change in `AlertAction`. Nodes that do not know this role reject the key. */
@@ -77,14 +78,14 @@ export interface ApiKeys {
    * `authenticate` can then be outdated. Returns a function that removes the listener.
    */
   onChange(listener: () => void): () => void
-  /** Takes changed registers. Returns true if one of them is an API key. */
-  onChanged(keys: readonly string[]): boolean
+  /** Calls these listeners. For features that grant rights. */
+  notifyChange(): void
 }
 
-export interface ApiKeysParts extends RegisterTableParts {
+export interface ApiKeysParts {
+  readonly table: CreateTable
+  readonly collection: Pick<Collection, 'get'>
   readonly secrets: KeySecrets
-  /** Called by the catalog when the rights of callers change. */
-  readonly listeners: Set<() => void>
 }
 
 interface StoredKey {
@@ -101,8 +102,12 @@ interface KeyContent {
 /** The form of the secret of an API key, with its id. */
 export const secretPattern = /^flags_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/
 
-export function createApiKeys({ secrets, listeners, ...parts }: ApiKeysParts): ApiKeys {
-  const keys = new RegisterTable<StoredKey, KeyContent>(parts, { kind: 'key', prefix: 'apikey', read: readKey })
+export function createApiKeys({ table, collection, secrets }: ApiKeysParts): ApiKeys {
+  const listeners = new Set<() => void>()
+  const notifyChange = () => {
+    for (const listener of listeners) listener()
+  }
+  const keys = table<StoredKey, KeyContent>({ kind: 'key', prefix: 'apikey', read: readKey, onChange: notifyChange })
 
   function keyOf(secret: string, nowMs: number): ApiKey | undefined {
     const id = secretPattern.exec(secret)?.[1]
@@ -112,7 +117,7 @@ export function createApiKeys({ secrets, listeners, ...parts }: ApiKeysParts): A
   }
 
   return {
-    onChanged: (registerKeys) => keys.onChanged(registerKeys),
+    notifyChange,
 
     async create(wanted, options) {
       const id = secrets.newId()
@@ -128,7 +133,7 @@ export function createApiKeys({ secrets, listeners, ...parts }: ApiKeysParts): A
         .sort(byCreation),
 
     async revoke(id, options) {
-      if (!parts.collection.get(`apikey|${id}`)?.value)
+      if (!collection.get(`apikey|${id}`)?.value)
         throw new FlagsError('NOT_FOUND', `There is no API key with the id "${id}". GET /keys lists them.`)
       await keys.write(id, null, null, options)
     },

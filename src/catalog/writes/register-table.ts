@@ -26,6 +26,8 @@ export interface TableOptions<Row, Content> {
   readonly prefix: string
   /** Returns undefined for a register that cannot be read. All properties can be missing. */
   read(id: string, content: Partial<Content>, written: Origin): Row | undefined
+  /** Runs after any node has changed rows. */
+  onChange?(): void
 }
 
 const encoder = new TextEncoder()
@@ -81,8 +83,8 @@ export class RegisterTable<Row, Content extends object> {
     return originOf(stamp, actor.name)
   }
 
-  /** Takes changed registers. Returns true if one of them is a row. */
-  onChanged(registerKeys: readonly string[]): boolean {
+  /** Takes changed registers, and ignores those of other resources. */
+  onChanged(registerKeys: readonly string[]): void {
     const start = `${this.#options.prefix}|`
     const own = registerKeys.filter((registerKey) => registerKey.startsWith(start))
     for (const registerKey of own) {
@@ -93,7 +95,7 @@ export class RegisterTable<Row, Content extends object> {
       if (row) this.#rows.set(id, row)
       else this.#rows.delete(id)
     }
-    return own.length > 0
+    if (own.length > 0) this.#options.onChange?.()
   }
 }
 
@@ -115,18 +117,37 @@ function parse(value: Uint8Array): { readonly by?: string } {
   }
 }
 
-/** Keeps the tables of features up to date. */
-export function createTables(parts: RegisterTableParts & { readonly collection: Pick<Collection, 'records'> }) {
-  const tables: Pick<RegisterTable<unknown, object>, 'onChanged'>[] = []
+/** Returns a replicated table, with the rows that the node already has. */
+export type CreateTable = <Row, Content extends object>(
+  options: TableOptions<Row, Content>,
+) => RegisterTable<Row, Content>
+
+/** Keeps tables, and other readers of registers, up to date. */
+export interface Tables {
+  readonly create: CreateTable
+  /** Calls `listener` with the keys of all registers now, and later with those that change. */
+  follow(listener: (registerKeys: readonly string[]) => void): void
+  /** Takes changed registers. */
+  onChanged(registerKeys: readonly string[]): void
+}
+
+export function createTables(parts: RegisterTableParts & { readonly collection: Pick<Collection, 'records'> }): Tables {
+  const listeners: ((registerKeys: readonly string[]) => void)[] = []
+
+  const follow: Tables['follow'] = (listener) => {
+    listener(Array.from(parts.collection.records(), ({ key }) => key))
+    listeners.push(listener)
+  }
+
   return {
-    add<Row, Content extends object>(options: TableOptions<Row, Content>): RegisterTable<Row, Content> {
+    follow,
+    create(options) {
       const table = new RegisterTable(parts, options)
-      table.onChanged(Array.from(parts.collection.records(), ({ key }) => key))
-      tables.push(table)
+      follow((registerKeys) => table.onChanged(registerKeys))
       return table
     },
-    onChanged(registerKeys: readonly string[]): void {
-      for (const table of tables) table.onChanged(registerKeys)
+    onChanged(registerKeys) {
+      for (const listener of listeners) listener(registerKeys)
     },
   }
 }

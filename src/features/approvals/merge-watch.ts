@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
 import { yieldEvery } from '../../http/transport/in-turns.ts'
+import type { Protections } from './protections.ts'
 import { unapprovedChanges } from './unapproved-changes.ts'
 import { unseenMerges } from './unseen-merges.ts'
 
@@ -9,12 +10,13 @@ import { unseenMerges } from './unseen-merges.ts'
  * know that an environment is protected or frozen.
  */
 export function watchMerges(
-  catalog: Pick<Catalog, 'flags' | 'log' | 'onChange' | 'policies' | 'protections' | 'ruleset'>,
+  catalog: Pick<Catalog, 'flags' | 'log' | 'onChange' | 'policies' | 'ruleset'>,
+  protections: Protections,
   logger: Pick<Logger, 'warn'>,
   nodeId: string,
 ): void {
   catalog.onChange((change) => {
-    for (const merge of unseenMerges(catalog, change)) {
+    for (const merge of unseenMerges(catalog.flags, protections, change)) {
       catalog.policies.counts.concurrent++
       logger.warn(merge, 'concurrent changes combined without approval')
     }

@@ -58,8 +58,6 @@ export interface Proposals {
   shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
   /** Returns whether a view includes all changes of a proposal. */
   covers(view: KeyView, proposal: Pick<Proposal, 'changes'>): boolean
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void
 }
 
 export type NewOpinion = Pick<Opinion, 'agrees' | 'comment'>

@@ -26,7 +26,7 @@ const refusals = { ...missing, 412: 'The flags or segments have changed since th
 
 /** Adds `/proposals`: list, read, approve, decline, apply and withdraw. Writes with `?propose=true` create them. */
 export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
-  const { proposals } = parts.catalog
+  const { proposals } = parts
 
   app.route({
     method: 'GET',
@@ -70,10 +70,10 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
 }
 
 /** Throws NOT_FOUND for proposals that the caller may not see. */
-async function visible({ view, params }: FastifyRequest, { catalog }: ProposalAnswerParts): Promise<ProposalStatus> {
+async function visible({ view, params }: FastifyRequest, { proposals }: ProposalAnswerParts): Promise<ProposalStatus> {
   const { id } = params as z.infer<typeof idParams>
-  const status = await catalog.proposals.get(id)
-  if (catalog.proposals.covers(view, status)) return status
+  const status = await proposals.get(id)
+  if (proposals.covers(view, status)) return status
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}".`)
 }
 
@@ -102,14 +102,14 @@ function opinionRoutes(app: App, parts: ProposalAnswerParts): void {
         const { id } = await visible(request, parts)
         const person = requirePerson(request)
         const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
-        return answerOf(request, parts, await parts.catalog.proposals.decide(id, opinion, person, optionsOf(request)))
+        return answerOf(request, parts, await parts.proposals.decide(id, opinion, person, optionsOf(request)))
       },
     })
   }
 }
 
 function endingRoutes(app: App, parts: ProposalAnswerParts): void {
-  const { proposals } = parts.catalog
+  const { proposals } = parts
 
   app.route({
     method: 'POST',

@@ -1,4 +1,3 @@
-import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
 import {
   proposalCharactersMax,
@@ -8,39 +7,23 @@ import {
 } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { proposalRegisterKey } from '../../base/register-keys.ts'
-import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
 import type { Approval, LoggedChange } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange, Revision } from '../../catalog/model/resource-change.ts'
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
-import type { Pause } from '../../catalog/run-with-pauses.ts'
-import type { DurableWrites } from '../../catalog/writes/durable-writes.ts'
-import type { KeyLocks } from '../../catalog/writes/key-locks.ts'
+import type { RegisterAccess } from '../../catalog/register-access.ts'
 import { segmentsBehind } from '../../catalog/writes/protected-effects.ts'
-import type { ApplyBatch } from '../../catalog/writes/types.ts'
 import type { WriteApproval, WriteOptions } from '../../catalog/writes/write-options.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
-import {
-  type Opinion,
-  type Proposal,
-  type ProposalData,
-  ProposalRecords,
-  type ProposalRecordsParts,
-} from './proposal-records.ts'
+import { type Opinion, type Proposal, type ProposalData, ProposalRecords } from './proposal-records.ts'
 import { outdated, ProposalReview, type ProposalReviewParts } from './proposal-review.ts'
 import { ServedBefore } from './served-before.ts'
 
-export interface ProposalsParts extends ProposalRecordsParts, ProposalReviewParts {
-  readonly applyBatch: ApplyBatch
-  readonly writes: DurableWrites
-  readonly locks: KeyLocks
-  readonly log: ChangeLog
-  readonly pause: Pause
-  readonly now: () => Now
-}
+export type ProposalsParts = RegisterAccess & ProposalReviewParts
 
 export function createProposals(parts: ProposalsParts): Proposals {
   const records = new ProposalRecords(parts)
+  parts.follow((registerKeys) => records.onChanged(registerKeys))
   const review = new ProposalReview(parts, records)
   const store = new ProposalStore(parts, records, review)
   /** Runs one decision at a time, so that each sees the previous ones. */
@@ -50,7 +33,6 @@ export function createProposals(parts: ProposalsParts): Proposals {
     refusalOf: (proposal, person) => review.refusalOf(proposal, person),
     covers: (view, proposal) => review.covers(view, proposal),
     shownChanges: (proposal) => new ServedBefore(parts, proposal).changes(),
-    onChanged: (registerKeys) => records.onChanged(registerKeys),
     expired: () => records.expired(parts.now().wallMs),
     get: async (id) => review.statusOf(store.existing(id)),
 

@@ -6,15 +6,18 @@ import { takeBodyWarnings } from '../../http/server/json-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { shownWarnings } from '../../http/writes/change-warnings.ts'
+import { sessionOf } from '../sign-in/authenticator.ts'
+import type { Approvals } from './approvals.ts'
 import type { Person, ProposalStatus } from './ports.ts'
 import { expiryMsOf } from './proposal-records.ts'
 import { ApprovalRequired } from './write-check.ts'
 
-export type ProposalAnswerParts = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'>
+export type ProposalAnswerParts = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'> & Approvals
 
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
 export function personOf({ caller, view }: FastifyRequest): Person | undefined {
-  const { session, role = 'read' } = caller ?? {}
+  const session = sessionOf(caller)
+  const role = caller?.role ?? 'read'
   if (!session || session.issuer !== undefined || roles.indexOf(role) < roles.indexOf('write')) return undefined
   return { id: session.id, name: session.name, claims: session.claims, view }
 }
@@ -36,14 +39,20 @@ export function proposalAnswer(
   const person = personOf(request)
   const seen = (definition: object | null) => (definition ? view.flag(definition) : undefined)
   // Complete, because people approve what they see.
-  const { proposals, ruleset } = parts.catalog
+  const { proposals } = parts
+  const { ruleset } = parts.catalog
   const listed = isWhole ? proposals.shownChanges(status) : new ChangeSummary(status.changes, ruleset.segment).list()
   const changes = listed.map(({ before, after, ...change }) => {
     const common = { ...change, change: before === null ? 'created' : after === null ? 'deleted' : 'updated' }
     return isWhole ? { ...common, before: seen(before), after: seen(after) } : common
   })
   return {
-    ...{ id, url: pageOf(parts, status), state, author, reason, required },
+    id,
+    url: pageOf(parts, status),
+    state,
+    author,
+    reason,
+    required,
     createdAt: new Date(wallMsOf(stamp)).toISOString(),
     expiresAt: new Date(expiryMsOf(stamp)).toISOString(),
     environments: status.environments.map(({ namespace, environment, approvals }) => {
@@ -77,7 +86,7 @@ export function proposeWrites(app: App, parts: ProposalAnswerParts): void {
     const { propose } = (request.query ?? {}) as { readonly propose?: boolean }
     // The handler of the outer scope answers all other errors.
     if (!(error instanceof ApprovalRequired) || propose !== true) throw error
-    const status = await parts.catalog.proposals.propose(error.changes, error.options)
+    const status = await parts.proposals.propose(error.changes, error.options)
     const answer = await wholeProposalAnswer(request, parts, status)
     return reply.code(202).header('location', pageOf(parts, status)).send(answer)
   })

@@ -10,6 +10,7 @@ import type { RouteServices } from '../../http/services.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
+import type { Approvals } from './approvals.ts'
 import type { ProposalStatus, Proposals } from './ports.ts'
 
 const listQuery = z.strictObject({
@@ -25,7 +26,7 @@ const params = z.object({ environment: key })
 /** Adds `/protections`, the environments whose changes require approval. */
 export function protectionRoutes(
   app: App,
-  { catalog: { proposals, protections, ruleset }, settings }: Pick<RouteServices, 'catalog' | 'settings'>,
+  { catalog: { ruleset }, settings, proposals, protections }: Pick<RouteServices, 'catalog' | 'settings'> & Approvals,
 ): void {
   app.route({
     method: 'GET',

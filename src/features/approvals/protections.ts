@@ -1,5 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { CreateTable, Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 
 /** An environment whose changes require approval. */
@@ -21,14 +21,12 @@ export interface Protections {
   ): Promise<Protection>
   /** Throws NOT_FOUND. */
   remove(namespace: string, environment: string, options: WriteOptions): Promise<void>
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void
 }
 
 const order = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0)
 
-export function createProtections(parts: RegisterTableParts): Protections {
-  const table = new RegisterTable<Protection, { data: Pick<Protection, 'approvals'> }>(parts, {
+export function createProtections(createTable: CreateTable): Protections {
+  const table = createTable<Protection, { data: Pick<Protection, 'approvals'> }>({
     kind: 'protection',
     prefix: 'protection',
     read: readProtection,
@@ -38,7 +36,6 @@ export function createProtections(parts: RegisterTableParts): Protections {
   return {
     list,
     of: (namespace) => list().filter((one) => one.namespace === namespace),
-    onChanged: (registerKeys) => void table.onChanged(registerKeys),
 
     async set({ approvals, namespace, environment }, options) {
       const written = await table.write(`${namespace}|${environment}`, { data: { approvals } }, { approvals }, options)

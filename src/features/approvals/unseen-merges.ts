@@ -5,6 +5,7 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { stampDigits, stampIn } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
+import type { Protections } from './protections.ts'
 
 /** Log entries to search for an author with the same settings. */
 const searchedEntriesMax = 20
@@ -21,7 +22,8 @@ export interface UnseenMerge {
  * separated nodes have changed different parts. Nodes cannot reject this, because they would diverge.
  */
 export function unseenMerges(
-  { flags: stored, protections }: Pick<Catalog, 'flags' | 'protections'>,
+  stored: Catalog['flags'],
+  protections: Protections,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,
 ): readonly UnseenMerge[] {
   return [...namespaces].flatMap(([namespace, { flags }]) => {

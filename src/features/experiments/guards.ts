@@ -20,7 +20,7 @@ const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND
 export interface GuardParts {
   readonly catalog: Pick<Catalog, 'flags'>
   readonly outcomes: KeptOutcomes
-  readonly usage: Pick<Collection, 'publish'>
+  readonly counters: Pick<Collection, 'publish'>
   readonly nodeName: string
   /** The position of this node among the live nodes. */
   readonly rank: () => number
@@ -32,7 +32,7 @@ export interface GuardParts {
 
 /** Checks the guards and bandits of rollouts continuously and applies their changes. */
 export function guardRollouts(parts: GuardParts) {
-  const { outcomes, usage, rank, now, logger } = parts
+  const { outcomes, counters, rank, now, logger } = parts
   const checker = new GuardChecker(outcomes.tracker)
   const bandits = new BanditUpdater(outcomes.tracker)
   const stopped = new AbortController()
@@ -47,7 +47,7 @@ export function guardRollouts(parts: GuardParts) {
     if (guarded.length === 0) return
     // Counts for guards are sent first, regardless of the traffic budget.
     const news = outcomes.samples.flushOnly(new Set(guarded.map(({ id }) => id)), now())
-    if (news.length > 0) usage.publish(now(), news)
+    if (news.length > 0) counters.publish(now(), news)
     let sliceStartMs = performance.now()
     for (const rollout of guarded) {
       const { namespace, key } = rollout.flag

@@ -1,8 +1,5 @@
-import type { Now } from '../../base/clock.ts'
-import type { Catalog } from '../../catalog/ports.ts'
-import type { Counting } from '../../node/counting.ts'
 import { secrets } from '../../node/crypto.ts'
-import type { Collection } from '../../replica/ports.ts'
+import type { NodeServices } from '../../node/feature.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
 import { ComparisonsInForce, type InForce } from './model/comparisons-in-force.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
@@ -11,39 +8,44 @@ import { Samples } from './model/samples.ts'
 /** Interval to remove the subjects of comparisons that have ended. */
 const lookEveryMs = 10_000
 
-export interface OutcomeParts {
-  readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
-  readonly counting: Counting
-  readonly usage: Pick<Collection, 'get' | 'publish'>
-  readonly now: () => Now
-}
+export type OutcomeParts = Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'now'>
 
 export interface KeptOutcomes {
   readonly tracker: OutcomeTracker
   readonly samples: Samples
   /** The current comparisons. */
   readonly inForce: () => InForce
-  readonly stop: () => void
+  start(): void
+  stop(): void
 }
 
 /** Connects the samples of subjects with the counters of the mesh. */
-export function keepOutcomes({ catalog, counting, usage, now }: OutcomeParts): KeptOutcomes {
+export function keepOutcomes({ catalog, counting, counters, now }: OutcomeParts): KeptOutcomes {
   const { ruleset } = catalog
   const { sha256 } = secrets
-  const samples = new Samples({ run: counting.newRun(), read: (key) => usage.get(key)?.value })
+  const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })
   const comparisons = new ComparisonsInForce(ruleset, sha256)
   const inForce = () => comparisons.at(catalog.root())
   const arrived = new ArrivedEvents(counting.newRun())
   const tracker = new OutcomeTracker(ruleset, samples, sha256, arrived)
-  for (const counters of [samples, arrived]) {
-    counting.add(counters)
-    counting.listen(({ key, value }) => counters.take(key, value))
+  for (const source of [samples, arrived]) {
+    counting.add(source)
+    counting.listen(({ key, value }) => source.take(key, value))
   }
 
-  const timer = setInterval(() => {
+  function removeEnded(): void {
     const over = samples.retain(inForce().ids, now().wallMs)
-    if (over.length > 0) usage.publish(now(), over)
-  }, lookEveryMs).unref()
+    if (over.length > 0) counters.publish(now(), over)
+  }
 
-  return { tracker, samples, inForce, stop: () => clearInterval(timer) }
+  let timer: NodeJS.Timeout | undefined
+  return {
+    tracker,
+    samples,
+    inForce,
+    start() {
+      timer = setInterval(removeEnded, lookEveryMs).unref()
+    },
+    stop: () => clearInterval(timer),
+  }
 }

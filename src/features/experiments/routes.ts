@@ -6,14 +6,19 @@ import { missing as notFound } from '../../http/openapi/operation.ts'
 import { keyParams, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
+import type { ComparisonData } from './comparison-data.ts'
+import type { OutcomeTracker } from './model/outcome-tracker.ts'
 import { experimentAnswer, guardsAnswer } from './schemas.ts'
 
-export type ExperimentParts = Pick<RouteServices, 'catalog' | 'comparisons' | 'meter' | 'outcomes'>
+export type ExperimentParts = Pick<RouteServices, 'catalog' | 'meter'> & {
+  readonly tracker: OutcomeTracker
+  readonly comparisons: ComparisonData
+}
 
 /** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
 export function experimentRoute(
   app: App,
-  { catalog: { ruleset }, outcomes, comparisons, meter }: ExperimentParts,
+  { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentParts,
 ): void {
   app.route({
     method: 'GET',
@@ -36,7 +41,7 @@ export function experimentRoute(
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
       const measured = request.view.measured(environment, inForce)
-      const report = outcomes.experiment(flag, measured, nodeTime.wallMs())
+      const report = tracker.experiment(flag, measured, nodeTime.wallMs())
       if (!report)
         throw new FlagsError('NOT_FOUND', `The flag "${key}" has no experiment. Add one with PATCH {"experiment": …}.`)
       const missing = await comparisons.missingOf(flag, measured)
@@ -47,7 +52,7 @@ export function experimentRoute(
 }
 
 /** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
-export function guardsRoute(app: App, { catalog: { ruleset }, outcomes, comparisons, meter }: ExperimentParts): void {
+export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentParts): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/guards',
@@ -70,7 +75,7 @@ export function guardsRoute(app: App, { catalog: { ruleset }, outcomes, comparis
       const measured = request.view.measured(environment, inForce)
       const missing = await comparisons.missingOf(flag, measured)
       const own = missing.filter(({ kind }) => kind !== 'experiment')
-      return { guards: outcomes.guards(flag, measured), warnings: own.map(({ message }) => message) }
+      return { guards: tracker.guards(flag, measured), warnings: own.map(({ message }) => message) }
     },
   })
 }

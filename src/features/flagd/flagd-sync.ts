@@ -10,7 +10,7 @@ import type {
 } from '@grpc/grpc-js'
 import type { Logger } from 'pino'
 import { flagdMessageBytesMax, flagdStreamsMax } from '../../base/limits.ts'
-import type { CatalogCore } from '../../catalog/catalog.ts'
+import type { Catalog } from '../../catalog/ports.ts'
 import type { Config } from '../../config/config.ts'
 import { unsupported } from '../../http/compat/omitted-flags.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
@@ -67,7 +67,7 @@ class SyncError extends Error {
 }
 
 interface SyncParts {
-  readonly catalog: Pick<CatalogCore, 'keys' | 'onChange'>
+  readonly catalog: Pick<Catalog, 'keys' | 'onChange'>
   readonly logger: Logger
 }
 

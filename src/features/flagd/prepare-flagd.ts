@@ -1,8 +1,8 @@
-import type { CatalogCore } from '../../catalog/catalog.ts'
+import type { Catalog } from '../../catalog/ports.ts'
 import type { App } from '../../http/types.ts'
 
 interface PrepareParts {
-  readonly catalog: Pick<CatalogCore, 'onChange' | 'ruleset'>
+  readonly catalog: Pick<Catalog, 'onChange' | 'ruleset'>
   readonly adminKey: string | undefined
 }
 

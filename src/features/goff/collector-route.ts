@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { collectedBytesMax, keyCharactersMax, requestStepsMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import type { TrackedOutcome } from '../../counters/outcome-observer.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
@@ -11,7 +12,6 @@ import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import { forEachInTurns } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
-import type { TrackedOutcome } from '../experiments/model/outcome-tracker.ts'
 
 export type CollectorParts = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>
 

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import type { EvaluationContext, Json } from '../../evaluation/model/model.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
-import { readEvent, type TrackedEvent } from '../experiments/track-route.ts'
+import { readEvent, type TrackedEvent } from '../../http/evaluation/tracked-events.ts'
 import { contextOf } from './contexts.ts'
 
 type ReportedEvent = Readonly<Record<string, unknown>>

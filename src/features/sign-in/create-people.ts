@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
-import type { Catalog } from '../../catalog/ports.ts'
 import { createSeals } from '../../http/access/seals.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
+import type { AccessRights } from './access-rights.ts'
 import { createJobTokens, type JobTokens } from './job-tokens.ts'
 import { Provider } from './provider.ts'
 import { createSessions, type Sessions } from './sessions.ts'
@@ -18,24 +18,24 @@ export interface People {
 }
 
 export interface PeopleParts {
-  readonly catalog: Pick<Catalog, 'grants' | 'sessions'>
+  readonly rights: AccessRights
   readonly settings: HttpSettings
   readonly logger: Logger
 }
 
 /** Returns undefined if all callers need an API key, or none does. */
-export function createPeople({ catalog, settings, logger }: PeopleParts): People | undefined {
+export function createPeople({ rights, settings, logger }: PeopleParts): People | undefined {
   const { adminKey, meshKeyring = [], signIn, jobTokens } = settings
   if (adminKey === undefined || !(signIn ?? jobTokens)) return undefined
   // A changed issuer or client ends all sessions.
   const seals = createSeals({ meshKeyring, adminKey, context: `${signIn?.issuer} ${signIn?.client}` })
-  const sessions = createSessions(catalog, seals)
+  const sessions = createSessions(rights, seals)
   const verify = createTokenVerifier()
   return {
     sessions,
     signIn:
       signIn &&
-      new SignIn({ catalog, settings: signIn, provider: new Provider(signIn), sessions, seals, verify, logger }),
-    jobs: jobTokens && createJobTokens(jobTokens, { ...catalog, verify }),
+      new SignIn({ rights, settings: signIn, provider: new Provider(signIn), sessions, seals, verify, logger }),
+    jobs: jobTokens && createJobTokens(jobTokens, { grants: rights.grants, verify }),
   }
 }

@@ -1,6 +1,6 @@
 import { endedRegisterKey, isLogKey, parseEndedKey, parseLogKey } from '../../base/register-keys.ts'
 import { writtenAtMs } from '../../catalog/audit-log/log-entry.ts'
-import type { RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { Catalog } from '../../catalog/ports.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 
 /**
@@ -13,36 +13,35 @@ export interface EndedSessions {
   end(who: string, options: WriteOptions): Promise<void>
   /** Returns the wall clock at which sessions were last ended, or 0. */
   endedMs(who: string): number
-  /** Takes changed registers. Returns true if one of them ends a session. */
-  onChanged(keys: readonly string[]): boolean
 }
 
-export function createEndedSessions({ collection, writes, log }: RegisterTableParts): EndedSessions {
+export function createEndedSessions({ keys, registers }: Pick<Catalog, 'keys' | 'registers'>): EndedSessions {
+  const { collection, writes, log } = registers
   const ended = new Map<string, number>()
+
+  registers.follow((changed) => {
+    let isChanged = false
+    for (const registerKey of changed) {
+      const who = endedIn(registerKey)
+      // The log can forget an entry early under load. The session stays ended.
+      const record = who === undefined ? undefined : collection.get(registerKey)
+      if (who === undefined || !record) continue
+      ended.set(who, Math.max(ended.get(who) ?? 0, writtenAtMs(record)))
+      isChanged = true
+    }
+    if (isChanged) keys.notifyChange()
+  })
 
   return {
     async end(who, { actor, reason, requestId, ack }) {
       const resource = { namespace: '', kind: 'session', key: keyOf(who), registers: ['session'] } as const
       const change = { change: 'deleted', before: null, after: null, actor, reason, requestId } as const
-      const registers = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
-      const { spread } = await writes.write(registers, ack)
+      const changes = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
+      const { spread } = await writes.write(changes, ack)
       await spread
     },
 
     endedMs: (who) => ended.get(keyOf(who)) ?? 0,
-
-    onChanged(changed) {
-      let isChanged = false
-      for (const registerKey of changed) {
-        const who = endedIn(registerKey)
-        // The log can forget an entry early under load. The session stays ended.
-        const record = who === undefined ? undefined : collection.get(registerKey)
-        if (who === undefined || !record) continue
-        ended.set(who, Math.max(ended.get(who) ?? 0, writtenAtMs(record)))
-        isChanged = true
-      }
-      return isChanged
-    },
   }
 }
 

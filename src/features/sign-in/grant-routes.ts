@@ -6,7 +6,6 @@ import { nodeTime } from '../../base/node-time.ts'
 import { roles } from '../../base/roles.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { administeringAll } from '../../http/access/access.ts'
-import { personIn } from '../../http/access/credentials.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
 import { unusedNames } from '../../http/routes/access/unused-names.ts'
@@ -14,6 +13,8 @@ import { ackFields, key, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
+import type { AccessRights } from './access-rights.ts'
+import { personIn, sessionOf } from './authenticator.ts'
 import type { NewGrant } from './grants.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
@@ -47,11 +48,11 @@ const people = z.object({
   ),
 })
 
-export type GrantsParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'>
+export type GrantsParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'> & { readonly rights: AccessRights }
 
 /** Adds `/grants`, the rights of people and CI jobs, and `/sessions`, which lists people and ends their sessions. */
 export function grantRoutes(app: App, parts: GrantsParts): void {
-  const { catalog, settings } = parts
+  const { catalog, rights, settings } = parts
   const { jobTokens } = settings
   sessionRoutes(app, parts)
 
@@ -63,9 +64,9 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
       operation: { tag: 'People', summary: 'List the rights of people', answers: { 200: grants } },
     },
     handler: ({ caller }) => ({
-      grants: catalog.grants.list().map((one) => {
-        const { claims, issuer } = caller?.session ?? {}
-        const isOwn = claims && catalog.grants.rightsOf(claims, issuer, one.id)?.role !== 'admin'
+      grants: rights.grants.list().map((one) => {
+        const { claims, issuer } = sessionOf(caller) ?? {}
+        const isOwn = claims && rights.grants.rightsOf(claims, issuer, one.id)?.role !== 'admin'
         return isOwn ? { ...one, own: true } : one
       }),
     }),
@@ -89,7 +90,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
       checkLasting(request)
       checkIssuer(request.body.issuer, jobTokens?.issuers)
       checkReviewed(request.body)
-      const made = await catalog.grants.create(request.body, authorOptions(request, request.query))
+      const made = await rights.grants.create(request.body, authorOptions(request, request.query))
       const warnings = grantWarnings(catalog.ruleset, made, settings.signIn !== undefined)
       addWarning(reply, ...warnings)
       return reply.code(201).send(made)
@@ -105,7 +106,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
     },
     schema: { params: z.object({ id: z.string() }), querystring: grantsQuery },
     async handler(request, reply) {
-      await catalog.grants.remove(request.params.id, authorOptions(request, request.query))
+      await rights.grants.remove(request.params.id, authorOptions(request, request.query))
       return reply.code(204).send()
     },
   })
@@ -123,7 +124,7 @@ function grantWarnings(ruleset: Catalog['ruleset'], grant: NewGrant, hasSignIn: 
   ]
 }
 
-function sessionRoutes(app: App, { catalog, keyUses }: GrantsParts): void {
+function sessionRoutes(app: App, { rights, keyUses }: GrantsParts): void {
   app.route({
     method: 'GET',
     url: '/sessions',
@@ -132,7 +133,7 @@ function sessionRoutes(app: App, { catalog, keyUses }: GrantsParts): void {
       operation: { tag: 'People', summary: 'List the people of the last 90 days', answers: { 200: () => people } },
     },
     handler() {
-      const grants = new Map(catalog.grants.list().map((one) => [one.id, one]))
+      const grants = new Map(rights.grants.list().map((one) => [one.id, one]))
       const found = keyUses.all(nodeTime.wallMs()).flatMap(([use, usedMs]) => {
         const person = personIn(use)
         if (!person) return []
@@ -155,7 +156,7 @@ function sessionRoutes(app: App, { catalog, keyUses }: GrantsParts): void {
     },
     schema: { params: z.object({ who: line }), querystring: grantsQuery },
     async handler(request, reply) {
-      await catalog.sessions.end(request.params.who, authorOptions(request, request.query))
+      await rights.endedSessions.end(request.params.who, authorOptions(request, request.query))
       return reply.code(204).send()
     },
   })

@@ -1,7 +1,8 @@
 import { FlagsError } from '../../base/errors.ts'
 import { grantsMax } from '../../base/limits.ts'
 import { type Role, roles } from '../../base/roles.ts'
-import { byCreation, type Origin, RegisterTable, type RegisterTableParts } from '../../catalog/writes/register-table.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { Confinement, WriteOptions } from '../../catalog/writes/write-options.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
@@ -49,19 +50,14 @@ export interface Grants {
   rightsOf(claims: Claims, issuer?: string, without?: string): Rights | undefined
   /** Returns the id of the grant that decides the role, or undefined if none matches the claims. */
   decisiveFor(claims: Claims, issuer?: string): string | undefined
-  /** Takes changed registers. Returns true if one of them is a grant. */
-  onChanged(keys: readonly string[]): boolean
 }
 
-export interface GrantsParts extends RegisterTableParts {
-  readonly newId: () => string
-}
-
-export function createGrants({ newId, ...parts }: GrantsParts): Grants {
-  const grants = new RegisterTable<Grant, { data: NewGrant }>(parts, {
+export function createGrants(catalog: Pick<Catalog, 'keys' | 'table'>, newId: () => string): Grants {
+  const grants = catalog.table<Grant, { data: NewGrant }>({
     kind: 'grant',
     prefix: 'grant',
     read: readGrant,
+    onChange: catalog.keys.notifyChange,
   })
   const list = () => grants.rows().sort(byCreation)
   const matching = (claims: Claims, issuer?: string, without?: string) => {
@@ -74,7 +70,6 @@ export function createGrants({ newId, ...parts }: GrantsParts): Grants {
 
   return {
     list,
-    onChanged: (registerKeys) => grants.onChanged(registerKeys),
 
     async create(wanted, options) {
       if (grants.size >= grantsMax)

@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { keyNameCharactersMax } from '../../base/limits.ts'
-import type { Catalog } from '../../catalog/ports.ts'
 import type { JobTokenSettings } from '../../http/transport/limits.ts'
+import type { AccessRights } from './access-rights.ts'
 import { describeClaims, valuesOf } from './identity.ts'
 import { isSameIssuer } from './same-issuer.ts'
 import { digestOf, type Session } from './sessions.ts'
@@ -17,7 +17,7 @@ export interface JobTokens {
 
 export function createJobTokens(
   { issuers, audience }: JobTokenSettings,
-  { grants, verify }: Pick<Catalog, 'grants'> & { readonly verify: VerifyToken },
+  { grants, verify }: Pick<AccessRights, 'grants'> & { readonly verify: VerifyToken },
 ): JobTokens {
   function issuerOf(secret: string): string | undefined {
     const issuer = payloadOf(secret)?.iss

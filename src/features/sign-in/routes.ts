@@ -59,13 +59,15 @@ const pending = () =>
 
 const refusals = { 404: 'People cannot sign in at this node' } as const
 
-export type SignInParts = Pick<RouteServices, 'people' | 'settings'>
-
 /**
  * Adds `/sign-in`, with which people get a session from the identity provider of the operator. The client holds all
  * state, so each request can go to another node.
  */
-export function signInRoutes(app: App, { people, settings }: SignInParts): void {
+export function signInRoutes(
+  app: App,
+  people: People | undefined,
+  { settings }: Pick<RouteServices, 'settings'>,
+): void {
   const windows = new RateWindows(failingNetworksMax)
 
   /** Limits each address, because every sign-in sends requests to the provider. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { FlagsError } from '../../base/errors.ts'
-import type { Catalog } from '../../catalog/ports.ts'
 import type { Seals } from '../../http/access/seals.ts'
+import type { AccessRights } from './access-rights.ts'
 import type { Claims, Rights } from './grants.ts'
 
 /** A person who signed in, or a CI job. The session token contains it. */
@@ -36,10 +36,10 @@ export interface Sessions {
 export const clockDifferenceMs = 60_000
 const prefix = 'flags_session_'
 
-export function createSessions({ grants, sessions }: Pick<Catalog, 'grants' | 'sessions'>, seals: Seals): Sessions {
+export function createSessions({ grants, endedSessions }: AccessRights, seals: Seals): Sessions {
   function isEnded({ id, name, provenMs, providerSession }: Session): boolean {
-    if (providerSession !== undefined && sessions.endedMs(providerSession) > 0) return true
-    return Math.max(sessions.endedMs(id), sessions.endedMs(name)) >= provenMs
+    if (providerSession !== undefined && endedSessions.endedMs(providerSession) > 0) return true
+    return Math.max(endedSessions.endedMs(id), endedSessions.endedMs(name)) >= provenMs
   }
 
   const isOver = (session: Session, nowMs: number) => nowMs >= session.untilMs + clockDifferenceMs || isEnded(session)

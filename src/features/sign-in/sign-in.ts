@@ -5,9 +5,9 @@ import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Role } from '../../base/roles.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
-import type { Catalog } from '../../catalog/ports.ts'
 import type { Seals } from '../../http/access/seals.ts'
 import type { SignInSettings } from '../../http/transport/limits.ts'
+import type { AccessRights } from './access-rights.ts'
 import { describeClaims, nameOf, valuesOf } from './identity.ts'
 import { type Identity, type Provider, provenSecondsMax, Refusal } from './provider.ts'
 import { digestOf, type Session, type Sessions } from './sessions.ts'
@@ -41,7 +41,7 @@ export interface PendingDevice {
 }
 
 export interface SignInParts {
-  readonly catalog: Pick<Catalog, 'grants' | 'sessions'>
+  readonly rights: AccessRights
   readonly settings: SignInSettings
   readonly provider: Provider
   readonly sessions: Sessions
@@ -151,7 +151,7 @@ export class SignIn {
    * Throws MALFORMED for an invalid token, because providers expect the status 400.
    */
   async endByProvider(logoutToken: string, { ip, id }: { readonly ip: string; readonly id: string }): Promise<void> {
-    const { verify, settings, catalog } = this.#parts
+    const { verify, settings, rights } = this.#parts
     const {
       events,
       nonce,
@@ -167,9 +167,9 @@ export class SignIn {
     const who = typeof sid === 'string' ? `sid:${digestOf(this.#issuer, sid)}` : person
     if (!isLogout || nonce !== undefined || !who) throw new FlagsError('MALFORMED', 'This is not a logout token.')
     // A repeated token writes nothing.
-    if (catalog.sessions.endedMs(who) >= iat * 1_000) return
+    if (rights.endedSessions.endedMs(who) >= iat * 1_000) return
     const actor = { id: 'provider', name: new URL(this.#issuer).host, from: ip }
-    await catalog.sessions.end(who, { actor, requestId: id })
+    await rights.endedSessions.end(who, { actor, requestId: id })
   }
 
   #welcome(identity: Identity): SignedIn {
@@ -182,7 +182,7 @@ export class SignIn {
   }
 
   #sessionOf({ claims, refreshToken }: Identity, earlier?: Session): Session {
-    const { catalog, settings } = this.#parts
+    const { rights, settings } = this.#parts
     const nowMs = nodeTime.wallMs()
     const statedMs = Number(claims.auth_time ?? claims.iat) * 1_000
     const providerSession =
@@ -190,7 +190,7 @@ export class SignIn {
     return {
       id: personPrefix + digestOf(this.#issuer, String(claims.sub)),
       name: nameOf(claims),
-      claims: catalog.grants.claimsIn((claim) => valuesOf(claims, claim)),
+      claims: rights.grants.claimsIn((claim) => valuesOf(claims, claim)),
       provenMs: earlier?.provenMs ?? (statedMs <= nowMs ? statedMs : nowMs),
       ...(providerSession && { providerSession }),
       untilMs: nowMs + (refreshToken === undefined ? settings.hours * hourMs : sessionMs),

@@ -11,6 +11,7 @@ import { yieldEvery } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
 import { allUsage, hoursMax } from './model/all-usage.ts'
 import { flagUsage } from './model/flag-usage.ts'
+import type { Usage } from './model/usage.ts'
 import { staleReport } from './stale-report.ts'
 
 const [hourMs, weekMs] = [3_600_000, 604_800_000]
@@ -40,7 +41,7 @@ const usageQuery = z.strictObject({
     .describe('Number of hours, including the current one'),
 })
 
-export type UsageParts = Pick<RouteServices, 'catalog' | 'meter' | 'usage'>
+export type UsageParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'meter'> & { readonly usage: Usage }
 
 /** Adds the evaluation counts of the whole mesh: `GET /flags/:key/usage` for one flag, `GET /usage` for all flags. */
 export function usageRoutes(app: App, parts: UsageParts): void {
@@ -162,10 +163,7 @@ const staleQuery = z.strictObject({
  * Adds `GET /reports/stale`, which returns the flags that no longer decide anything, and what prevents the removal of
  * each.
  */
-export function staleFlagsRoute(
-  app: App,
-  { catalog, usage, keyUses }: Pick<RouteServices, 'catalog' | 'usage' | 'keyUses'>,
-): void {
+export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageParts): void {
   app.route({
     method: 'GET',
     url: '/reports/stale',

@@ -53,7 +53,7 @@ interface Judgement {
   readonly nowMs: number
 }
 
-function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, days, nowMs }: Judgement): object[] {
+function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, days, nowMs }: Judgement) {
   const namedBy = namedFlags(ruleset, namespace)
   return ruleset.flags(namespace).flatMap((flag) => {
     const reasons = staleReasons(agingOf(flag), used, days * dayMs, nowMs).filter(

@@ -1,5 +1,3 @@
-import type { StaleReason } from '../usage/model/stale-flags.ts'
-
 /** Characters of a text block, in Slack. */
 const textCharactersMax = 3_000
 
@@ -15,7 +13,7 @@ interface News {
     readonly changes?: readonly string[]
     readonly changesLeftOut?: number
     /** Of a stale flag. */
-    readonly reasons?: readonly StaleReason[]
+    readonly reasons?: readonly ('unused' | 'oneSided' | 'overdue')[]
     readonly variation?: string
     readonly expectedUntil?: string
     readonly owner?: string

@@ -1,22 +1,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
-import { deliveriesMax, proposalKeptMs } from '../../base/limits.ts'
+import { deliveriesMax } from '../../base/limits.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../../catalog/model/schedule.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import type { KeyUses } from '../../counters/key-uses.ts'
 import { forEachInTurns, yieldEvery } from '../../http/transport/in-turns.ts'
-import type { Counting } from '../../node/counting.ts'
-import { secrets } from '../../node/crypto.ts'
-import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
-import { expiryMsOf, type Proposal } from '../approvals/proposal-records.ts'
-import { Usage } from '../usage/model/usage.ts'
-import { staleReport } from '../usage/stale-report.ts'
+import type { NodeServices } from '../../node/feature.ts'
+import type { ReplicaEvent } from '../../replica/ports.ts'
 import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
 import type { News } from './message.ts'
+import { expiredNews, type NewsSources, staleNews } from './news.ts'
 import { sendTest } from './send-test.ts'
 import type { HookEvent, Hooks, StoredHook } from './webhooks.ts'
 
@@ -29,15 +25,9 @@ const entriesAtOnceMax = 100
 /** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
 const settleMs = 180_000
 
-export interface HookParts {
-  readonly catalog: Catalog
+export interface HookParts extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
   readonly hooks: Hooks
-  readonly counting: Counting
-  readonly usage: Pick<Collection, 'publish' | 'get' | 'records'>
-  readonly keyUses: KeyUses
-  readonly nodeId: string
-  /** Returns the place of this node among the live nodes. */
-  readonly rank: () => number
+  readonly sources: NewsSources
   readonly allowPrivate: boolean
   /** The setting --public-url. */
   readonly pageUrl: string | null
@@ -47,10 +37,10 @@ export interface HookParts {
 
 /** Connects webhooks with the audit log and with the counters, in which nodes share what they have delivered. */
 export function deliverHooks(parts: HookParts) {
-  const { catalog, counting, usage, nodeId, rank, allowPrivate, pageUrl, now, logger } = parts
+  const { catalog, counting, counters, nodeId, rank, allowPrivate, pageUrl, now, logger } = parts
   const { hooks } = parts
   const { log } = catalog
-  const marks = shareMarks({ counting, usage, now })
+  const marks = shareMarks({ counting, counters, now })
   const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
 
@@ -130,26 +120,26 @@ export function deliverHooks(parts: HookParts) {
   }
 }
 
-/** Offers what happened without a write: expired proposals and stale flags. */
-async function offerNews(
-  { catalog, hooks, counting, usage, keyUses, now }: HookParts,
-  deliveries: Deliveries,
-): Promise<void> {
-  const offer = (type: HookEvent, found: readonly News[]) => {
+/** Offers what happened without a write. */
+async function offerNews({ hooks, sources, now }: HookParts, deliveries: Deliveries): Promise<void> {
+  const offer = (type: HookEvent, found: readonly News[] = []) => {
     for (const hook of hooks.list())
       if (hook.events.includes(type)) for (const news of found) deliveries.tell(hook, news)
   }
-  offer('proposal.changed', catalog.proposals.expired().map(expiredNews))
+  offer('proposal.changed', sources.expiredProposals?.().map(expiredNews))
   if (!hooks.list().some(({ events }) => events.includes('flag.stale'))) return
-  const counts = new Usage(usage, counting.evaluations)
-  offer('flag.stale', await staleNews(catalog, counts, { nowMs: now().wallMs, keyUses }))
+  const { wallMs } = now()
+  offer(
+    'flag.stale',
+    (await sources.staleFlags?.())?.map((flag) => staleNews(flag, wallMs)),
+  )
 }
 
 /** Connects the marks of finished messages with the counters. They are published immediately, not with each flush. */
-function shareMarks({ counting, usage, now }: Pick<HookParts, 'counting' | 'usage' | 'now'>): DeliveryMarks {
+function shareMarks({ counting, counters, now }: Pick<HookParts, 'counting' | 'counters' | 'now'>): DeliveryMarks {
   const marks = new DeliveryMarks({
     run: counting.newRun(),
-    publish: (changes) => usage.publish(now(), changes),
+    publish: (changes) => counters.publish(now(), changes),
     monotonicMs: () => now().monotonicMs,
   })
   counting.add({ flush: () => [], changeRun: (run) => marks.changeRun(run) })
@@ -185,37 +175,5 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
   await forEachInTurns(waiting.reverse(), (registerKey) => {
     const entry = log.entry(registerKey)
     if (entry) deliveries.offer(entry)
-  })
-}
-
-const proposalDays = proposalKeptMs / 86_400_000
-
-/** Returns an event for a proposal that expired, with the same id on all nodes. */
-function expiredNews({ id, stamp, author, reason }: Proposal): News {
-  const at = new Date(expiryMsOf(stamp)).toISOString()
-  const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
-  const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
-  return {
-    id: secrets.sha256(JSON.stringify(['proposal.expired', id, stamp])).slice(0, 32),
-    at,
-    body: JSON.stringify({ type: 'proposal.changed', timestamp: at, data: { ...data, reason: message } }),
-  }
-}
-
-/** The default of `GET /reports/stale`. */
-const staleDays = 30
-
-/** Returns an event for each stale flag, at most once a month, with the same id on all nodes. */
-export async function staleNews(
-  catalog: Catalog,
-  usage: Usage,
-  { nowMs, keyUses }: { readonly nowMs: number; readonly keyUses: KeyUses },
-): Promise<News[]> {
-  const at = new Date(nowMs).toISOString()
-  const { flags } = await staleReport(catalog, usage, { days: staleDays, keyUses })
-  return flags.map((flag) => {
-    const { namespace, key } = flag as { readonly namespace: string; readonly key: string }
-    const id = secrets.sha256(JSON.stringify(['flag.stale', namespace, key, at.slice(0, 7)])).slice(0, 32)
-    return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
   })
 }

@@ -1,11 +1,12 @@
 import { secrets } from '../../node/crypto.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import { deliverHooks } from './dispatcher.ts'
+import type { NewsSources } from './news.ts'
 import { hookRoutes } from './routes.ts'
 import { createHooks } from './webhooks.ts'
 
 /** Sends signed messages about changes to other services and to chats. */
-export function webhooks(node: NodeServices): Feature {
+export function webhooks(node: NodeServices, sources: NewsSources): Feature {
   const { catalog, config, logger } = node
   const allowPrivate = config.hooksPrivate
   const hooks = createHooks({ catalog, secrets, allowPrivate })
@@ -13,7 +14,7 @@ export function webhooks(node: NodeServices): Feature {
   // The changes of a copy, such as a staging mesh, also reach the receivers of the original.
   if (config.renameMesh && ids.length > 0)
     logger.warn({ ids }, 'the copy sends messages to the webhooks of the original mesh')
-  const sender = deliverHooks({ ...node, hooks, allowPrivate, pageUrl: config.publicUrl })
+  const sender = deliverHooks({ ...node, hooks, sources, allowPrivate, pageUrl: config.publicUrl })
   node.onEvent(sender.onEvent)
   return {
     routes: (app) => hookRoutes(app, hooks, sender),

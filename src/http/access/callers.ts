@@ -3,14 +3,15 @@ import { FlagsError } from '../../base/errors.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { CallerKey } from '../../catalog/access/api-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import type { JobTokens } from '../../features/sign-in/job-tokens.ts'
-import { admin, type Caller, type Credential, Credentials, type CredentialsParts } from './credentials.ts'
+import type { Authenticator, Caller } from './authenticator.ts'
+import { admin, type Credential, Credentials, type CredentialsParts } from './credentials.ts'
 import { Guesses } from './guesses.ts'
 import type { Logins } from './logins.ts'
 import type { RateWindows } from './rate-limit.ts'
 import { endMsOf, holds, makeStreamToken, readStreamToken, type StreamToken } from './stream-tokens.ts'
 
-export type { Caller, Credential, RateLimitOf } from './credentials.ts'
+export type { Caller } from './authenticator.ts'
+export type { Credential, RateLimitOf } from './credentials.ts'
 
 /** Verifies API keys, sessions and stream tokens. */
 export interface Callers {
@@ -49,8 +50,8 @@ export interface CallersParts extends CredentialsParts {
   readonly adminKey: string
   readonly keys: Pick<Catalog['keys'], 'authenticate' | 'find' | 'onChange'>
   readonly logins: Logins
-  /** Undefined if no issuer of CI jobs is trusted. */
-  readonly jobs?: JobTokens | undefined
+  /** Undefined if all callers need an API key. */
+  readonly authenticator?: Authenticator | undefined
 }
 
 /**
@@ -60,7 +61,7 @@ export interface CallersParts extends CredentialsParts {
  * about a guess.
  */
 export function createCallers(parts: CallersParts): Callers {
-  const { adminKey, keys, sessions, jobs, logins } = parts
+  const { adminKey, keys, authenticator, logins } = parts
   const known = new Map<string, Credential>()
   const guesses = new Guesses()
   const credentials = new Credentials(parts)
@@ -77,8 +78,8 @@ export function createCallers(parts: CallersParts): Callers {
     if (timingSafeEqual(sha256(secret), adminHash)) return credentials.ofAdmin()
     const login = logins.read(secret, nowMs)
     if (login) return credentials.ofLogin(login, keys.find(login.keyId, nowMs)?.key)
-    const session = sessions?.read(secret, nowMs)
-    return session && credentials.ofSession(session, nowMs)
+    const identity = authenticator?.read(secret, nowMs)
+    return identity && credentials.ofIdentity(identity, nowMs)
   }
 
   function remember(secret: string, credential: Credential): Credential {
@@ -100,7 +101,7 @@ export function createCallers(parts: CallersParts): Callers {
     isInForce: (caller, nowMs) =>
       caller.id === admin.id ||
       keys.find(caller.id, nowMs) !== undefined ||
-      credentials.isSessionInForce(caller, nowMs),
+      authenticator?.isInForce(caller, nowMs) === true,
 
     streamToken({ id }, nowMs) {
       const signingKey = signingKeyOf(id, nowMs)
@@ -129,11 +130,10 @@ export function createCallers(parts: CallersParts): Callers {
     },
 
     verifyJob(secret, nowMs, from) {
-      if (!jobs?.isClaimed(secret) || recall(secret, nowMs)) return undefined
+      if (!authenticator?.needsIssuer(secret) || recall(secret, nowMs)) return undefined
       guesses.check(nowMs, from)
-      const verified = jobs.verify(secret).then((session) => {
-        const credential = credentials.ofSession(session, nowMs)
-        if (credential) remember(secret, credential)
+      const verified = authenticator.verify(secret, nowMs).then((identity) => {
+        if (identity) remember(secret, credentials.ofIdentity(identity, nowMs))
       })
       return verified.catch((error) => {
         if (error.code === 'UNAUTHENTICATED') guesses.add(secret, nowMs, from)

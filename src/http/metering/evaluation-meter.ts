@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { type Cell, missingReason } from '../../counters/evaluations/cells.ts'
+import type { OutcomeObserver } from '../../counters/outcome-observer.ts'
 import type { PossibleAnswer } from '../../evaluation/compile/bulk-table.ts'
 import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
-import type { OutcomeTracker } from '../../features/experiments/model/outcome-tracker.ts'
 import type { EventSink } from '../ports.ts'
 import { type AnswerCounts, BufferedCounts } from './buffered-counts.ts'
 import type { FlagEvaluations } from './flag-series.ts'
@@ -67,7 +67,7 @@ export interface EvaluationMeter {
 }
 
 export interface MeterParts {
-  readonly outcomes: Pick<OutcomeTracker, 'served'>
+  readonly outcomes: Pick<OutcomeObserver, 'served'>
   readonly events?: EventSink | undefined
   readonly exists: Exists
 }
@@ -148,14 +148,14 @@ function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']
   }
 }
 
-function enrolling(outcomes: Pick<OutcomeTracker, 'served'>, events?: EventSink): EvaluationMeter['enroll'] {
+function enrolling(outcomes: Pick<OutcomeObserver, 'served'>, events?: EventSink): EvaluationMeter['enroll'] {
   return (flag, evaluation, asking) => {
     if (flag.recordsExposure && evaluation.reason === 'SPLIT') expose(outcomes, flag, asking)
     if (events) tellEvaluated(events, flag, evaluation, asking)
   }
 }
 
-function expose(outcomes: Pick<OutcomeTracker, 'served'>, flag: CompiledFlag, asking: Asking): void {
+function expose(outcomes: Pick<OutcomeObserver, 'served'>, flag: CompiledFlag, asking: Asking): void {
   const { context, nowMs, trust } = asking
   if (!trust) outcomes.served(flag, context, nowMs)
   else if (trust.counts(flag.environment)) outcomes.served(flag, context, nowMs, { decides: trust.decides(context) })

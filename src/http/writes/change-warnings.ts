@@ -6,7 +6,6 @@ import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { scheduleWarnings } from '../../evaluation/compile/time/schedule-warnings.ts'
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { coverageWarnings } from '../../evaluation/model/warnings/coverage-warnings.ts'
 import { newWarnings } from '../../evaluation/model/warnings/warning.ts'
@@ -17,7 +16,6 @@ import {
   type Warning,
   warningsOf,
 } from '../../evaluation/model/warnings/warnings.ts'
-import type { OutcomeTracker } from '../../features/experiments/model/outcome-tracker.ts'
 import { yieldEvery } from '../transport/in-turns.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
@@ -42,30 +40,19 @@ const searchesMax = 100
 
 export interface WarnerParts {
   readonly catalog: Pick<Catalog, 'ruleset'>
-  readonly outcomes: Pick<OutcomeTracker, 'endedBy'>
+  readonly ofFeatures: readonly Warn<FlagDefinition>[]
   readonly ofClients: WarnOfClients
 }
 
-export function createWarner({ catalog: { ruleset }, outcomes, ofClients }: WarnerParts): Warner {
+export function createWarner({ catalog: { ruleset }, ofFeatures, ofClients }: WarnerParts): Warner {
   const ofOne = (flag: FlagDefinition, view: KeyView, others: Others, result: Existing) => [
     ...warningsOf(flag, view.others(others)),
     ...scheduleWarnings(flag, nodeTime.wallMs()),
     ...ofClients(flag, view, result),
   ]
 
-  function ofRestart(after: FlagDefinition, view: KeyView, before?: FlagDefinition): readonly Warning[] {
-    if (!before?.experiment || !after.experiment) return []
-    const environments = new Set([defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()])
-    const users = [...environments]
-      .filter((name) => view.seesEnvironment(name))
-      .reduce((sum, name) => sum + outcomes.endedBy(before, after, name), 0)
-    if (users === 0) return []
-    const message = `restarts: its ${users} users and their events no longer count. Undo the change within an hour to keep them`
-    return [{ code: 'EXPERIMENT_RESTARTED', path: 'experiment', message }]
-  }
-
   const ofRollouts: Warn<FlagDefinition> = (flag, view, former) => [
-    ...ofRestart(flag, view, former),
+    ...ofFeatures.flatMap((warn) => warn(flag, view, former)),
     ...(former ? coverageWarnings(view.flag(former), view.flag(flag)) : []),
   ]
 

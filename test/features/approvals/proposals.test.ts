@@ -7,13 +7,17 @@ import { adminKey } from '../../http/access-keys.ts'
 import { createNode, newest, proposed, rollout, served } from '../../http/protected-node.ts'
 import type { PeopleTestbed } from '../../http/signed-in.ts'
 import type { Answer } from '../../http/testbed.ts'
+import { approvalsOf } from './approvals-of.ts'
 
 const needsApproval = { status: 403, json: { code: 'APPROVAL_REQUIRED' } }
 
 /** Returns the token of a CI job with the role `write`. */
 async function jobOf({ catalog, session }: PeopleTestbed, grant: Partial<NewGrant> = {}): Promise<string> {
   const [issuer, actor] = ['https://ci.example', { id: 'admin', name: 'admin', from: '' }]
-  await catalog.grants.create({ claim: 'groups', value: 'main', role: 'write', issuer, ...grant }, { actor })
+  await approvalsOf(catalog).grants.create(
+    { claim: 'groups', value: 'main', role: 'write', issuer, ...grant },
+    { actor },
+  )
   return session('job', ['main'], issuer)
 }
 

@@ -7,6 +7,7 @@ import type { Flag, FlagDefinition, SegmentDefinition } from '../../../src/evalu
 import { flagReferences } from '../../../src/evaluation/model/references.ts'
 import { ApprovalRequired } from '../../../src/features/approvals/write-check.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { approvalsOf } from './approvals-of.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
 const actor = { id: 'person:ada', name: 'ada', from: '' }
@@ -73,7 +74,7 @@ test('a proposal shows every setting that comes into force in a protected enviro
       await catalog.flags.create(ns, { key: 'other', enabled: true }, { actor })
       await catalog.segments.create(ns, { key: 's' }, { actor })
       await catalog.flags.create(ns, { key: 'f' }, { actor })
-      await catalog.protections.set({ namespace: ns, environment: production, approvals: 1 }, { actor })
+      await approvalsOf(catalog).protections.set({ namespace: ns, environment: production, approvals: 1 }, { actor })
       let served: InForce | undefined
       for (const step of steps) {
         try {
@@ -81,10 +82,10 @@ test('a proposal shows every setting that comes into force in a protected enviro
           else await catalog.segments.patch(ns, 's', step, { actor })
         } catch (error) {
           if (!(error instanceof ApprovalRequired)) continue
-          const proposal = await catalog.proposals.propose(error.changes, error.options)
-          const shown = catalog.proposals.shownChanges(proposal)
+          const proposal = await approvalsOf(catalog).proposals.propose(error.changes, error.options)
+          const shown = approvalsOf(catalog).proposals.shownChanges(proposal)
           const wasOn = inForce(catalog, catalog.flags.get(ns, 'f'))
-          await catalog.proposals.apply(proposal.id, { actor, approval: { because: 'emergency' } })
+          await approvalsOf(catalog).proposals.apply(proposal.id, { actor, approval: { because: 'emergency' } })
           const after = inForce(catalog, catalog.flags.get(ns, 'f') as Flag)
           if ('patch' in step && after && !wasOn) {
             proposals++

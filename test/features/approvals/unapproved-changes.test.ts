@@ -4,6 +4,7 @@ import { withLongSegments } from '../../../src/catalog/long-segments/long-segmen
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
 import { createFreezes } from '../../../src/features/freezes/freezes.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
+import { approvalsOf } from './approvals-of.ts'
 
 const place = { namespace: 'default', environment: 'production' }
 const inProduction = (settings: object) => ({ environments: { production: settings } })
@@ -23,7 +24,8 @@ async function warnings(
   await prepare?.(first)
   await mesh.converged()
   const warn = vi.fn()
-  for (const [index, { catalog }] of mesh.nodes.entries()) watchMerges(catalog, { warn }, idOf(index))
+  for (const [index, { catalog }] of mesh.nodes.entries())
+    watchMerges(catalog, approvalsOf(catalog).protections, { warn }, idOf(index))
   mesh.cut()
   await restrict(first)
   await delay(5)
@@ -41,7 +43,7 @@ const freeze = (node: TestNode) => {
   const [from, until] = [0, 3_600_000].map((ms) => new Date(Date.now() + ms).toISOString()) as [string, string]
   return createFreezes(node.catalog, Date.now).set({ ...place, from, until }, node)
 }
-const protect = (node: TestNode) => node.catalog.protections.set({ ...place, approvals: 1 }, node)
+const protect = (node: TestNode) => approvalsOf(node.catalog).protections.set({ ...place, approvals: 1 }, node)
 const turnOn = (node: TestNode) =>
   node.catalog.flags.patch('default', 'checkout', inProduction({ enabled: true }), node)
 

@@ -2,6 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { watchMerges } from '../../../src/features/approvals/merge-watch.ts'
 import { unseenMerges } from '../../../src/features/approvals/unseen-merges.ts'
 import { createTestMesh, idOf, type TestNode } from '../../catalog/testbed.ts'
+import { approvalsOf } from './approvals-of.ts'
 
 const approved = { approval: { because: 'reviewed' } } as const
 const inProduction = (settings: object) => ({ environments: { production: settings } })
@@ -12,10 +13,14 @@ async function warnings(one: object, other: object): Promise<readonly unknown[]>
   const [first, second] = mesh.nodes as [TestNode, TestNode]
   const flag = { key: 'checkout', ...inProduction({ enabled: false }) }
   await first.catalog.flags.create('default', flag, first)
-  await first.catalog.protections.set({ namespace: 'default', environment: 'production', approvals: 1 }, first)
+  await approvalsOf(first.catalog).protections.set(
+    { namespace: 'default', environment: 'production', approvals: 1 },
+    first,
+  )
   await mesh.converged()
   const warn = vi.fn()
-  for (const [index, { catalog }] of mesh.nodes.entries()) watchMerges(catalog, { warn }, idOf(index))
+  for (const [index, { catalog }] of mesh.nodes.entries())
+    watchMerges(catalog, approvalsOf(catalog).protections, { warn }, idOf(index))
   mesh.cut()
   await first.catalog.flags.patch('default', 'checkout', one, { ...first, ...approved })
   await second.catalog.flags.patch('default', 'checkout', other, second)
@@ -24,7 +29,7 @@ async function warnings(one: object, other: object): Promise<readonly unknown[]>
   const unlogged = { ...first.catalog, flags: { ...first.catalog.flags, history: () => [] } }
   const version = first.catalog.flags.get('default', 'checkout')?.version ?? ''
   const namespaces = new Map([['default', { flags: new Map([['checkout', version]]), segments: new Map() }]])
-  expect(unseenMerges(unlogged, { namespaces })).toEqual([])
+  expect(unseenMerges(unlogged.flags, approvalsOf(unlogged).protections, { namespaces })).toEqual([])
   const counted = mesh.nodes.reduce((sum, { catalog }) => sum + catalog.policies.counts.concurrent, 0)
   expect(counted).toBe(warn.mock.calls.length)
   return warn.mock.calls.map(([fields]) => fields)

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest'
 import type { NewGrant } from '../../../src/features/sign-in/grants.ts'
 import { createTestMesh } from '../../catalog/testbed.ts'
+import { approvalsOf } from '../approvals/approvals-of.ts'
 
 async function rightsOf(grants: readonly Partial<NewGrant>[], claims: Record<string, string[]>) {
   const { catalog, actor } = createTestMesh(1).nodes[0]!
   for (const grant of grants)
-    await catalog.grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, { actor })
-  const matching = catalog.grants.claimsIn((claim) => (Object.hasOwn(claims, claim) ? claims[claim]! : []))
-  expect(catalog.grants.rightsOf(matching)).toEqual(catalog.grants.rightsOf(claims))
-  return catalog.grants.rightsOf(claims)
+    await approvalsOf(catalog).grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, { actor })
+  const matching = approvalsOf(catalog).grants.claimsIn((claim) => (Object.hasOwn(claims, claim) ? claims[claim]! : []))
+  expect(approvalsOf(catalog).grants.rightsOf(matching)).toEqual(approvalsOf(catalog).grants.rightsOf(claims))
+  return approvalsOf(catalog).grants.rightsOf(claims)
 }
 
 test('the highest role decides, and grants with the same role add up their namespaces', async () => {
@@ -41,25 +42,28 @@ test.each([
 test('a grant and the end of a session reach every node', async () => {
   const mesh = createTestMesh(2)
   const [a, b] = mesh.nodes
-  const { id } = await a!.catalog.grants.create({ claim: 'groups', value: 'a', role: 'read' }, { actor: a!.actor })
-  await b!.catalog.sessions.end('Ada|1@example.org', { actor: b!.actor })
+  const { id } = await approvalsOf(a!.catalog).grants.create(
+    { claim: 'groups', value: 'a', role: 'read' },
+    { actor: a!.actor },
+  )
+  await approvalsOf(b!.catalog).endedSessions.end('Ada|1@example.org', { actor: b!.actor })
   await mesh.converged()
-  expect(b!.catalog.grants.rightsOf({ groups: ['a'] })).toEqual({ role: 'read' })
-  expect(a!.catalog.sessions.endedMs('ada|1@example.org')).toBeGreaterThan(0)
-  await b!.catalog.grants.remove(id, { actor: b!.actor })
+  expect(approvalsOf(b!.catalog).grants.rightsOf({ groups: ['a'] })).toEqual({ role: 'read' })
+  expect(approvalsOf(a!.catalog).endedSessions.endedMs('ada|1@example.org')).toBeGreaterThan(0)
+  await approvalsOf(b!.catalog).grants.remove(id, { actor: b!.actor })
   await mesh.converged()
-  expect(a!.catalog.grants.list()).toEqual([])
+  expect(approvalsOf(a!.catalog).grants.list()).toEqual([])
 })
 
 test('an ended session stays ended without its entry in the audit log, also on nodes that join later', async () => {
   const mesh = createTestMesh(2, { logEntriesMax: 5 })
   const [a, b] = mesh.nodes
   mesh.cut()
-  await a!.catalog.sessions.end('ada', { actor: a!.actor })
+  await approvalsOf(a!.catalog).endedSessions.end('ada', { actor: a!.actor })
   for (let index = 0; index < 20; index++)
     await a!.catalog.flags.create('default', { key: `f${index}` }, { actor: a!.actor })
   mesh.heal()
   await mesh.converged()
   expect(b!.catalog.log.query({ limit: 100 }).entries.some(({ kind }) => kind === 'session')).toBe(false)
-  expect(b!.catalog.sessions.endedMs('ada')).toBeGreaterThan(0)
+  expect(approvalsOf(b!.catalog).endedSessions.endedMs('ada')).toBeGreaterThan(0)
 })

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { approvalsOf } from '../approvals/approvals-of.ts'
 import { connectHooks } from './hooks-testbed.ts'
 import { hooksOf } from './memory-hooks.ts'
 import { receive } from './receiver.ts'
@@ -48,7 +49,7 @@ test('a webhook receives a message when a proposal expires, also if another chan
   await hooksOf(catalog).create({ url, events: ['proposal.changed'] }, { actor })
   const propose = (key: string) => {
     const change = { kind: 'flag', namespace: 'default', key, before: null, after: { key } } as const
-    return catalog.proposals.propose([change], { actor, reason: 'for the sale' })
+    return approvalsOf(catalog).proposals.propose([change], { actor, reason: 'for the sale' })
   }
   const { id } = await propose('sale')
   vi.setSystemTime(Date.now() + 30 * 86_400_000 + 1_000)

@@ -1,11 +1,11 @@
 import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
 import type { RegisterChange } from '../../../src/base/register.ts'
-import { KeyUses } from '../../../src/counters/key-uses.ts'
 import { noStamp } from '../../../src/crdt/stamp.ts'
 import { deliverHooks } from '../../../src/features/webhooks/dispatcher.ts'
 import type { Counting } from '../../../src/node/counting.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { approvalsOf } from '../approvals/approvals-of.ts'
 import { hooksOf } from './memory-hooks.ts'
 
 type Listener = Parameters<Counting['listen']>[0]
@@ -20,7 +20,7 @@ export function connectHooks(count: number) {
   const { catalog, replica } = createMemoryCatalog()
   const now = () => ({ wallMs: Date.now(), monotonicMs: Date.now() })
   const listeners: Listener[] = []
-  const usage = {
+  const counters = {
     get: () => undefined,
     records: () => [],
     publish: (_: unknown, changes: readonly RegisterChange[]) => {
@@ -38,9 +38,9 @@ export function connectHooks(count: number) {
       catalog,
       hooks: hooksOf(catalog),
       counting,
-      usage,
+      counters,
+      sources: { expiredProposals: approvalsOf(catalog).proposals.expired },
       nodeId: `000000000000000${index}`,
-      keyUses: new KeyUses('0000000000000001'),
       rank: () => index,
       allowPrivate: true,
       pageUrl: null,

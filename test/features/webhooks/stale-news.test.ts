@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
-import { KeyUses } from '../../../src/counters/key-uses.ts'
-import { staleNews } from '../../../src/features/webhooks/dispatcher.ts'
+import { Usage } from '../../../src/features/usage/model/usage.ts'
+import { staleReport } from '../../../src/features/usage/stale-report.ts'
+import { staleNews } from '../../../src/features/webhooks/news.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 
@@ -10,15 +11,16 @@ test('webhooks receive one message per month about a stale flag, with the same i
   const { catalog } = createMemoryCatalog()
   await catalog.flags.create('default', { key: 'summer-sale', expectedUntil: '2020-09-01T00:00:00Z' }, { actor })
   await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
-  const newsOn = (day: string) =>
-    staleNews(catalog, createMemoryUsage(), { nowMs: Date.parse(day), keyUses: new KeyUses('0000000000000001') })
-  const [first, ...others] = await newsOn('2027-01-03')
+  const { counters, evaluations } = createMemoryUsage()
+  const { flags } = await staleReport(catalog, new Usage(counters, evaluations), { days: 30 })
+  const newsOn = (day: string) => flags.map((flag) => staleNews(flag, Date.parse(day)))
+  const [first, ...others] = newsOn('2027-01-03')
   expect(others).toEqual([])
   expect(JSON.parse(first!.body)).toMatchObject({
     type: 'flag.stale',
     data: { namespace: 'default', key: 'summer-sale', reasons: ['overdue'] },
   })
-  const ids = [first, ...(await newsOn('2027-01-30')), ...(await newsOn('2027-02-01'))].map((news) => news!.id)
+  const ids = [first, ...newsOn('2027-01-30'), ...newsOn('2027-02-01')].map((news) => news!.id)
   expect(ids[1]).toBe(ids[0])
   expect(ids[2]).not.toBe(ids[0])
 })

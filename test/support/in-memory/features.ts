@@ -1,30 +1,40 @@
+import { pino } from 'pino'
 import { nodeTime } from '../../../src/base/node-time.ts'
 import type { Catalog } from '../../../src/catalog/ports.ts'
-import { alerts } from '../../../src/features/alerts/index.ts'
-import { codegen } from '../../../src/features/codegen/index.ts'
-import { flagd } from '../../../src/features/flagd/index.ts'
-import { freezes } from '../../../src/features/freezes/index.ts'
-import { goff } from '../../../src/features/goff/index.ts'
-import { keyPatterns } from '../../../src/features/key-patterns/index.ts'
-import { launchDarkly } from '../../../src/features/launchdarkly/index.ts'
-import { mcp } from '../../../src/features/mcp/index.ts'
-import { unleash } from '../../../src/features/unleash/index.ts'
-import type { Feature } from '../../../src/node/feature.ts'
+import { readConfig } from '../../../src/config/config.ts'
+import { KeyUses } from '../../../src/counters/key-uses.ts'
+import { createFeatures } from '../../../src/features/server.ts'
+import type { HttpSettings } from '../../../src/http/transport/limits.ts'
+import type { Feature, NodeServices } from '../../../src/node/feature.ts'
+import { rememberApprovals } from '../../features/approvals/approvals-of.ts'
 import { memoryHooks } from '../../features/webhooks/memory-hooks.ts'
+import { createMemoryUsage } from './usage.ts'
 
-/** Creates the features of `src/features/server.ts` for a node without a mesh. */
-export function createMemoryFeatures(catalog: Catalog): readonly Feature[] {
-  const node = { catalog, now: () => nodeTime.now() }
-  return [
-    freezes(node),
-    keyPatterns(node),
-    memoryHooks(catalog),
-    alerts,
-    codegen,
-    mcp,
-    flagd,
-    unleash,
-    goff,
-    launchDarkly,
-  ]
+const defaults = readConfig([], {})
+
+/** Creates the features of a node without a mesh, and the services that its API shares with them. */
+export function createMemoryFeatures(
+  catalog: Catalog,
+  settings: HttpSettings = {},
+  { usage = createMemoryUsage(), logger = pino({ level: 'silent' }), keyUses = new KeyUses('0000000000000001') } = {},
+) {
+  const { evaluations, counters } = usage
+  const all = createFeatures({
+    catalog,
+    config: { ...defaults, ...settings } as NodeServices['config'],
+    nodeId: '00000000000000bb',
+    now: () => nodeTime.now(),
+    logger,
+    counters: { ...counters, publish: () => undefined },
+    counting: { evaluations, newRun: () => '0000000000000001', add: () => undefined, listen: () => undefined },
+    keyUses,
+    rank: () => 0,
+    outOfReach: () => 0,
+    onEvent: () => undefined,
+  })
+  rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
+  // Tests create webhooks with any URL, so these must send nothing.
+  all.webhooks.stop?.()
+  const features: readonly Feature[] = Object.values({ ...all, webhooks: memoryHooks(catalog) })
+  return { features, evaluations, keyUses }
 }

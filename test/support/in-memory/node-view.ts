@@ -42,7 +42,6 @@ export function loneNode(more: Partial<NodeView> = {}): NodeView {
     forget: () => false,
     hints: () => [],
     onPropagated: () => undefined,
-    guards: () => [],
     counters: () => ({}),
     ...more,
   }

@@ -2,14 +2,15 @@ import type { Cell } from '../../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
 import type { RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
-import { Usage } from '../../../src/features/usage/model/usage.ts'
 
 /** Creates the usage counters of a node without a mesh. They never flush, and reads include what is buffered. */
-export function createMemoryUsage(records: ReadonlyMap<string, RegisterRecord> = new Map()): Usage {
+export function createMemoryUsage(records: ReadonlyMap<string, RegisterRecord> = new Map()) {
   let runs = 0
   const evaluations = new EvaluationCounter(() => (++runs).toString(16).padStart(16, '0'), Date.now())
-  return new Usage({ get: (key) => records.get(key), records: () => records.values() }, evaluations)
+  return { evaluations, counters: { get: (key: string) => records.get(key), records: () => records.values() } }
 }
+
+export type MemoryUsage = ReturnType<typeof createMemoryUsage>
 
 const dayMs = 86_400_000
 

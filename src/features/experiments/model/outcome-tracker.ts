@@ -1,4 +1,5 @@
 import { sampledVariationsMax } from '../../../base/limits.ts'
+import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../../counters/outcome-observer.ts'
 import { type Split, splitOf } from '../../../evaluation/compile/serve/split.ts'
 import type { EvaluationContext, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import { exposureEvent } from '../../../evaluation/model/names.ts'
@@ -16,37 +17,8 @@ import type { Outcomes } from './statistics/difference.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
-/** An event of a subject. */
-export interface TrackedOutcome {
-  readonly namespace: string
-  readonly environment: string
-  readonly event: string
-  readonly context: EvaluationContext
-  /** The value for events of the kind `value`. Finite. */
-  readonly value?: number
-  /** The result of a client that evaluates flags locally. Also records the evaluation. */
-  readonly exposure?: { readonly flag: string; readonly variation: string }
-}
-
-/** The result of tracking an outcome. */
-export type Tracked =
-  | 'taken'
-  /** No active comparison in this environment has this event. */
-  | 'unknownEvent'
-  /** No rollout assigned the subject: the context has no subject, or a rule or the switch decided. */
-  | 'notSplit'
-
-/** The trustworthiness of a reporter. */
-export interface Trust {
-  /**
-   * False if the subject counts in experiments, which people review, but not in guards and bandits, which change flags.
-   * Default: true.
-   */
-  readonly decides?: boolean
-}
-
 /** Connects evaluations with later events of the same subjects. */
-export class OutcomeTracker {
+export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
   readonly #samples: Samples
   readonly #sha256: Sha256

@@ -1,7 +1,6 @@
-import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
-import { refusalOfDocument } from '../../../base/errors.ts'
+import { FlagsError, refusalOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
@@ -48,16 +47,10 @@ const exportQuery = z
     message: 'is only for format=flagd. Other exports contain all environments',
   })
 
-/** Sends the export in the format of another server. */
-export type SendExport = (request: FastifyRequest, reply: FastifyReply) => Promise<FastifyReply>
-
-export interface ImportParts extends Pick<RouteServices, 'catalog' | 'documents' | 'budgets' | 'warner' | 'node'> {
-  readonly sendFlagd: SendExport
-}
-
 /** Adds `POST /import`, which stores everything or nothing, and `GET /export`, which returns a document for import. */
-export function importExportRoutes(app: App, parts: ImportParts): void {
-  const { catalog, documents, budgets, sendFlagd, warner, node } = parts
+export function importExportRoutes(app: App, parts: RouteServices): void {
+  const { catalog, documents, budgets, features, warner, node } = parts
+  const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(parts)
   app.register(importRoute)
 
   /** Throws NOT_READY while a new node waits for the flags of its peers. */
@@ -113,7 +106,10 @@ export function importExportRoutes(app: App, parts: ImportParts): void {
     },
     schema: { querystring: exportQuery },
     async handler(request, reply) {
-      if (request.query.format === 'flagd') return sendFlagd(request, reply)
+      if (request.query.format === 'flagd') {
+        if (sendFlagd) return sendFlagd(request, reply)
+        throw new FlagsError('NOT_FOUND', 'This node cannot export the format flagd.')
+      }
       requireRole(request, 'read', 'This export')
       checkLoaded()
       const { view } = request

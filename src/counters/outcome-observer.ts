@@ -1,0 +1,40 @@
+import type { EvaluationContext } from '../evaluation/model/model.ts'
+import type { CompiledFlag } from '../evaluation/ruleset/ruleset.ts'
+
+/** Receives the variations that rollouts assign, and the later events of the same subjects, from all APIs. */
+export interface OutcomeObserver {
+  /** Takes an evaluation of a flag with `recordsExposure` that a rollout has decided. Runs on the fast path. */
+  served(flag: CompiledFlag, context: EvaluationContext, nowMs: number, trust?: Trust): void
+  track(outcome: TrackedOutcome, nowMs: number, trust?: Trust): Tracked
+  /** Returns the maximum evaluation steps of `track`, which count towards the limit of a request. */
+  stepsOf(outcome: Omit<TrackedOutcome, 'context'>): number
+}
+
+/** An event of a subject. */
+export interface TrackedOutcome {
+  readonly namespace: string
+  readonly environment: string
+  readonly event: string
+  readonly context: EvaluationContext
+  /** The value for events of the kind `value`. Finite. */
+  readonly value?: number
+  /** The result of a client that evaluates flags locally. Also records the evaluation. */
+  readonly exposure?: { readonly flag: string; readonly variation: string }
+}
+
+/** The result of tracking an outcome. */
+export type Tracked =
+  | 'taken'
+  /** No active comparison in this environment has this event. */
+  | 'unknownEvent'
+  /** No rollout assigned the subject: the context has no subject, or a rule or the switch decided. */
+  | 'notSplit'
+
+/** The trustworthiness of a reporter. */
+export interface Trust {
+  /**
+   * False if the subject counts in experiments, which people review, but not in guards and bandits, which change flags.
+   * Default: true.
+   */
+  readonly decides?: boolean
+}

@@ -1,0 +1,44 @@
+import { RecentBatches } from '../../http/metering/repeated-reports.ts'
+import type { Feature, NodeServices } from '../../node/feature.ts'
+import type { Usage } from '../usage/model/usage.ts'
+import { createComparisonData, hintOf } from './comparison-data.ts'
+import { guardRollouts } from './guards.ts'
+import { addGuardMetric, addMissingDataMetric } from './metrics.ts'
+import { keepOutcomes } from './outcomes.ts'
+import { restartWarning } from './restart-warning.ts'
+import { experimentRoute, guardsRoute } from './routes.ts'
+import { trackRoute } from './track-route.ts'
+import type { TrackAnswer } from './track-schemas.ts'
+
+/** Compares the outcomes of variations: experiments report them, guards stop rollouts, and bandits move weights. */
+export function experiments(node: NodeServices, usage: Usage): Feature {
+  const { catalog, config } = node
+  const outcomes = keepOutcomes(node)
+  const { tracker } = outcomes
+  const guards = guardRollouts({ ...node, outcomes, nodeName: config.name })
+  const comparisons = createComparisonData({ catalog, usage, outcomes: tracker })
+  const batches = new RecentBatches<TrackAnswer>()
+  return {
+    observer: tracker,
+    browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
+    routes(app, services) {
+      experimentRoute(app, { ...services, tracker, comparisons })
+      guardsRoute(app, { ...services, tracker, comparisons })
+    },
+    warnings: restartWarning(catalog.ruleset, tracker),
+    hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),
+    metrics(registry) {
+      addGuardMetric(registry, guards.known)
+      addMissingDataMetric(registry, comparisons)
+    },
+    counters: { outcomes: outcomes.samples.counters },
+    start() {
+      outcomes.start()
+      guards.start()
+    },
+    stop() {
+      guards.stop()
+      outcomes.stop()
+    },
+  }
+}

@@ -1,0 +1,19 @@
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { Warn } from '../../http/writes/change-warnings.ts'
+import type { OutcomeTracker } from './model/outcome-tracker.ts'
+
+/** Warns of a change after which the subjects of an experiment no longer count. */
+export function restartWarning(ruleset: Ruleset, outcomes: OutcomeTracker): Warn<FlagDefinition> {
+  return (after, view, before) => {
+    if (!before?.experiment || !after.experiment) return []
+    const environments = new Set([defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()])
+    const users = [...environments]
+      .filter((name) => view.seesEnvironment(name))
+      .reduce((sum, name) => sum + outcomes.endedBy(before, after, name), 0)
+    if (users === 0) return []
+    const message = `restarts: its ${users} users and their events no longer count. Undo the change within an hour to keep them`
+    return [{ code: 'EXPERIMENT_RESTARTED', path: 'experiment', message }]
+  }
+}

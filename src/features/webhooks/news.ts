@@ -1,0 +1,44 @@
+import { proposalKeptMs } from '../../base/limits.ts'
+import { wallMsOf } from '../../base/register.ts'
+import { secrets } from '../../node/crypto.ts'
+import type { News } from './message.ts'
+
+interface ExpiredProposal {
+  readonly id: string
+  readonly stamp: string
+  readonly author: { readonly name: string }
+  readonly reason?: string | undefined
+}
+
+/** The message contains all of its properties. */
+interface StaleFlag {
+  readonly namespace: string
+  readonly key: string
+}
+
+/** What other features know about events that happen without a write, and so have no entry in the audit log. */
+export interface NewsSources {
+  expiredProposals?(): readonly ExpiredProposal[]
+  staleFlags?(): Promise<readonly StaleFlag[]>
+}
+
+const proposalDays = proposalKeptMs / 86_400_000
+
+/** Returns an event for a proposal that expired, with the same id on all nodes. */
+export function expiredNews({ id, stamp, author, reason }: ExpiredProposal): News {
+  const at = new Date(wallMsOf(stamp) + proposalKeptMs).toISOString()
+  const message = `It was not applied within ${proposalDays} days. ${author.name} proposed it${reason ? `: ${reason}` : '.'}`
+  const data = { namespace: '', kind: 'proposal', key: id, change: 'expired', version: stamp, actor: 'schedule' }
+  return {
+    id: secrets.sha256(JSON.stringify(['proposal.expired', id, stamp])).slice(0, 32),
+    at,
+    body: JSON.stringify({ type: 'proposal.changed', timestamp: at, data: { ...data, reason: message } }),
+  }
+}
+
+/** Returns an event for a stale flag. Its id is the same on all nodes for one month, so it is delivered once. */
+export function staleNews(flag: StaleFlag, nowMs: number): News {
+  const at = new Date(nowMs).toISOString()
+  const id = secrets.sha256(JSON.stringify(['flag.stale', flag.namespace, flag.key, at.slice(0, 7)])).slice(0, 32)
+  return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
+}

@@ -1,0 +1,45 @@
+import type { Role } from '../../base/roles.ts'
+import type { Confinement } from '../../catalog/ports.ts'
+
+/** The holder of an API key, a signed-in person or a CI job. */
+export interface Caller extends Confinement {
+  readonly id: string
+  readonly name: string
+  readonly role: Role
+  /** The key is part of a web page, so every visitor can read it. */
+  readonly browser?: boolean
+  /** The request has a stream token (stream-tokens.ts) instead of the key. */
+  readonly byToken?: true
+  /** Requests per minute. 0 means no limit. Absent if the setting applies. */
+  readonly rateLimit?: number
+  /** True if the changes of the key need no approval. */
+  readonly reviewed?: boolean
+  /** RFC 3339. Absent if the key does not expire. */
+  readonly expiresAt?: string
+  /** Set for callers of an `Authenticator`, which alone reads it. Worker threads receive a copy. */
+  readonly session?: object
+}
+
+/** A verified caller without an API key. */
+export interface Identity {
+  readonly caller: Caller
+  /** Wall clock. */
+  readonly expiresAtMs: number
+  /** An entry for the uses of keys, which all nodes share. */
+  readonly use?: string
+}
+
+/**
+ * Accepts secrets that are no API keys. The node caches each identity until it expires, or until
+ * `catalog.keys.notifyChange` is called.
+ */
+export interface Authenticator {
+  /** Returns undefined for secrets of another kind. Throws UNAUTHENTICATED for one that is no longer valid. */
+  read(secret: string, nowMs: number): Identity | undefined
+  /** True for secrets that only `verify` can check. */
+  needsIssuer(secret: string): boolean
+  /** Checks a secret with the help of its issuer. Throws UNAUTHENTICATED, FORBIDDEN and PROVIDER_UNAVAILABLE. */
+  verify(secret: string, nowMs: number): Promise<Identity | undefined>
+  /** True while a caller that it has accepted has the same rights. */
+  isInForce(caller: Caller, nowMs: number): boolean
+}

@@ -1,0 +1,87 @@
+import type { FastifyRequest } from 'fastify'
+import { z } from 'zod'
+import type { InputFault } from '../../base/errors.ts'
+import { keyCharactersMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { OutcomeObserver, Tracked, TrackedOutcome } from '../../counters/outcome-observer.ts'
+import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { EventSink } from '../ports.ts'
+import { context, type Scope } from '../schemas.ts'
+import { toFlagsError } from '../server/problem.ts'
+import { parsed } from '../server/zod-validator.ts'
+import { forEachInTurns } from '../transport/in-turns.ts'
+import { checkContext } from './context.ts'
+import { WorkBudget } from './work-budget.ts'
+
+const name = z.string().min(1).max(256)
+
+/** An event of a subject, as a client reports it. */
+export const trackedEvent = z.strictObject({
+  event: name.describe('The name of the event in experiments'),
+  context,
+  value: z.number().min(-1e15).max(1e15).optional().describe('The amount, for metrics of the kind `value`'),
+  at: z.iso
+    .datetime({ offset: true })
+    .optional()
+    .describe('The time of the event. The node ignores it and uses the time of the request, because clocks differ'),
+  exposure: z
+    .strictObject({ flag: z.string().min(1).max(keyCharactersMax), variation: name })
+    .optional()
+    .describe('The served variation, from clients that evaluate locally'),
+})
+export type TrackedEvent = z.infer<typeof trackedEvent>
+
+export interface OutcomeParts {
+  readonly catalog: Pick<Catalog, 'ruleset'>
+  readonly events?: EventSink | undefined
+  readonly meter: Pick<EvaluationMeter, 'askerOf'>
+  readonly outcomes: OutcomeObserver
+}
+
+/**
+ * Prepares the outcomes of a request, and returns a function that counts them. Throws LIMIT_EXCEEDED before anything
+ * counts, because a client repeats a rejected batch in smaller parts.
+ */
+export function prepareOutcomes(
+  { catalog, outcomes, events, meter }: OutcomeParts,
+  request: FastifyRequest,
+  { namespace, environment }: Scope,
+  sent: readonly Pick<TrackedEvent, 'event' | 'context' | 'value' | 'exposure'>[],
+): () => Promise<Record<Tracked, number>> {
+  const tracked = sent.map((event) => ({ ...event, namespace, environment }))
+  const { trust } = meter.askerOf(request)
+  const isCounted = trust?.counts(catalog.ruleset.environment(namespace, environment)) ?? true
+  function track(outcome: TrackedOutcome, nowMs: number): Tracked {
+    if (!isCounted || trust?.reports(outcome.event) === false) return 'unknownEvent'
+    return outcomes.track(outcome, nowMs, trust && { decides: trust.decides(outcome.context) })
+  }
+  const work = new WorkBudget(request)
+  for (const outcome of tracked) work.spendSteps(outcomes.stepsOf(outcome))
+  return async () => {
+    const counts: Record<Tracked, number> = { taken: 0, unknownEvent: 0, notSplit: 0 }
+    await forEachInTurns(tracked, (outcome) => {
+      const nowMs = nodeTime.wallMs()
+      counts[track(outcome, nowMs)]++
+      events?.tracked({ ...outcome, value: outcome.value, subject: outcome.context.targetingKey, nowMs })
+    })
+    return counts
+  }
+}
+
+/**
+ * Parses one event of a batch. For a malformed one, adds the reason to `errors` and returns undefined. The other events
+ * still count.
+ */
+export function readEvent(event: unknown, index: number, errors: InputFault[] = []): TrackedEvent | undefined {
+  try {
+    const read = parsed(trackedEvent, event)
+    checkContext(read.context)
+    return read
+  } catch (error) {
+    const { faults = [], message } = toFlagsError(error)
+    const found = faults.length > 0 ? faults : [{ path: '', message }]
+    errors.push(...found.map((fault) => ({ ...fault, path: `events[${index}].${fault.path}` })))
+    return undefined
+  }
+}

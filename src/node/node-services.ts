@@ -1,0 +1,29 @@
+import { KeyUses } from '../counters/key-uses.ts'
+import { isLive } from '../mesh/membership/member-table.ts'
+import type { Membership } from '../replica/ports.ts'
+import type { NodeServices } from './feature.ts'
+
+/** Adds the services that derive from the counters and from the members of the mesh. */
+export function createNodeServices(
+  given: Omit<NodeServices, 'keyUses' | 'outOfReach' | 'rank'>,
+  membership: Membership,
+): NodeServices {
+  const { counting } = given
+  const keyUses = new KeyUses(counting.newRun())
+  counting.add(keyUses)
+  counting.listen(({ key, value }) => keyUses.take(key, value))
+  return { ...given, keyUses, rank: () => rankOf(membership), outOfReach: () => outOfReach(membership) }
+}
+
+function outOfReach(membership: Membership): number {
+  return membership.members().filter(({ state }) => state === 'dead').length
+}
+
+/**
+ * Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. A
+ * suspect keeps its place: it is probably only busy, and would perform the tasks as well.
+ */
+export function rankOf(membership: Pick<Membership, 'self' | 'members'>): number {
+  const { id } = membership.self
+  return membership.members().filter((member) => isLive(member) && member.id < id).length
+}
