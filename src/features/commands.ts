@@ -1,19 +1,21 @@
 import type { AddCommands } from '../cli/connection/session.ts'
 import { addProposalCommands, addProtectCommand } from './approvals/cli.ts'
 import { addTypesCommand } from './codegen/cli/types.ts'
-import { addResultCommands } from './experiments/cli.ts'
+import { addExperimentCommands } from './experiments/cli.ts'
 import { addFloodCommand } from './flood/cli/flood.ts'
 import { addFreezeCommand } from './freezes/cli.ts'
 import { addKeyPatternCommand } from './key-patterns/cli.ts'
 import { addMcpCommand } from './mcp/cli.ts'
 import { addPeopleCommands } from './sign-in/cli.ts'
 import { addStaleCommand } from './usage/cli/stale.ts'
+import { addUsageCommand } from './usage/cli/usage.ts'
 import { addWebhookCommands } from './webhooks/cli.ts'
 
 /** The commands of features, in the order of `--help`. */
 export const featureCommands: readonly AddCommands[] = [
   addStaleCommand,
-  addResultCommands,
+  addExperimentCommands,
+  addUsageCommand,
   addProposalCommands,
   addProtectCommand,
   addFreezeCommand,

@@ -1,13 +1,11 @@
 import { z } from 'zod'
 import { changeKinds, resourceKinds } from '../catalog/audit-log/log-entry.ts'
-import { approval } from '../features/approvals/schemas.ts'
+import { instant, version } from './common.ts'
+import { approval } from './planned-changes.ts'
 
 /** Answers about the history and the audit log, only for the API document. */
 
-const instant = z.string().meta({ format: 'date-time' })
-export const version = z.string().describe('The ETag of the flag or segment. Later versions sort after earlier ones')
-
-export const summaryShape = {
+const summaryShape = {
   version,
   at: instant,
   actor: z.object({ id: z.string(), name: z.string(), from: z.string() }),
@@ -20,7 +18,7 @@ export const summaryShape = {
   conflict: z.boolean().optional().describe('True if a concurrent change overwrote this one'),
 }
 export const history = z.object({ versions: z.array(z.object(summaryShape)) })
-export const resourceShape = { namespace: z.string().optional(), kind: z.enum(resourceKinds), key: z.string() }
+const resourceShape = { namespace: z.string().optional(), kind: z.enum(resourceKinds), key: z.string() }
 export const entry = z.object({
   ...summaryShape,
   ...resourceShape,
@@ -48,4 +46,15 @@ export const verification = z.object({
   broken: z.array(z.object({ ...summaryShape, ...resourceShape })),
   unreadable: z.array(z.string()),
   refused: z.array(z.string()).describe('Forged entries that this node rejected since its start'),
+})
+
+const changedResources = z.array(z.object({ ...resourceShape, changes: z.int(), latest: z.object(summaryShape) }))
+export const changes = z.object({
+  since: instant,
+  changes: z.int(),
+  truncated: z.boolean().optional(),
+  by: z.record(z.string(), z.int()),
+  nodes: z.record(z.string(), z.int()),
+  resources: changedResources,
+  things: changedResources.meta({ deprecated: true, description: 'The same as `resources`' }),
 })

@@ -7,10 +7,11 @@ import { describeReport } from '../../cli/output/import-report.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Answer } from '../../schemas/answers.ts'
+import type { ProtectionList } from './schemas.ts'
 
 type Proposal = Answer<'proposal'>
 
-type Protection = Answer<'protection'>
+type Protection = ProtectionList['protections'][number]
 
 interface ProtectOptions {
   readonly approvals?: number

@@ -10,6 +10,7 @@ import type { App } from '../../http/types.ts'
 import { writeOptions } from '../../http/writes/writing.ts'
 import type { Decided, Person, ProposalStatus } from './ports.ts'
 import { type ProposalAnswerParts, personOf, proposalAnswer, wholeProposalAnswer } from './proposing.ts'
+import { proposalsAnswer } from './schemas.ts'
 
 const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
 const decisionQuery = z.strictObject(ackFields)
@@ -36,7 +37,7 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
       operation: {
         tag: 'Approvals',
         summary: 'List open proposals',
-        answers: { 200: 'proposals' },
+        answers: { 200: proposalsAnswer },
       },
     },
     schema: { querystring: listQuery },

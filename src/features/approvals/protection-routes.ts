@@ -12,6 +12,7 @@ import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { Approvals } from './approvals.ts'
 import type { ProposalStatus, Proposals } from './ports.ts'
+import { protectionAnswer, protectionsAnswer } from './schemas.ts'
 
 const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
@@ -36,7 +37,7 @@ export function protectionRoutes(
       operation: {
         tag: 'Approvals',
         summary: 'List protected environments',
-        answers: { 200: 'protections' },
+        answers: { 200: protectionsAnswer },
       },
     },
     schema: { querystring: listQuery },
@@ -60,7 +61,7 @@ export function protectionRoutes(
         summary: 'Require approval for changes of an environment',
         example: { approvals: 1 },
         refusals: invalid,
-        answers: { 200: 'protection' },
+        answers: { 200: protectionAnswer },
       },
     },
     schema: { params, querystring: writeQuery, body: protectionBody },

@@ -2,20 +2,11 @@ import type { Command } from 'commander'
 import { parseList } from '../../base/list-text.ts'
 import { CommandError, RefusedError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import {
-  parseCount,
-  reasonOption,
-  type Session,
-  type Start,
-  scopeOptions,
-  talking,
-} from '../../cli/connection/session.ts'
-import { ago } from '../../cli/output/ago.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
 import type { Experiment, Flag } from '../../evaluation/model/model.ts'
-import type { Answer } from '../../schemas/answers.ts'
 import type { ExperimentAnswer, GuardsAnswer } from './schemas.ts'
 
 interface ExperimentOptions {
@@ -25,10 +16,8 @@ interface ExperimentOptions {
   readonly reason?: string
 }
 
-const dayMs = 86_400_000
-
-/** `experiment`, `guards` and `usage`. */
-export function addResultCommands(program: Command, start: Start): void {
+/** `experiment` and `guards`. */
+export function addExperimentCommands(program: Command, start: Start): void {
   const experiment = program
     .command('experiment')
     .description('show the results of an experiment, or start, change or end it')
@@ -64,21 +53,6 @@ export function addResultCommands(program: Command, start: Start): void {
       const path = pathOf('flags', key, 'guards')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
       await print(report, () => describeGuards(key, report as GuardsAnswer))
-    }),
-  )
-
-  const usage = program
-    .command('usage')
-    .description('show how often a flag was evaluated, with which results and by which clients')
-    .argument('<key>', 'key of the flag')
-    .option('--days <number>', 'length of the period', parseCount, 7)
-  talking(usage, 'namespace', 'environment').action(
-    start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
-      const path = pathOf('flags', key, 'usage')
-      if (days === 0) throw new UsageError('--days must be at least 1.')
-      const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
-      const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
-      await print(answer, () => describeUsage(answer as Answer<'flagUsage'>, days))
     }),
   )
 }
@@ -135,16 +109,4 @@ function describeReport({ control, verdict, events, warnings }: ExperimentAnswer
   })
   const table = formatTable([['EVENT', 'VARIATION', 'USERS', 'RESULT', `COMPARED WITH ${control}`], ...rows])
   return `${verdict}\n\n${table}${describeWarnings(warnings)}`
-}
-
-function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: Answer<'flagUsage'>, days: number): string {
-  if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
-  const rows = counts.map(({ variation, count }) => [
-    variation || '(none)',
-    String(count),
-    `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
-  ])
-  const last = lastEvaluatedAt === null ? '' : `The last one was ${ago(Date.now() - Date.parse(lastEvaluatedAt))}`
-  const by = clients.length > 0 ? `, by ${clients.join(', ')}` : ''
-  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n`
 }

@@ -5,7 +5,7 @@ import type { AgentApi } from '../api.ts'
 import { namespace, readingTool } from '../tool.ts'
 
 /** A flag in `GET /reports/stale`. */
-export interface StaleFlag {
+interface StaleFlag {
   readonly namespace: string
   readonly key: string
   readonly reasons: readonly string[]

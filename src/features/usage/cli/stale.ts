@@ -3,20 +3,15 @@ import { CommandError } from '../../../cli/command-error.ts'
 import { type Start, talking } from '../../../cli/connection/session.ts'
 import { ago } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import type { StaleFlag } from '../../mcp/tools/find-stale-flags.ts'
+import type { StaleFlag, StaleReport } from '../schemas.ts'
 import { findInSource, type SourceReference } from './source-references.ts'
 
 interface ListedFlag extends StaleFlag {
-  readonly owner?: string
-  readonly expectedUntil?: string
-  readonly blockedBy: Readonly<Record<'flags' | 'segments' | 'clients', readonly string[]>>
   /** Only with --source. */
   readonly source?: readonly SourceReference[]
 }
 
-interface StaleAnswer {
-  readonly days: number
-  readonly countedSince: string
+interface StaleAnswer extends Omit<StaleReport, 'flags'> {
   readonly flags: readonly ListedFlag[]
 }
 

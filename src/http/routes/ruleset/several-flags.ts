@@ -8,7 +8,7 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
-import { warnings } from '../../../schemas/answers.ts'
+import { warnings } from '../../../schemas/common.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, stale } from '../../openapi/operation.ts'
 import { key, trueOrFalse } from '../../schemas.ts'

@@ -1,0 +1,39 @@
+import type { Command } from 'commander'
+import { pathOf } from '../../../cli/connection/api-client.ts'
+import { parseCount, type Start, talking } from '../../../cli/connection/session.ts'
+import { ago } from '../../../cli/output/ago.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import { UsageError } from '../../../config/option-parser.ts'
+import type { FlagUsage } from '../schemas.ts'
+
+const dayMs = 86_400_000
+
+/** `usage KEY`: shows the evaluations of a flag. */
+export function addUsageCommand(program: Command, start: Start): void {
+  const usage = program
+    .command('usage')
+    .description('show how often a flag was evaluated, with which results and by which clients')
+    .argument('<key>', 'key of the flag')
+    .option('--days <number>', 'length of the period', parseCount, 7)
+  talking(usage, 'namespace', 'environment').action(
+    start(async ({ api, namespace, environment, print }, key: string, { days }: { readonly days: number }) => {
+      const path = pathOf('flags', key, 'usage')
+      if (days === 0) throw new UsageError('--days must be at least 1.')
+      const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
+      const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
+      await print(answer, () => describeUsage(answer as FlagUsage, days))
+    }),
+  )
+}
+
+function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: FlagUsage, days: number): string {
+  if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
+  const rows = counts.map(({ variation, count }) => [
+    variation || '(none)',
+    String(count),
+    `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
+  ])
+  const last = lastEvaluatedAt === null ? '' : `The last one was ${ago(Date.now() - Date.parse(lastEvaluatedAt))}`
+  const by = clients.length > 0 ? `, by ${clients.join(', ')}` : ''
+  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n`
+}

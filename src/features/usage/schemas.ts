@@ -1,0 +1,98 @@
+import { z } from 'zod'
+import { flagDocumentSchema } from '../../evaluation/model/schema.ts'
+import { instant } from '../../schemas/common.ts'
+
+/** Answers about the usage of flags, only for the API document. */
+
+const partialCount = () =>
+  z.object({
+    variation: z.string().optional(),
+    environment: z.string().optional(),
+    from: instant.optional(),
+    to: instant.optional(),
+    count: z.int(),
+  })
+
+export const flagUsageAnswer = () =>
+  z.object({
+    namespace: z.string(),
+    key: z.string(),
+    from: instant,
+    to: instant,
+    evaluations: z.int(),
+    lastEvaluatedAt: instant
+      .nullable()
+      .describe(
+        'Accurate to the minute for recent evaluations, later to the hour or day. null if more than 90 days ago',
+      ),
+    counts: z.array(partialCount()),
+    clients: z.array(z.string()).describe('Clients that evaluated the flag, from the header User-Agent'),
+  })
+const partial = () =>
+  z
+    .literal(true)
+    .optional()
+    .describe(
+      'True if there are more flags than nodes count separately. Some have no counts, and none is reported as unused',
+    )
+
+export const allUsageAnswer = () =>
+  z.object({
+    partial: partial(),
+    from: instant,
+    to: instant,
+    countedSince: instant,
+    flags: z.array(
+      z.object({
+        namespace: z.string(),
+        key: z.string(),
+        evaluations: z.int(),
+        lastEvaluatedAt: instant.nullable(),
+        hours: z.array(z.int()).describe('Evaluations per hour, the oldest first'),
+      }),
+    ),
+    missing: z
+      .array(
+        z.object({
+          namespace: z.string(),
+          environment: z.string(),
+          key: z.string().describe('Empty for the sum of all keys that were requested once'),
+          count: z.int(),
+          lastAskedAt: instant,
+        }),
+      )
+      .describe('Requested flags that do not exist, the most frequent first'),
+  })
+
+export const staleFlagsAnswer = () =>
+  z.object({
+    partial: partial(),
+    days: z.number(),
+    countedSince: instant.describe('If this is later than the start of the period, only `overdue` is reported'),
+    flags: z.array(
+      z.object({
+        namespace: z.string(),
+        key: z.string(),
+        reasons: z
+          .array(z.enum(['unused', 'oneSided', 'overdue']))
+          .describe(
+            'unused: no evaluations; oneSided: the same variation for all users; overdue: past the expected removal date',
+          ),
+        variation: z.string().optional().describe('For oneSided: the variation of all users'),
+        lastEvaluatedAt: instant.nullable(),
+        owner: flagDocumentSchema.shape.owner,
+        lifecycle: flagDocumentSchema.shape.lifecycle,
+        expectedUntil: flagDocumentSchema.shape.expectedUntil,
+        blockedBy: z
+          .object({ flags: z.array(z.string()), segments: z.array(z.string()), clients: z.array(z.string()) })
+          .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
+      }),
+    ),
+  })
+
+export const usageReportAnswer = () => z.object({ counted: z.boolean().describe('false for a repeated report') })
+
+export type FlagUsage = z.infer<ReturnType<typeof flagUsageAnswer>>
+export type AllUsage = z.infer<ReturnType<typeof allUsageAnswer>>
+export type StaleReport = z.infer<ReturnType<typeof staleFlagsAnswer>>
+export type StaleFlag = StaleReport['flags'][number]

@@ -1,0 +1,75 @@
+import { z } from 'zod'
+import { documentFormats } from '../base/document-formats.ts'
+import { instant, warnings } from './common.ts'
+
+/** Responses about changes that may not be stored yet: imports, and writes with `?propose=true`. */
+
+const plannedChange = z.object({
+  kind: z.enum(['flag', 'segment']),
+  namespace: z.string(),
+  key: z.string(),
+  change: z.enum(['created', 'updated', 'deleted']),
+  differs: z
+    .array(z.object({ path: z.string(), before: z.unknown().optional(), after: z.unknown().optional() }))
+    .optional(),
+  before: z.looseObject({}).optional().describe('The definition before the import. Missing for new flags and segments'),
+  after: z
+    .looseObject({})
+    .optional()
+    .describe('The definition after the import. Missing for deleted flags and segments'),
+})
+export const protection = z.object({ namespace: z.string(), environment: z.string(), approvals: z.int() })
+const person = z.object({ id: z.string(), name: z.string() })
+const opinion = z.object({
+  by: person,
+  agrees: z.boolean(),
+  comment: z.string().optional(),
+  at: instant,
+  counts: z.boolean().describe('False if the person no longer has the right to make the change'),
+})
+export const proposal = z
+  .object({
+    id: z.string(),
+    url: z.string().describe('Its page'),
+    state: z
+      .enum(['open', 'approved', 'declined', 'outdated', 'applied'])
+      .describe('approved: has all approvals, but must be applied. outdated: the flag or segment has changed since'),
+    author: person,
+    reason: z.string().optional(),
+    createdAt: instant,
+    expiresAt: instant,
+    required: z.int().describe('Number of people who must approve it. With 0, an open proposal can be applied'),
+    environments: z.array(protection),
+    opinions: z.array(opinion),
+    changes: z.array(plannedChange).describe('With definitions only in the answer for a single proposal'),
+    warnings: z
+      .array(z.object({ code: z.string(), path: z.string(), message: z.string(), dependent: z.string().optional() }))
+      .optional()
+      .describe('Flags that require a variation which the proposal removes'),
+    mayDecide: z.boolean().describe('True if the caller can approve or decline it'),
+    applied: z.string().optional().describe('The new version of the flags and segments'),
+  })
+  .meta({ id: 'Proposal' })
+
+export const approval = z.union([
+  z.object({ proposal: z.string(), by: z.array(person.extend({ comment: z.string().optional() })) }),
+  z.object({ because: z.enum(['emergency', 'reviewed', 'automatic', 'unprotected']) }),
+])
+
+const counts = z.object({ created: z.int(), updated: z.int(), unchanged: z.int(), deleted: z.int() })
+const fault = z.object({ path: z.string(), message: z.string() })
+export const importReport = z.looseObject({
+  format: z.enum(documentFormats).describe('The format of the imported document'),
+  flags: counts,
+  segments: counts,
+  dryRun: z.boolean().optional().describe('True for a dry run, which writes nothing'),
+  plan: z
+    .string()
+    .optional()
+    .describe('Only for a dry run. Send it as If-Match to import only if the result would be the same'),
+  approvals: z.array(protection).optional().describe('Only for a dry run: the protected environments that it changes'),
+  changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
+  changesLeftOut: z.int().optional().describe('Number of further changes that the answer leaves out'),
+  skipped: z.array(fault).optional().describe('Skipped flags and segments, with their path in the document'),
+  warnings,
+})
