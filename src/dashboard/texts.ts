@@ -1,5 +1,3 @@
-import { proposalsTexts } from '../features/approvals/page/texts.ts'
-import { experimentsTexts } from '../features/experiments/page/texts.ts'
 import { accessTexts } from './texts/access.ts'
 import { changesTexts } from './texts/changes.ts'
 import { commonTexts } from './texts/common.ts'
@@ -17,12 +15,10 @@ export const texts = {
   ...changesTexts,
   ...commonTexts,
   ...dataTexts,
-  ...experimentsTexts,
   ...flagTexts,
   ...flagsTexts,
   ...frameTexts,
   ...meshTexts,
-  ...proposalsTexts,
   ...rulesTexts,
   ...userTexts,
 } as const

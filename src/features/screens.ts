@@ -1,5 +1,15 @@
-import type { FeatureScreen } from '../dashboard/screens/feature-screen.ts'
-import { webhooksScreen } from './webhooks/page/index.ts'
+import type { PageFeature } from '../dashboard/page-feature.ts'
+import { approvalsPage } from './approvals/page/index.ts'
+import { experimentsPage } from './experiments/page/index.ts'
+import { signInPage } from './sign-in/page/index.ts'
+import { usagePage } from './usage/page/index.ts'
+import { webhooksPage } from './webhooks/page/index.ts'
 
-/** The screens of features. */
-export const featureScreens: readonly FeatureScreen[] = [webhooksScreen]
+/** What features add to the page, in the order of their tabs and of their entries in the side bar. */
+export const pageFeatures: readonly PageFeature[] = [
+  approvalsPage,
+  usagePage,
+  experimentsPage,
+  signInPage,
+  webhooksPage,
+]

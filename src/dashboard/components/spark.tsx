@@ -1,4 +1,4 @@
-import type { Day } from '../state/use-answer.ts'
+import type { Day } from '../page-feature.ts'
 import { texts } from '../texts.ts'
 
 const [width, height] = [96, 18]

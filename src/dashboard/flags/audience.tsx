@@ -1,22 +1,21 @@
 import { useMemo } from 'preact/hooks'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { pathOf } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { percent } from '../components/format.ts'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { NotLoaded } from '../components/states.tsx'
+import { useFeatures } from '../page-feature.ts'
 import { servedIn } from '../state/served.ts'
-import { type Asked, useAnswer, useDay } from '../state/use-answer.ts'
 import { texts } from '../texts.ts'
 import { Variation } from './variation.tsx'
 
 const t = texts.switchOn
 const dayMs = 86_400_000
 
-/** Returns the evaluations of a flag in the last day. */
-function useDayOf({ namespace, key }: Flag, environment: string): Asked<{ readonly evaluations: number }> {
+/** Returns the evaluations of a flag in the last day, or undefined if no feature counts them. */
+function useDayOf(flag: Flag, environment: string) {
   const from = useMemo(() => new Date(Date.now() - dayMs).toISOString(), [])
-  return useAnswer(`${pathOf('flags', key)}/usage`, { namespace, environment, from })
+  return useFeatures().usage?.useFlagUsage(flag, { environment, from })
 }
 
 interface EvaluationsProps {
@@ -29,7 +28,9 @@ interface EvaluationsProps {
 
 /** Shows how many evaluations a day a change of several flags affects. */
 export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
-  const { body: day, problem, partial } = useDay(environment)
+  const counts = useFeatures().usage?.useDay(environment)
+  if (!counts) return null
+  const { body: day, problem, partial } = counts
   if (problem) return <NotLoaded what="evaluations" problem={problem} />
   if (!day) return <p class="quiet">{t.counting}</p>
   const count = keys.flatMap((key) => day.get(key) ?? []).reduce((sum, hour) => sum + hour, 0)
@@ -43,7 +44,9 @@ export function Evaluations({ keys, environment, isGrave }: EvaluationsProps) {
 
 /** Shows how many evaluations a day the deletion of a flag affects. */
 export function StillUsed({ flag, environment }: AudienceProps) {
-  const { body, problem } = useDayOf(flag, environment)
+  const counts = useDayOf(flag, environment)
+  if (!counts) return null
+  const { body, problem } = counts
   if (problem) return <NotLoaded what="evaluations" problem={problem} />
   if (!body) return <p class="quiet">{t.counting}</p>
   if (body.evaluations === 0) return null
@@ -61,7 +64,7 @@ interface AudienceProps {
 
 /** Shows the variations that users get from a flag that is on, and how many evaluations a day that affects. */
 export function Audience({ flag, environment }: AudienceProps) {
-  const { body, problem } = useDayOf(flag, environment)
+  const { body, problem } = useDayOf(flag, environment) ?? {}
   const { rules = [], overrides = {} } = settingsIn(flag, environment).targeting
   const weights = servedIn(flag, environment, Date.now()).weights.filter(({ weight }) => weight > 0)
   const first = rules.length + Object.values(overrides).reduce((sum, one) => sum + Object.keys(one).length, 0)

@@ -1,34 +1,45 @@
-import { signal } from '@preact/signals'
+import { batch, signal } from '@preact/signals'
 import type { ComponentChildren, ComponentType } from 'preact'
-import { featureScreens } from '../../features/screens.ts'
+import { pageFeatures } from '../../features/screens.ts'
 import { Skeleton } from '../components/states.tsx'
-import type { FeatureScreen } from '../screens/feature-screen.ts'
+import type { Features, Lazy } from '../page-feature.ts'
+import { componentOf, loadedComponents } from './panels.tsx'
 
 type Screens = typeof import('../screens/other-screens.ts')
 
-/** By the name of a screen of the core, or the path of a screen of a feature. */
-const loaded = signal<Readonly<Record<string, ComponentType>>>({})
+const coreScreens = signal<Screens | undefined>(undefined)
 
-export { featureScreens }
+export const features: Features = {
+  screens: pageFeatures.flatMap(({ screens = [] }) => screens),
+  flagTabs: pageFeatures.flatMap(({ flagTabs = [] }) => flagTabs),
+  panels: pageFeatures.flatMap(({ panels = [] }) => panels).sort((a, b) => (a.order ?? 0) - (b.order ?? 0)),
+  usage: pageFeatures.find(({ usage }) => usage)?.usage,
+}
 
 /** Milliseconds until the next attempt to load the other screens. */
 const retryMs = 1_000
 
 /** Loads the other screens now, because the node can stop before the user opens one. Repeats a failed request. */
 export async function loadScreens(): Promise<void> {
+  const { screens, flagTabs, panels } = features
+  const all = [...screens, ...screens.flatMap(({ item }) => item ?? []), ...flagTabs, ...panels]
   try {
-    const ofFeatures = Promise.all(featureScreens.map(async ({ path, load }) => [path, await load()] as const))
+    const ofFeatures = Promise.all(all.map(async (lazy) => [lazy, await lazy.load()] as const))
     const [ofCore, entries] = await Promise.all([import('../screens/other-screens.ts'), ofFeatures])
-    loaded.value = { ...ofCore, ...Object.fromEntries(entries) }
+    batch(() => {
+      coreScreens.value = ofCore
+      loadedComponents.value = new Map<object, unknown>(entries)
+    })
   } catch {
     setTimeout(loadScreens, retryMs)
   }
 }
 
 /** Returns a component that shows gray rows, or `until`, while it is loading. */
-export function later(name: keyof Screens | FeatureScreen, until: ComponentChildren = <Skeleton />): ComponentType {
+export function later(screen: keyof Screens | Lazy, until: ComponentChildren = <Skeleton />): ComponentType {
   return () => {
-    const Screen = loaded.value[typeof name === 'string' ? name : name.path]
+    const Screen: ComponentType | undefined =
+      typeof screen === 'string' ? coreScreens.value?.[screen] : componentOf(screen)
     return Screen ? <Screen /> : until
   }
 }

@@ -10,7 +10,7 @@ import { paths } from '../screens/paths.ts'
 import { environment } from '../state/scope.ts'
 import { useSegments } from '../state/use-answer.ts'
 import { texts } from '../texts.ts'
-import { featureScreens } from './later-screen.tsx'
+import { features } from './later-screen.tsx'
 import { flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
 
 export const isSearching = signal(false)
@@ -144,5 +144,5 @@ function screenHits(wanted: string): readonly Hit[] {
   const names = Object.keys(paths) as (keyof typeof paths)[]
   const iconOf = (name: keyof typeof paths): IconName => (name === 'flags' ? 'flag' : name === 'keys' ? 'key' : name)
   const ofCore = names.map((name) => ({ icon: iconOf(name), label: texts.screens[name], path: paths[name] }))
-  return [...ofCore, ...featureScreens].filter(({ label }) => label.toLowerCase().includes(wanted))
+  return [...ofCore, ...features.screens].filter(({ label }) => label.toLowerCase().includes(wanted))
 }

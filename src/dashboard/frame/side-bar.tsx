@@ -1,46 +1,36 @@
 import { useLocation } from 'preact-iso/router'
-import type { Role } from '../../base/roles.ts'
 import { Dialog } from '../components/dialog.tsx'
-import { Icon, type IconName } from '../components/icon.tsx'
+import { Icon } from '../components/icon.tsx'
+import type { FeatureScreen } from '../page-feature.ts'
 import { paths } from '../screens/paths.ts'
-import { hasApprovals, proposals } from '../state/approvals.ts'
 import { isLoaded } from '../state/flags.ts'
 import { flags, may } from '../state/scope.ts'
 import { arrivalText } from '../state/travel.ts'
 import { lastWrite } from '../state/writes.ts'
 import { texts } from '../texts.ts'
 import { AccountDetails, isMenuOpen, NamespaceChoice, ThemeButton } from './header.tsx'
-import { featureScreens } from './later-screen.tsx'
+import { features } from './later-screen.tsx'
 
-type PlaceName = keyof typeof paths
+type Group = keyof typeof texts.groups
 
-interface Place {
-  readonly name: PlaceName
-  readonly icon: IconName
-  /** The minimum role. Keys with a lower role do not see the entry. */
-  readonly role?: Role
-  /** True for screens that are empty without flags. The search always has them. */
-  readonly needsFlags?: boolean
-  /** True for the screen that is empty while no environment requires approval. */
-  readonly needsApprovals?: boolean
+/** The entry of a screen of the core. */
+interface Place extends Pick<FeatureScreen, 'icon' | 'role' | 'needsFlags'> {
+  readonly name: keyof typeof paths
 }
 
-const groups: Readonly<Record<keyof typeof texts.groups, readonly Place[]>> = {
+const groups: Readonly<Record<Group, readonly Place[]>> = {
   release: [
     { name: 'flags', icon: 'flag' },
     { name: 'rollouts', icon: 'rollouts', needsFlags: true },
     { name: 'user', icon: 'user', needsFlags: true },
-    { name: 'proposals', icon: 'proposals', needsApprovals: true },
     { name: 'now', icon: 'now' },
   ],
   organize: [
     { name: 'segments', icon: 'segments' },
     { name: 'environments', icon: 'environments' },
-    { name: 'stale', icon: 'stale', needsFlags: true },
   ],
   administration: [
     { name: 'keys', icon: 'key', role: 'admin' },
-    { name: 'people', icon: 'people', role: 'admin' },
     { name: 'import', icon: 'import', role: 'write' },
     { name: 'audit', icon: 'audit' },
     { name: 'mesh', icon: 'mesh' },
@@ -64,7 +54,7 @@ export function SideBar() {
       >
         <Icon name="more" />
         <span class="lbl">{texts.header.more}</span>
-        <OpenProposals />
+        <Pending count={features.screens.reduce((sum, screen) => sum + (screen.pendingCount?.() ?? 0), 0)} />
       </button>
       {lastWrite.value && (
         <p class="foot">
@@ -78,30 +68,35 @@ export function SideBar() {
 /** Returns the name of the current screen, or its path for a screen of a feature. */
 function useHere(): string {
   const { path } = useLocation()
-  const places = [...Object.entries(paths), ...featureScreens.map((screen) => [screen.path, screen.path] as const)]
+  const places = [...Object.entries(paths), ...features.screens.map((screen) => [screen.path, screen.path] as const)]
   return places.find(([, start]) => path === start || path.startsWith(`${start}/`))?.[0] ?? 'flags'
 }
 
-type Entry = Omit<Place, 'name'> & { readonly name: string; readonly path: string; readonly label: string }
+type Entry = Omit<FeatureScreen, 'group' | 'load'> & { readonly name: string }
 
-/** Returns the entry of a screen, after those of the features that precede it. */
-function entriesOf(place: Place): readonly Entry[] {
-  const ofFeatures = featureScreens.filter(({ before }) => before === place.name)
-  const own = { ...place, path: paths[place.name], label: texts.screens[place.name] }
-  return [...ofFeatures.map((screen) => ({ ...screen, name: screen.path })), own]
+/** Returns the entries of the core and of the features in a group. */
+function entriesOf(group: Group): readonly Entry[] {
+  const ofFeatures = (next?: Place['name']) =>
+    features.screens
+      .filter((screen) => screen.group === group && screen.before === next)
+      .map((screen) => ({ ...screen, name: screen.path }))
+  const entries = groups[group].flatMap((place) => [
+    ...ofFeatures(place.name),
+    { ...place, path: paths[place.name], label: texts.screens[place.name] },
+  ])
+  return [...entries, ...ofFeatures()]
 }
 
 function Places({ here }: { readonly here: string }) {
   const isEmpty = isLoaded.value && flags.value.size === 0
-  const isShown = ({ name, role, needsFlags, needsApprovals }: Entry) =>
-    name === here || ((!role || may(role)) && !(needsFlags && isEmpty) && !(needsApprovals && !hasApprovals.value))
-  return (Object.keys(groups) as (keyof typeof groups)[]).map((group) => (
+  const isListed = ({ name, role, needsFlags, isShown }: Entry) =>
+    name === here || ((!role || may(role)) && !(needsFlags && isEmpty) && (isShown?.() ?? true))
+  return (Object.keys(groups) as Group[]).map((group) => (
     <>
       <p class="group">{texts.groups[group]}</p>
-      {groups[group]
-        .flatMap(entriesOf)
-        .filter(isShown)
-        .map(({ name, icon, path, label }) => (
+      {entriesOf(group)
+        .filter(isListed)
+        .map(({ name, icon, path, label, pendingCount }) => (
           <a
             key={name}
             href={path}
@@ -111,16 +106,15 @@ function Places({ here }: { readonly here: string }) {
             <Icon name={icon} />
             <span class="lbl">{label}</span>
             {name === 'flags' && <i>{flags.value.size.toLocaleString('en')}</i>}
-            {name === 'proposals' && <OpenProposals />}
+            <Pending count={pendingCount?.() ?? 0} />
           </a>
         ))}
     </>
   ))
 }
 
-/** Shows the number of changes that still need an approval. */
-function OpenProposals() {
-  const count = proposals.value?.filter(({ state }) => state === 'open').length ?? 0
+/** Shows the number of items that wait for the user, such as open proposals. */
+function Pending({ count }: { readonly count: number }) {
   return count > 0 && <i class="warn">{count}</i>
 }
 

@@ -1,9 +1,5 @@
 /** The screens that the page loads after the list of flags. */
 
-export { ProposalScreen } from '../../features/approvals/page/proposal.tsx'
-export { ProposalsScreen } from '../../features/approvals/page/proposals.tsx'
-export { PeopleScreen } from '../../features/sign-in/page/people.tsx'
-export { StaleScreen } from '../../features/usage/page/stale.tsx'
 export { AuditScreen } from './audit.tsx'
 export { ConflictsScreen } from './conflicts.tsx'
 export { EnvironmentsScreen } from './environments/environments.tsx'

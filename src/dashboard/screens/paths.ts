@@ -9,12 +9,9 @@ export const paths = {
   mesh: `${root}/ui/mesh`,
   environments: `${root}/ui/environments`,
   segments: `${root}/ui/segments`,
-  stale: `${root}/ui/stale`,
   conflicts: `${root}/ui/conflicts`,
-  proposals: `${root}/ui/proposals`,
   audit: `${root}/ui/audit`,
   keys: `${root}/ui/keys`,
-  people: `${root}/ui/people`,
   import: `${root}/ui/import`,
 } as const
 
@@ -32,8 +29,11 @@ export function segmentPath(key: string): string {
   return `${paths.segments}/${encodeURIComponent(key)}`
 }
 
+/** The core links to proposals from the audit log and after a write. */
+export const proposalsPath = `${root}/ui/proposals`
+
 export function proposalPath(id: string): string {
-  return `${paths.proposals}/${encodeURIComponent(id)}`
+  return `${proposalsPath}/${encodeURIComponent(id)}`
 }
 
 /** Returns the path of the screen with all flags of a user. */

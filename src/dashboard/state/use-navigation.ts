@@ -1,5 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
+import { type Features, useFeatures } from '../page-feature.ts'
 import { root } from '../root.ts'
 import { texts } from '../texts.ts'
 import { environment } from './scope.ts'
@@ -18,13 +19,14 @@ globalThis.addEventListener?.('popstate', () => {
  * screen readers announce it. The Back button returns to the previous position and to the link that was used there.
  */
 export function useNavigation(): void {
+  const features = useFeatures()
   const { path } = useLocation()
   const screen = screenOf(path)
   const shown = useRef<string | undefined>(undefined)
   const main = document.getElementById('content')
   // The page still shows the previous screen.
   if (main && shown.current !== undefined && shown.current !== screen) positions.set(shown.current, main.scrollTop)
-  document.title = titleOf(path, environment.value)
+  document.title = titleOf(path, environment.value, features)
   useEffect(() => {
     const left = shown.current
     shown.current = screen
@@ -65,10 +67,11 @@ function screenOf(path: string): string {
 }
 
 /** Returns the title of the browser tab, with the most specific part first: `new-checkout · production · Flags`. */
-function titleOf(path: string, environment: string): string {
+function titleOf(path: string, environment: string, features: Features): string {
   const [screen = 'flags', key, tab = ''] = partsOf(path)
   const { screens, flag, title } = texts
-  const label = screen === 'flags' ? undefined : screens[screen as keyof typeof screens]
-  const tabLabel = flag.tabs[tab as keyof typeof flag.tabs]
+  const ofFeature = features.screens.find((one) => one.path === `${root}/ui/${screen}`)
+  const label = screen === 'flags' ? undefined : (ofFeature?.label ?? screens[screen as keyof typeof screens])
+  const tabLabel = features.flagTabs.find(({ name }) => name === tab)?.label ?? flag.tabs[tab as keyof typeof flag.tabs]
   return [key, tabLabel, label, key && environment, title].filter(Boolean).join(' · ')
 }

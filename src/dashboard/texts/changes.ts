@@ -1,4 +1,4 @@
-import { counted } from './words.ts'
+import { counted, listed } from './words.ts'
 
 /** Recent changes, the audit log, conflicts and undo. */
 export const changesTexts = {
@@ -67,5 +67,26 @@ export const changesTexts = {
     emptyHeading: 'No conflicts',
     emptyText:
       'If users change the same setting on two disconnected nodes, the later change wins. This list shows the other one.',
+  },
+
+  /** Writes that require approval, and their entries in the audit log. */
+  proposals: {
+    text: 'Users of the protected environment get it after its approval.',
+    required: (count: number) => `Changes require ${counted(count, 'approval')}`,
+    get: (share: string, variation: string, environment: string) =>
+      `${share} of users in ${environment} get ${variation}`,
+    turnsOff: (environment: string) => `the flag turns off in ${environment}`,
+    propose: 'Propose change',
+    proposed: 'Change proposed',
+    proposeUndo: 'Propose undo',
+    review: 'Review',
+    fromProposal: 'from a proposal',
+    approvedBy: (names: readonly string[]) => `approved by ${listed(names)}`,
+    because: {
+      emergency: 'emergency, not approved',
+      reviewed: 'reviewed elsewhere',
+      automatic: 'automatic',
+      unprotected: 'not approved, no longer protected',
+    },
   },
 } as const

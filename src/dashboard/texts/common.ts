@@ -43,12 +43,9 @@ export const commonTexts = {
     mesh: 'Mesh',
     environments: 'Environments',
     segments: 'Segments',
-    stale: 'Stale flags',
     conflicts: 'Conflicts',
-    proposals: 'Proposals',
     audit: 'Audit log',
     keys: 'API keys',
-    people: 'People',
     import: 'Import',
   },
 

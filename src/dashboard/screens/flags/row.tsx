@@ -6,9 +6,9 @@ import { DaySpark } from '../../components/spark.tsx'
 import { Ago } from '../../components/time.tsx'
 import { Switch } from '../../flags/switch.tsx'
 import { Division } from '../../flags/variation.tsx'
+import type { Day, Staleness } from '../../page-feature.ts'
 import { environment, isProduction, may } from '../../state/scope.ts'
 import { rolledOut, servedIn } from '../../state/served.ts'
-import type { Day, StaleFlag } from '../../state/use-answer.ts'
 import { texts } from '../../texts.ts'
 import { flagPath } from '../paths.ts'
 import { Lifecycle } from './lifecycle.tsx'
@@ -20,7 +20,7 @@ interface RowProps {
   readonly index: number
   readonly day: Day | undefined
   /** Set if the flag is a candidate for removal. */
-  readonly stale: StaleFlag | undefined
+  readonly stale: Staleness | undefined
   readonly selection: Selection
 }
 

@@ -1,13 +1,12 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { Experiment } from '../../../features/experiments/page/experiment.tsx'
-import { Usage } from '../../../features/usage/page/usage.tsx'
 import type { Flag } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
 import { KillSwitch, switchingOff } from '../../flags/switch.tsx'
 import { Division } from '../../flags/variation.tsx'
+import { Panels } from '../../frame/panels.tsx'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, flags, may } from '../../state/scope.ts'
 import { rolledOut } from '../../state/served.ts'
@@ -78,8 +77,7 @@ function Watched({ flag, running: { rollout } }: { readonly flag: Flag; readonly
             />
           </div>
         )}
-        <Experiment flag={flag} isPart />
-        <Usage flag={flag} />
+        <Panels place="rollout" flag={flag} />
       </div>
       <RecentChanges flag={flag} />
     </div>

@@ -9,8 +9,8 @@ import { useAnswer, useAudit } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { Opinion } from './decision.tsx'
 import { StateBadge } from './state-badge.tsx'
+import { proposalTexts as t } from './texts.ts'
 
-const t = texts.proposals
 /** Milliseconds around a decision that contain its changes. */
 const aroundMs = 2_000
 

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
-import type { Flag } from '../../../dashboard/api/types.ts'
+import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
@@ -9,12 +9,9 @@ import { Ago } from '../../../dashboard/components/time.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
 import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
-import { texts } from '../../../dashboard/texts.ts'
 import { clashes, merged } from '../../../evaluation/model/edits/merge-edits.ts'
 import { missingApprovals } from './proposed-change.tsx'
-import type { Proposal } from './types.ts'
-
-const t = texts.proposals
+import { proposalTexts as t } from './texts.ts'
 
 interface DecisionProps {
   readonly proposal: Proposal

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
-import type { Flag } from '../../../dashboard/api/types.ts'
+import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { environmentsAffected } from '../../../dashboard/changes/affected.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
 import { addedStepsMs, servedWords } from '../../../dashboard/changes/served-words.ts'
@@ -11,7 +11,7 @@ import { Ago } from '../../../dashboard/components/time.tsx'
 import { Audience, StillUsed } from '../../../dashboard/flags/audience.tsx'
 import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
 import { PlannedChange, type Planned as PlannedOne } from '../../../dashboard/flags/planned-change.tsx'
-import { paths } from '../../../dashboard/screens/paths.ts'
+import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { usersOf } from '../../../dashboard/state/segment-users.ts'
@@ -25,9 +25,7 @@ import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
 import { titleOf } from './proposals.tsx'
 import { StateBadge } from './state-badge.tsx'
-import type { Proposal } from './types.ts'
-
-const t = texts.proposals
+import { proposalTexts as t } from './texts.ts'
 
 /** Shows a proposed change, its effect and the opinions about it. A closed one is in the audit log. */
 export function ProposalScreen() {
@@ -41,7 +39,7 @@ export function ProposalScreen() {
     try {
       if (action === '') {
         await ask(path, { method: 'DELETE', warnings: 'toast' })
-        return moveOn(paths.proposals)
+        return moveOn(proposalsPath)
       }
       const reviewed = proposal?.warnings
       const { body } = await ask<Proposal>(`${path}/${action}`, {
@@ -60,7 +58,7 @@ export function ProposalScreen() {
     <section class="screen" aria-labelledby="heading">
       <div class="head">
         <h1 id="heading" dir="auto">
-          {proposal ? titleOf(proposal) : texts.screens.proposals}
+          {proposal ? titleOf(proposal) : t.title}
         </h1>
         {proposal && <Summary proposal={proposal} />}
       </div>

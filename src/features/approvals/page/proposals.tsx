@@ -1,17 +1,16 @@
+import type { Proposal } from '../../../dashboard/api/types.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Card, Screen } from '../../../dashboard/components/layout.tsx'
 import { Empty, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Moment } from '../../../dashboard/flags/entry.tsx'
 import { paths, proposalPath } from '../../../dashboard/screens/paths.ts'
-import { proposals } from '../../../dashboard/state/approvals.ts'
 import { self } from '../../../dashboard/state/scope.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { ProposedChange } from './proposed-change.tsx'
+import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
-import type { Proposal } from './types.ts'
-
-const t = texts.proposals
+import { proposalTexts as t } from './texts.ts'
 
 /** Lists the changes that wait for approval, first those that the user can decide. */
 export function ProposalsScreen() {
@@ -25,7 +24,7 @@ export function ProposalsScreen() {
         : 'others'
   const groups = Object.groupBy(all ?? [], groupOf)
   return (
-    <Screen heading={texts.screens.proposals}>
+    <Screen heading={t.title}>
       {!all && <Skeleton />}
       {all?.length === 0 && (
         <Empty icon="proposals" heading={t.emptyHeading} text={t.emptyText}>

@@ -1,14 +1,14 @@
+import type { Proposal } from '../../../dashboard/api/types.ts'
 import { differences, inWords } from '../../../dashboard/changes/lines.ts'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { proposalPath } from '../../../dashboard/screens/paths.ts'
-import { proposals } from '../../../dashboard/state/approvals.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
-import type { Proposal } from './types.ts'
-
-const t = texts.proposals
+import { proposalTexts as t } from './texts.ts'
 
 /** Summarizes the first change of a proposal: `Everyone else: 50% → 75% on`. */
 export function ProposedChange({ proposal: { id, environments } }: { readonly proposal: Proposal }) {
@@ -34,9 +34,9 @@ export function missingApprovals({ required, opinions }: Proposal): number {
 }
 
 /** Shows the open proposals of a flag. */
-export function ProposalsOf({ flagKey }: { readonly flagKey: string }) {
+export function ProposalsOf({ flag }: FlagProps) {
   const found = proposals.value?.filter(({ changes }) =>
-    changes.some((one) => one.kind === 'flag' && one.key === flagKey),
+    changes.some((one) => one.kind === 'flag' && one.key === flag.key),
   )
   return (
     <>

@@ -9,19 +9,15 @@ import { environments, may, namespace } from '../../../dashboard/state/scope.ts'
 import { provider, readProvider } from '../../../dashboard/state/session.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
-import { texts } from '../../../dashboard/texts.ts'
+import type { ProtectionList } from '../schemas.ts'
+import { protectionTexts as t } from './texts.ts'
 
-const t = texts.protection
 const choices = [0, 1, 2, 3]
-
-interface Protections {
-  readonly protections: readonly { readonly environment: string; readonly approvals: number }[]
-}
 
 /** Sets how many people must approve a change of an environment. Hidden on nodes without sign-in. */
 export function Protection() {
   const query = { namespace: namespace.value }
-  const { body, problem, again } = useAnswer<Protections>('/protections', query)
+  const { body, problem, again } = useAnswer<ProtectionList>('/protections', query)
   useEffect(() => void readProvider(), [])
   const required = new Map(body?.protections.map(({ environment, approvals }) => [environment, approvals]))
   if (required.size === 0 && !provider.value?.issuer) return null

@@ -1,4 +1,4 @@
-import { texts } from '../../../dashboard/texts.ts'
+import { proposalTexts } from './texts.ts'
 
 const looks = {
   open: 'badge accent',
@@ -11,5 +11,5 @@ const looks = {
 }
 
 export function StateBadge({ state }: { readonly state: keyof typeof looks }) {
-  return <span class={looks[state]}>{texts.proposals.states[state]}</span>
+  return <span class={looks[state]}>{proposalTexts.states[state]}</span>
 }

@@ -7,7 +7,7 @@ import { Suggestions } from '../../../dashboard/components/suggestions.tsx'
 import { root } from '../../../dashboard/root.ts'
 import { argument, single } from '../../../dashboard/screens/flag/snippets/snippet.ts'
 import { environment, flags, namespace, self } from '../../../dashboard/state/scope.ts'
-import { texts } from '../../../dashboard/texts.ts'
+import { experimentTexts } from './texts.ts'
 
 /** Shows the code that reports an event of a user. */
 export function EventCode({ event }: { readonly event: string }) {
@@ -17,7 +17,7 @@ export function EventCode({ event }: { readonly event: string }) {
   const key = self.value?.keyed ? "-H 'x-api-key: …' " : ''
   const body = JSON.stringify({ events: [{ event, context: { targetingKey: 'user-7' } }] })
   return (
-    <Card heading={texts.experiment.sendHeading}>
+    <Card heading={experimentTexts.sendHeading}>
       <div class="body stack">
         <CodeBlock code={`flags.track(${single(event)}, { targetingKey: 'user-7' })`} />
         <CodeBlock
@@ -37,11 +37,11 @@ interface EventFieldProps {
 export function EventField({ value, onChange }: EventFieldProps) {
   return (
     <TextField
-      label={texts.experiment.event}
+      label={experimentTexts.event}
       look="grow"
       required
       list="events"
-      placeholder={texts.experiment.exampleEvent}
+      placeholder={experimentTexts.exampleEvent}
       value={value}
       onText={onChange}
     >

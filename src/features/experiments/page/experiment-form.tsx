@@ -17,8 +17,8 @@ import { defaultControl } from '../../../evaluation/model/edits/default-control.
 import { clashes, merged, withPart } from '../../../evaluation/model/edits/merge-edits.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { EventCode, EventField } from './events.tsx'
+import { experimentTexts as t } from './texts.ts'
 
-const t = texts.experiment
 type Metric = Experiment['events'][number]
 
 const newMetric: Metric = { name: '', kind: 'conversion', better: 'up' }

@@ -23,8 +23,8 @@ import {
   winnerOf,
 } from './outcome-words.ts'
 import { ServeWinner } from './serve-winner.tsx'
+import { experimentTexts as t } from './texts.ts'
 
-const t = texts.experiment
 const minuteMs = 60_000
 const weekMs = 604_800_000
 
@@ -177,3 +177,8 @@ function Outcomes({ flag, event, control }: OutcomesProps) {
 
 /** Colors of a certain regression, of no evidence, and of a certain improvement. */
 const colors = { [-1]: 'bad-t', 0: 'quiet', 1: 'ok-t' } as const
+
+/** Shows the results and the guards on the screen of a rollout, without the form. */
+export function RolloutResults({ flag }: { readonly flag: Flag }) {
+  return <Experiment flag={flag} isPart />
+}

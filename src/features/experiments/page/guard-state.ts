@@ -1,8 +1,6 @@
 import { count } from '../../../dashboard/components/format.ts'
-import { texts } from '../../../dashboard/texts.ts'
 import type { GuardsAnswer } from '../schemas.ts'
-
-const t = texts.guards
+import { guardTexts as t } from './texts.ts'
 
 /** The evidence that a variation is worse than the control of a guard. */
 export type Evidence = GuardsAnswer['guards'][number]

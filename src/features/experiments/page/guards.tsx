@@ -12,14 +12,12 @@ import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { texts } from '../../../dashboard/texts.ts'
 import { defaultControl } from '../../../evaluation/model/edits/default-control.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { GuardsAnswer } from '../schemas.ts'
 import { EventField } from './events.tsx'
 import { type Evidence, guardState } from './guard-state.ts'
-
-const t = texts.guards
+import { experimentTexts, guardTexts as t } from './texts.ts'
 
 interface GuardDialogProps {
   readonly flag: Flag
@@ -47,7 +45,7 @@ function GuardDialog({ flag, onClose, onAdd }: GuardDialogProps) {
       <EventField value={event} onChange={setEvent} />
       <Choice label={t.when} value={better} options={t.frequency} onChange={setBetter} />
       <Choice
-        label={texts.experiment.control}
+        label={experimentTexts.control}
         value={against}
         options={Object.fromEntries(names.map((name) => [name, name]))}
         onChange={setAgainst}

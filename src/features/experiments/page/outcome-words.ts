@@ -1,6 +1,4 @@
-import { texts } from '../../../dashboard/texts.ts'
-
-const t = texts.experiment
+import { experimentTexts as t } from './texts.ts'
 
 export interface Interval {
   readonly low: number

@@ -9,10 +9,8 @@ import { environment, isProduction } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { texts } from '../../../dashboard/texts.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
-
-const t = texts.experiment
+import { experimentTexts as t } from './texts.ts'
 
 /** Serves the better variation to everyone, and ends the experiment if the user wants it. */
 export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly variation: string }) {

@@ -13,8 +13,8 @@ import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { peopleTexts as t } from './texts.ts'
 
-const t = texts.people
 /** People rarely need `evaluate`, so the form offers it last. */
 const offeredRoles: readonly Role[] = [...roles.filter((role) => role !== 'evaluate'), 'evaluate']
 
@@ -82,7 +82,7 @@ interface Grant {
 export function PeopleScreen() {
   return (
     <ListScreen<Grant>
-      heading={texts.screens.people}
+      heading={t.title}
       create={t.create}
       path="/grants"
       name="grants"
@@ -158,7 +158,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
       {problem && <Fault problem={problem} />}
       {body && (
         <ItemTable
-          heading={texts.screens.people}
+          heading={t.title}
           empty={t.noPeople}
           items={body.people}
           columns={{

@@ -13,11 +13,12 @@ import { useGrowing } from '../../../dashboard/components/use-growing.ts'
 import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { may } from '../../../dashboard/state/scope.ts'
-import { type StaleFlag, useStale } from '../../../dashboard/state/use-answer.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import type { StaleFlag } from '../schemas.ts'
+import { staleTexts as t } from './texts.ts'
+import { useStale } from './use-usage.ts'
 
-const t = texts.stale
 const spans: readonly number[] = [7, 30, 90]
 const filter = { text: signal(''), owner: signal('') }
 
@@ -27,7 +28,7 @@ export function StaleScreen() {
   const { body, problem } = useStale(days)
   return (
     <Screen
-      heading={texts.screens.stale}
+      heading={t.title}
       head={
         <>
           <span class="quiet">{body && t.count(body.flags.length)}</span>

@@ -4,10 +4,10 @@ import { clockTime, count, dayOf } from '../../../dashboard/components/format.ts
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { lookOf } from '../../../dashboard/state/served.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { usageTexts as t } from './texts.ts'
 import type { Bar } from './usage-bars.ts'
 import { UsageChanges } from './usage-changes.tsx'
 
-const t = texts.usage
 const height = 180
 
 interface ChartProps {

@@ -12,10 +12,10 @@ import { environment, namespace } from '../../../dashboard/state/scope.ts'
 import { lookOf } from '../../../dashboard/state/served.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { usageTexts as t } from './texts.ts'
 import { type Bar, barsOf, boundariesOf, type Counted } from './usage-bars.ts'
 import { UsageChart } from './usage-chart.tsx'
 
-const t = texts.usage
 const spans: readonly number[] = [24, 7 * 24, 30 * 24]
 const minuteMs = 60_000
 

@@ -1,15 +1,14 @@
 import type { ComponentChildren } from 'preact'
-import { pathOf } from '../../../api/client.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { now } from '../../../components/format.ts'
 import { Card } from '../../../components/layout.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
+import { useFeatures } from '../../../page-feature.ts'
 import { askedUsers } from '../../../state/asked-user.ts'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, flags, may } from '../../../state/scope.ts'
 import { stored } from '../../../state/stored.ts'
-import { useAnswer } from '../../../state/use-answer.ts'
 import { texts } from '../../../texts.ts'
 import { flagPath } from '../../paths.ts'
 import { firstException } from './exceptions.tsx'
@@ -75,12 +74,9 @@ function Step({ heading, text, children }: StepProps) {
 
 /** Reports the first evaluation without a reload. */
 function Connection({ flag }: { readonly flag: Flag }) {
-  const query = { namespace: flag.namespace, environment: environment.value }
-  const { body, problem } = useAnswer<{ readonly evaluations: number; readonly clients: readonly string[] }>(
-    `${pathOf('flags', flag.key)}/usage`,
-    query,
-    now.value,
-  )
+  const counts = useFeatures().usage?.useFlagUsage(flag, { environment: environment.value }, now.value)
+  if (!counts) return null
+  const { body, problem } = counts
   if (problem) return <NotLoaded what="evaluations" problem={problem} />
   if (!body?.evaluations) return <span role="status">{t.waiting}</span>
   return (

@@ -1,12 +1,10 @@
 import { useState } from 'preact/hooks'
-import { ask, type RefusedWrite, refusedWrite } from '../api/client.ts'
-import { ReasonDialog } from '../components/reason-dialog.tsx'
-import { may } from '../state/scope.ts'
-import { show, showProblem } from '../state/toast.ts'
-import { showProposed } from '../state/writes.ts'
-import { texts } from '../texts.ts'
-
-const t = texts.proposals
+import { ask, type RefusedWrite, refusedWrite } from '../../../dashboard/api/client.ts'
+import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { may } from '../../../dashboard/state/scope.ts'
+import { show, showProblem } from '../../../dashboard/state/toast.ts'
+import { showProposed } from '../../../dashboard/state/writes.ts'
+import { proposalTexts as t } from './texts.ts'
 
 /** Offers to propose a write that requires approval. In an emergency, administrators can apply it. */
 export function ProposeDialog() {

@@ -1,0 +1,120 @@
+import { type ComponentType, createContext } from 'preact'
+import { useContext } from 'preact/hooks'
+import type { Role } from '../base/roles.ts'
+import type { Flag } from './api/types.ts'
+import type { IconName } from './components/icon.tsx'
+import type { paths } from './screens/paths.ts'
+import type { Asked } from './state/use-answer.ts'
+import type { texts } from './texts.ts'
+
+/**
+ * What a feature adds to the page. The first script contains this object and its static imports, so components come
+ * from `load`.
+ */
+export interface PageFeature {
+  readonly screens?: readonly FeatureScreen[]
+  readonly flagTabs?: readonly FlagTab[]
+  readonly panels?: readonly FeaturePanel[]
+  readonly usage?: UsageSource
+}
+
+export interface Lazy<Props = object> {
+  /** Runs after the list of flags is visible. */
+  load(): Promise<ComponentType<Props>>
+}
+
+/** A screen, with its entry in the side bar and in the search. */
+export interface FeatureScreen extends Lazy {
+  readonly path: string
+  /** The screen of one item, at `PATH/:id`. */
+  readonly item?: Lazy
+  readonly label: string
+  readonly icon: IconName
+  readonly group: keyof typeof texts.groups
+  /** The screen of the core whose entry follows. By default, the entry is the last of its group. */
+  readonly before?: keyof typeof paths
+  /** The minimum role. Keys with a lower role do not see the entry. */
+  readonly role?: Role
+  /** True for screens that are empty without flags. The search always has them. */
+  readonly needsFlags?: boolean
+  /** Returns false to hide the entry in the side bar. Can read signals. */
+  isShown?(): boolean
+  /** Returns the number of items that wait for the user. Can read signals. */
+  pendingCount?(): number
+}
+
+export interface FlagProps {
+  readonly flag: Flag
+}
+
+/** A tab of a flag. The tabs of features lie between History and JSON, in the order of the list. */
+export interface FlagTab extends Lazy<FlagProps> {
+  /** The last part of its URL. */
+  readonly name: string
+  readonly label: string
+}
+
+/** The places for panels, with the properties that their components receive. */
+export interface PanelProps {
+  /** Above the tabs of a flag. */
+  readonly 'flag header': FlagProps
+  /** Below the schedule of a running rollout. */
+  readonly rollout: FlagProps
+  /** Above the comparison of environments. */
+  readonly environments: object
+  /** On every screen, for dialogs. */
+  readonly overlay: object
+}
+
+/** A part of a screen of the core. */
+export type FeaturePanel = {
+  [Place in keyof PanelProps]: Lazy<PanelProps[Place]> & {
+    readonly place: Place
+    /** Panels with a lower number come first. The default is 0. */
+    readonly order?: number
+  }
+}[keyof PanelProps]
+
+/** Evaluations per hour, by flag key. */
+export type Day = ReadonlyMap<string, readonly number[]>
+
+/** The reasons why a flag can be removed. */
+export interface Staleness {
+  readonly reasons: readonly (keyof typeof texts.staleReasons)[]
+  /** The variation that all users received. */
+  readonly variation?: string | undefined
+}
+
+type Loaded<T> = Omit<Asked<T>, 'again'>
+
+/** Hooks for the counts of evaluations in the lists and confirmations of the core. Without them, the page shows none. */
+export interface UsageSource {
+  /** Returns the last day in an environment, or in all for ''. `partial` is true if some counts are missing. */
+  useDay(environment: string): Loaded<Day> & { readonly partial?: true | undefined }
+  /** Returns the evaluations of a flag. Loads them again when `version` changes. */
+  useFlagUsage(
+    flag: Flag,
+    query: { readonly environment: string; readonly from?: string },
+    version?: unknown,
+  ): Loaded<{ readonly evaluations: number; readonly clients: readonly string[] }>
+  /** Returns the stale flags of the namespace, by key. */
+  useStaleFlags(): Loaded<ReadonlyMap<string, Staleness>>
+  /** The path of the screen that lists the stale flags. */
+  readonly stalePath: string
+}
+
+/** What all features add to the page. */
+export interface Features {
+  readonly screens: readonly FeatureScreen[]
+  readonly flagTabs: readonly FlagTab[]
+  readonly panels: readonly FeaturePanel[]
+  /** Constant, so components can call its hooks conditionally. */
+  readonly usage?: UsageSource | undefined
+}
+
+/** Features import components of the core, so these receive the features from `App` instead of importing them. */
+export const FeaturesContext = createContext<Features>({ screens: [], flagTabs: [], panels: [] })
+
+export function useFeatures(): Features {
+  return useContext(FeaturesContext)
+}

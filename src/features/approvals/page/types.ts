@@ -1,1 +1,0 @@
-export type { Proposal } from '../../../dashboard/api/types.ts'

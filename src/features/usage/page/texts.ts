@@ -1,0 +1,36 @@
+import { counted } from '../../../dashboard/texts/words.ts'
+import { texts } from '../../../dashboard/texts.ts'
+
+/** The evaluations of one flag. */
+export const usageTexts = {
+  ...texts.usage,
+  span: (hours: number) => (hours === 24 ? '24 h' : `${hours / 24} days`),
+  last: 'last',
+  answers: 'Variations served',
+  askedBy: 'Clients',
+  byHour: 'Evaluations by hour',
+  byDay: 'Evaluations by day',
+  total: 'total',
+  emptyHeading: (environment: string) => `No evaluations in ${environment}`,
+  emptyText: 'Evaluations from SDKs and other nodes can take a minute or more to appear.',
+} as const
+
+/** The screen of stale flags. */
+export const staleTexts = {
+  title: 'Stale flags',
+  reasons: texts.staleReasons,
+  count: (count: number) => (count === 0 ? '' : `${counted(count, 'candidate')} for removal`),
+  filter: 'Filter by key',
+  shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${counted(of, 'candidate')}`,
+  days: (days: number) => `${days} days`,
+  why: 'Reason',
+  lastAsked: 'Last evaluated',
+  notSince: (time: string) => `Never (data since ${time})`,
+  blockedBy: 'Blocked by',
+  nothing: '–',
+  askedBy: (clients: string) => `used by ${clients}`,
+  young: 'Not enough data',
+  youngText: (days: number, ago: string) => `Data collection started ${ago}. Results appear after ${days} days.`,
+  emptyHeading: 'No stale flags',
+  emptyText: (days: number) => `All flags were evaluated in the last ${days} days and serve several variations.`,
+} as const
