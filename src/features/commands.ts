@@ -1,3 +1,4 @@
+import type { ImportSource } from '../cli/connection/foreign-server.ts'
 import type { AddCommands } from '../cli/connection/session.ts'
 import { addProposalCommands, addProtectCommand } from './approvals/cli.ts'
 import { addTypesCommand } from './codegen/cli/types.ts'
@@ -5,8 +6,10 @@ import { addExperimentCommands } from './experiments/cli.ts'
 import { addFloodCommand } from './flood/cli/flood.ts'
 import { addFreezeCommand } from './freezes/cli.ts'
 import { addKeyPatternCommand } from './key-patterns/cli.ts'
+import { launchDarklySource } from './launchdarkly/cli.ts'
 import { addMcpCommand } from './mcp/cli.ts'
 import { addPeopleCommands } from './sign-in/cli.ts'
+import { unleashSource } from './unleash/cli.ts'
 import { addStaleCommand } from './usage/cli/stale.ts'
 import { addUsageCommand } from './usage/cli/usage.ts'
 import { addWebhookCommands } from './webhooks/cli.ts'
@@ -26,3 +29,6 @@ export const featureCommands: readonly AddCommands[] = [
   addFloodCommand,
   addMcpCommand,
 ]
+
+/** The servers from which `import --from` reads, in the order of `--help`. */
+export const importSources: readonly ImportSource[] = [unleashSource, launchDarklySource]

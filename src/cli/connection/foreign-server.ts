@@ -1,9 +1,35 @@
+import type { Option } from 'commander'
+import type { DocumentFormat } from '../../base/document-formats.ts'
 import { CommandError } from '../command-error.ts'
+import type { Session } from './session.ts'
 
 /** A document in a format that `/import` accepts. */
 export interface Document {
   readonly content: string
   readonly contentType: string
+}
+
+/** A server of another vendor, from which `import --from` reads. `Options` are the values of its own options. */
+export interface ImportSource<Options extends object = object> {
+  /** The value of `--from` that selects it. The source without a name receives all other values, which are URLs. */
+  readonly name?: string
+  /** Its parts of the descriptions of `--from` and `--token`. */
+  readonly help: { readonly from: string; readonly token: string }
+  /** The environment variable that replaces `--token`. */
+  readonly tokenVariable: string
+  /** The format of its documents. By default, the node detects it. */
+  readonly format?: DocumentFormat
+  /** True if a dry run lists the invalid parts together with the others, even without `--skip-invalid`. */
+  readonly previewsInvalid?: boolean
+  /** Returns the options that it adds to `import`. */
+  options?(): readonly Option[]
+  /** Runs for imports from elsewhere. Throws UsageError if one of its options is set. */
+  rejectOptions?(options: Options): void
+  /** Throws UsageError or CommandError. */
+  fetch(
+    options: Options & { readonly from: string; readonly token: string | undefined },
+    session: Session,
+  ): Promise<Document>
 }
 
 /** Sends a request to another server. Throws CommandError without a response. Messages never contain the token. */

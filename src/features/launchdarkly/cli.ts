@@ -1,10 +1,47 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { Option } from 'commander'
 import { isObject } from '../../base/is-object.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { type Document, requestFrom } from '../../cli/connection/foreign-server.ts'
+import { type Document, type ImportSource, requestFrom } from '../../cli/connection/foreign-server.ts'
+import { UsageError } from '../../config/option-parser.ts'
+import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 
-export interface LaunchDarklyProject {
+interface ProjectOptions {
+  readonly project?: string
+  readonly default?: string
+  readonly apiUrl?: string
+}
+
+/** `import --from launchdarkly`. */
+export const launchDarklySource: ImportSource<ProjectOptions> = {
+  name: 'launchdarkly',
+  help: { from: 'launchdarkly', token: 'Of LaunchDarkly: an access token' },
+  tokenVariable: 'LAUNCHDARKLY_ACCESS_TOKEN',
+  format: 'launchdarkly',
+  previewsInvalid: true,
+  options: () => [
+    new Option('--project <key>', 'project of LaunchDarkly'),
+    new Option(
+      '--default <environment>',
+      'environment of LaunchDarkly whose settings become the default (default: the first)',
+    ),
+    new Option('--api-url <url>', 'address of the REST API of LaunchDarkly (default: https://app.launchdarkly.com)'),
+  ],
+  rejectOptions(options) {
+    if (options.project ?? options.apiUrl ?? options.default)
+      throw new UsageError('--project, --api-url and --default need --from launchdarkly.')
+  },
+  fetch({ token, project, apiUrl, default: defaultEnvironment }, { terminal }) {
+    if (!project) throw new UsageError('Name the project with --project.')
+    if (!token) throw new UsageError('Set --token or LAUNCHDARKLY_ACCESS_TOKEN to an access token of LaunchDarkly.')
+    return fetchProject(withoutUndefined({ token, project, apiUrl, defaultEnvironment }), (seconds) =>
+      terminal.err(`LaunchDarkly limits the requests. Continuing in ${seconds} s.\n`),
+    )
+  },
+}
+
+interface LaunchDarklyProject {
   readonly token: string
   readonly project: string
   /** The address of the REST API. */
@@ -31,7 +68,7 @@ const waitSecondsMax = 60
  * endpoint for server SDKs. The document contains no keys. `onWait` receives the seconds until the next try. Throws
  * CommandError.
  */
-export async function fetchProject(source: LaunchDarklyProject, onWait: (seconds: number) => void): Promise<Document> {
+async function fetchProject(source: LaunchDarklyProject, onWait: (seconds: number) => void): Promise<Document> {
   const api = new LaunchDarklyApi((source.apiUrl ?? apiAddress).replace(/\/$/, ''), source.token, onWait)
   const project = encodeURIComponent(source.project)
   const found = await api.list(`/api/v2/projects/${project}/environments?limit=${pageSize}`)

@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { type Document, requestFrom } from '../../cli/connection/foreign-server.ts'
+import { type Document, type ImportSource, requestFrom } from '../../cli/connection/foreign-server.ts'
 
 type Row = Readonly<Record<string, unknown>>
 type Tables = Readonly<Record<string, readonly Row[]>>
@@ -8,11 +8,21 @@ type Tables = Readonly<Record<string, readonly Row[]>>
 /** The tables of an Unleash export that the import uses. */
 const tableNames = ['features', 'featureStrategies', 'featureEnvironments', 'featureTags', 'dependencies'] as const
 
+/** `import --from URL`. */
+export const unleashSource: ImportSource = {
+  help: {
+    from: 'the URL of an Unleash or Unleash Edge server',
+    token: 'of Unleash: a client token for one environment, or an admin token for all',
+  },
+  tokenVariable: 'UNLEASH_TOKEN',
+  fetch: ({ from, token = '' }, { warn }) => fetchFeatures(from, token, warn),
+}
+
 /**
  * Fetches the features of a running Unleash or Unleash Edge: one environment with a client token, all with an admin
  * token. Warns if the server is a node of Flags. Throws CommandError.
  */
-export async function fetchFeatures(from: string, token: string, warn: (message: string) => void): Promise<Document> {
+async function fetchFeatures(from: string, token: string, warn: (message: string) => void): Promise<Document> {
   const server = new UnleashServer(from.replace(/\/(api\/?)?$/, ''), token)
   // Its answers in the format of Unleash lack the types of flags, and some flags.
   if (await server.isNode())

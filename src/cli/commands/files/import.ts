@@ -3,13 +3,10 @@ import { documentFormats } from '../../../base/document-formats.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
-import { fetchProject } from '../../../features/launchdarkly/cli.ts'
-import { fetchFeatures } from '../../../features/unleash/cli.ts'
 import { findCut } from '../../../formats/export-marks.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
-import type { Document } from '../../connection/foreign-server.ts'
+import type { Document, ImportSource } from '../../connection/foreign-server.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
@@ -22,9 +19,6 @@ import { type Imported, planParts, writeParts } from './several-imports.ts'
 interface ImportOptions {
   readonly from?: string
   readonly token?: string
-  readonly project?: string
-  readonly apiUrl?: string
-  readonly default?: string
   readonly mode?: 'merge' | 'replace'
   readonly format?: string
   readonly dryRun?: boolean
@@ -33,33 +27,40 @@ interface ImportOptions {
   readonly reason?: string
 }
 
-/** Throws UsageError unless exactly one source is given: a file or a server. */
-async function documentOf(
+/** Returns the server to read from, or undefined for a file. Throws UsageError unless exactly one of them is given. */
+function sourceOf(
   file: string | undefined,
   options: ImportOptions,
-  env: NodeJS.ProcessEnv,
-  { terminal, warn }: Session,
-): Promise<Document> {
-  const { from, token, project, apiUrl, default: defaultEnvironment } = options
+  sources: readonly ImportSource[],
+): ImportSource | undefined {
+  const { from } = options
   if ((file === undefined) === (from === undefined))
     throw new UsageError('Name a file to import, or a server with --from.')
-  if (from !== 'launchdarkly') {
-    if (project ?? apiUrl ?? defaultEnvironment)
-      throw new UsageError('--project, --api-url and --default need --from launchdarkly.')
-    if (file !== undefined) return readDocument(file)
-    return fetchFeatures(from as string, token ?? env.UNLEASH_TOKEN ?? '', warn)
-  }
-  const accessToken = token ?? env.LAUNCHDARKLY_ACCESS_TOKEN
-  if (!project) throw new UsageError('Name the project with --project.')
-  if (!accessToken) throw new UsageError('Set --token or LAUNCHDARKLY_ACCESS_TOKEN to an access token of LaunchDarkly.')
-  const source = withoutUndefined({ token: accessToken, project, apiUrl, defaultEnvironment })
-  return fetchProject(source, (seconds) =>
-    terminal.err(`LaunchDarkly limits the requests. Continuing in ${seconds} s.\n`),
-  )
+  const named = (name: string | undefined) => sources.find((source) => source.name === name)
+  const chosen = from === undefined ? undefined : (named(from) ?? named(undefined))
+  if (from !== undefined && !chosen) throw new UsageError(`Cannot import from ${from}; see --help.`)
+  for (const source of sources) if (source !== chosen) source.rejectOptions?.(options)
+  return chosen
+}
+
+function addSourceOptions(command: Command, sources: readonly ImportSource[]): void {
+  if (sources.length === 0) return
+  command
+    .option('--from <url>', `instead of a file: ${sources.map(({ help }) => help.from).join(', or ')}`)
+    .option(
+      '--token <token>',
+      sources.map(({ help, tokenVariable }) => `${help.token}; or ${tokenVariable}`).join('. '),
+    )
+  for (const option of sources.flatMap((source) => source.options?.() ?? [])) command.addOption(option)
 }
 
 /** `import FILE`. Asks in a terminal before `--mode replace` deletes flags. */
-export function addImportCommand(program: Command, start: Start, env: NodeJS.ProcessEnv): void {
+export function addImportCommand(
+  program: Command,
+  start: Start,
+  env: NodeJS.ProcessEnv,
+  sources: readonly ImportSource[],
+): void {
   const command = program
     .command('import')
     .argument('[file]', 'document in JSON or YAML; - is standard input')
@@ -71,29 +72,29 @@ export function addImportCommand(program: Command, start: Start, env: NodeJS.Pro
       ).choices(['merge', 'replace']),
     )
     .addOption(new Option('--format <format>', 'format of the document, detected by default').choices(documentFormats))
-    .option('--from <url>', 'instead of a file: the URL of an Unleash or Unleash Edge server, or launchdarkly')
-    .option(
-      '--token <token>',
-      'of Unleash: a client token for one environment, or an admin token for all; or UNLEASH_TOKEN. Of LaunchDarkly: an access token; or LAUNCHDARKLY_ACCESS_TOKEN',
-    )
-    .option('--project <key>', 'project of LaunchDarkly')
-    .option(
-      '--default <environment>',
-      'environment of LaunchDarkly whose settings become the default (default: the first)',
-    )
-    .option('--api-url <url>', 'address of the REST API of LaunchDarkly (default: https://app.launchdarkly.com)')
+  addSourceOptions(command, sources)
+  command
     .option('--dry-run', 'show the changes without writing them')
     .option('--skip-invalid', 'skip invalid flags and segments, and list them')
     .option('--yes', 'skip the confirmation before deleting flags')
     .addOption(reasonOption())
   talking(command, 'namespace').action(
     start(async (session, file: string | undefined, given: ImportOptions) => {
-      const document = await documentOf(file, given, env, session)
-      const isProject = given.from === 'launchdarkly'
-      const options = isProject ? { ...given, format: 'launchdarkly' } : given
+      const source = sourceOf(file, given, sources)
+      const document = source
+        ? await source.fetch(
+            { ...given, from: given.from as string, token: given.token ?? env[source.tokenVariable] },
+            session,
+          )
+        : await readDocument(file as string)
+      const options = source?.format ? { ...given, format: source.format } : given
       if (options.dryRun) {
         // Shows what the project loses together with what it keeps.
-        const report = await importAll(session, document, isProject ? { ...options, skipInvalid: true } : options)
+        const report = await importAll(
+          session,
+          document,
+          source?.previewsInvalid ? { ...options, skipInvalid: true } : options,
+        )
         await tell(session, report)
         if (report.skipped?.length && !options.skipInvalid)
           session.terminal.err('The import rejects the project because of the skipped parts. Add --skip-invalid.\n')
