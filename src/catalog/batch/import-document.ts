@@ -268,10 +268,10 @@ function parseOver<D extends Definition, T extends D & Stored>(
   const held = isObject(body) && typeof body.key === 'string' ? model.get(namespace, body.key) : undefined
   const complete = (definition: D) => model.settle(view && held ? view.complete(held, definition) : definition)
   try {
-    return complete(model.parse(namespace, body))
+    return complete(model.parseInput(namespace, body))
   } catch (error) {
     if (!held || (error as FlagsError).code === 'FORBIDDEN') throw error
-    return complete(model.parse(namespace, body, view?.flag(held) ?? held))
+    return complete(model.parseInput(namespace, body, view?.flag(held) ?? held))
   }
 }
 

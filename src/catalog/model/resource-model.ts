@@ -41,6 +41,11 @@ export interface ResourceModel<D, T extends D & Stored> {
   /** Checks a body. Throws MALFORMED or INVALID. Ignores faults that `held`, the replaced resource, already has. */
   parse(namespace: string, body: unknown, held?: D): D
   /**
+   * Parses a complete definition from a client, and adds the defaults of the namespace for what it omits. Patches and
+   * earlier versions use `parse`, because they omit only what is removed.
+   */
+  parseInput(namespace: string, body: unknown, held?: D): D
+  /**
    * Adds what the namespace decides for a new definition. Call it after `KeyView.complete`, because restricted keys do
    * not see all environments.
    */
@@ -74,10 +79,22 @@ export interface ResourceModel<D, T extends D & Stored> {
   registerKeys(resource: T): string[]
 }
 
-export function flagModelOf(ruleset: Ruleset): ResourceModel<FlagDefinition, Flag> {
+/** New flags of `serverNamespaces` are for servers only, unless their definition has `availableTo`. */
+export function flagModelOf(
+  ruleset: Ruleset,
+  serverNamespaces: readonly string[] = [],
+): ResourceModel<FlagDefinition, Flag> {
   return {
     kind: 'flag',
     parse: parseFlag,
+    parseInput(namespace, body, held) {
+      const flag = parseFlag(namespace, body, held)
+      if (flag.availableTo || !serverNamespaces.includes(namespace)) return flag
+      // An existing flag keeps its readers, so that a repeated import does not publish it.
+      const stored = ruleset.flag(namespace, flag.key)
+      const availableTo = stored ? stored.availableTo : (['server'] as const)
+      return availableTo ? { ...flag, availableTo } : flag
+    },
     settle: (flag) => withOwnSwitches(flag, ruleset.startingOff(flag.namespace)),
     patch: (body, held) => replaceFallthroughs(endSwitchSchedules(body), held),
     ignored: (body, flag, held) => [
@@ -107,6 +124,7 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
   return {
     kind: 'segment',
     parse: parseSegment,
+    parseInput: parseSegment,
     settle: (segment) => segment,
     patch: replaceCondition,
     ignored: () => [],

@@ -43,21 +43,33 @@ export function createResourceStore<D extends { key: string; namespace: string }
     return before
   }
 
-  const revise: ResourceStore<T>['revise'] = (namespace, key, next, options) =>
-    locked(namespace, key, async () => {
+  /** Replaces a resource with the result of `next`, which sees only what the key sees. */
+  function revise(
+    namespace: string,
+    key: string,
+    next: (held: T) => unknown,
+    parse: ResourceModel<D, T>['parse'],
+    options: WriteOptions,
+  ): Promise<Written<T>> {
+    return locked(namespace, key, async () => {
       const before = existing(namespace, key, options)
-      const { after, ignored } = revised(model, before, next, options)
+      const seen = seenBy(options.view, before)
+      const body = withKey(next(seen), key, kind)
+      const parsed = parse(namespace, body, seen)
+      const after = model.settle(options.view?.complete(before, parsed) ?? parsed)
+      const ignored = warningsAbout(model, body, parsed, seen)
       return { ...(await writer.revise(before, after, 'updated', options)), ignored }
     })
+  }
 
   return {
     get: model.get,
     list: (namespace, query) => page(model.all(namespace), query),
     history: (namespace, key, limit) => log.history(namespace, kind, key, limit),
-    revise,
+    revise: (namespace, key, next, options) => revise(namespace, key, next, model.parseInput, options),
 
     async create(namespace, body, options) {
-      const definition = model.settle(model.parse(namespace, body))
+      const definition = model.settle(model.parseInput(namespace, body))
       return locked(namespace, definition.key, async () => {
         if (model.get(namespace, definition.key)) throw alreadyThere(kind, definition.key)
         checkPreconditions({ kind, key: definition.key, before: undefined }, options)
@@ -70,7 +82,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
       const keyed = withKey(body, key, kind)
       return locked(namespace, key, async () => {
         const before = model.get(namespace, key)
-        const after = model.settle(model.parse(namespace, keyed, before))
+        const after = model.settle(model.parseInput(namespace, keyed, before))
         checkPreconditions({ kind, key, before }, options)
         const replaced = await writer.replace(before, after, before ? 'updated' : 'created', options)
         return { ...replaced, ignored: warningsAbout(model, keyed, after, before) }
@@ -78,7 +90,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
     },
 
     async patch(namespace, key, body, options) {
-      return revise(namespace, key, (held) => patched(model, held, body), options)
+      return revise(namespace, key, (held) => patched(model, held, body), model.parse, options)
     },
 
     draft: (namespace, change, view) => draftOf(model, namespace, change, view),
@@ -125,7 +137,8 @@ function draftOf<D extends object, T extends D & Stored>(
   view: KeyView | undefined,
 ): Draft<D> {
   const drafted = (body: unknown, held: D | undefined): Draft<D> => {
-    const definition = model.parse(namespace, body, held)
+    const parse = 'patch' in change ? model.parse : model.parseInput
+    const definition = parse(namespace, body, held)
     return { definition, ignored: model.ignored(body, definition, held) }
   }
   const find = (key: string) => {
@@ -140,22 +153,6 @@ function draftOf<D extends object, T extends D & Stored>(
   const { body } = change
   const held = isObject(body) && typeof body.key === 'string' ? find(body.key) : undefined
   return drafted(body, held)
-}
-
-/** Returns the result of a change. `next` sees only what the key sees. */
-function revised<D extends { key: string; namespace: string }, T extends D & Stored>(
-  model: ResourceModel<D, T>,
-  before: T,
-  next: (held: T) => unknown,
-  { view }: Pick<WriteOptions, 'view'>,
-): { readonly after: D; readonly ignored: ReturnType<typeof model.ignored> } {
-  const seen = seenBy(view, before)
-  const body = withKey(next(seen), before.key, model.kind)
-  const after = model.parse(before.namespace, body, seen)
-  return {
-    after: model.settle(view?.complete(before, after) ?? after),
-    ignored: warningsAbout(model, body, after, seen),
-  }
 }
 
 /** Returns warnings about an edit. `after` is the result of `body`. */

@@ -1,12 +1,14 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type CatalogCore, createCatalog } from '../../../src/catalog/catalog.ts'
+import { type CatalogCore, type CatalogParts, createCatalog } from '../../../src/catalog/catalog.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { createMemoryReplica, type MemoryReplica } from './replica.ts'
 
 /** Creates the real catalog on a replica without mesh and disk. */
-export function createMemoryCatalog(): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
+export function createMemoryCatalog(
+  settings: Partial<Pick<CatalogParts, 'rulesetBytesMax' | 'serverNamespaces'>> = {},
+): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
   const replica = createMemoryReplica((event) => catalog.onReplicaEvent(event))
   const catalog = createCatalog({
     collection: replica,
@@ -14,6 +16,7 @@ export function createMemoryCatalog(): { readonly catalog: CatalogCore; readonly
     compression,
     logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
     rulesetBytesMax: 1e8,
+    ...settings,
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     delay: (ms) => delay(ms, undefined, { ref: false }),
     secrets: {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { withServerNamespaces } from '../../../src/catalog/writes/new-flags.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 
 const options = { actor: { id: 'a', name: 'a', from: 'test' } }
 
 test('new flags of a namespace for servers are for servers only, unless they say otherwise', async () => {
-  const { catalog: plain } = createMemoryCatalog()
-  await plain.flags.create('infra', { key: 'old' }, options)
-  const catalog = withServerNamespaces(plain, ['infra'])
+  const serverNamespaces: string[] = []
+  const { catalog } = createMemoryCatalog({ serverNamespaces })
+  await catalog.flags.create('infra', { key: 'old' }, options)
+  serverNamespaces.push('infra')
   await catalog.flags.create('infra', { key: 'new' }, options)
   await catalog.flags.create('infra', { key: 'both', availableTo: ['server', 'page'] }, options)
   await catalog.flags.put('infra', 'put', {}, options)
@@ -16,7 +16,7 @@ test('new flags of a namespace for servers are for servers only, unless they say
   const flags = [{ key: 'imported' }, { key: 'old', enabled: false }, { key: 'banner', namespace: 'shop' }]
   await catalog.importDocument({ flags }, 'merge', 'infra', options)
   const readers = (namespace: string) =>
-    Object.fromEntries(plain.ruleset.flags(namespace).map(({ key, availableTo }) => [key, availableTo?.join()]))
+    Object.fromEntries(catalog.ruleset.flags(namespace).map(({ key, availableTo }) => [key, availableTo?.join()]))
   expect(readers('infra')).toEqual({
     both: 'server,page',
     imported: 'server',
@@ -28,4 +28,19 @@ test('new flags of a namespace for servers are for servers only, unless they say
   await catalog.flags.put('infra', 'new', { enabled: true }, options)
   await catalog.importDocument({ flags: [{ key: 'imported', enabled: true }] }, 'merge', 'infra', options)
   expect(readers('infra')).toMatchObject({ imported: 'server', new: 'server' })
+})
+
+test('a draft has the readers that a write gives it', () => {
+  const { catalog } = createMemoryCatalog({ serverNamespaces: ['infra'] })
+  expect(catalog.flags.draft('infra', { body: { key: 'new' } }).definition.availableTo).toEqual(['server'])
+})
+
+test('a patch publishes a flag of a namespace for servers, and a rollback restores its readers', async () => {
+  const { catalog } = createMemoryCatalog({ serverNamespaces: ['infra'] })
+  await catalog.flags.create('infra', { key: 'f' }, options)
+  const { value: published } = await catalog.flags.patch('infra', 'f', { availableTo: null }, options)
+  expect(published).not.toHaveProperty('availableTo')
+  await catalog.flags.patch('infra', 'f', { availableTo: ['server'] }, options)
+  const { value: restored } = await catalog.flags.rollback('infra', 'f', published.version, options)
+  expect(restored).not.toHaveProperty('availableTo')
 })
