@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { instant, problem, version, warnings } from './common.ts'
 import { flag } from './definitions.ts'
+import { requiredApprovals } from './planned-changes.ts'
 
 /** Results of evaluations, also in the format of OFREP. */
 
@@ -64,6 +65,7 @@ export const whatIf = z.object({
   results: z.array(z.object({ context: z.looseObject({}), before: outcome, after: outcome, changes: z.boolean() })),
   fault: z.string().optional(),
   warnings,
+  approvals: requiredApprovals,
 })
 
 export const ofrepFailure = z.object({ key: z.string(), errorCode, errorDetails: z.string().optional() })

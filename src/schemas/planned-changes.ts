@@ -19,6 +19,10 @@ const plannedChange = z.object({
     .describe('The definition after the import. Missing for deleted flags and segments'),
 })
 export const protection = z.object({ namespace: z.string(), environment: z.string(), approvals: z.int() })
+export const requiredApprovals = z
+  .array(protection)
+  .optional()
+  .describe('Only for a dry run: the protected environments that it changes')
 const person = z.object({ id: z.string(), name: z.string() })
 const opinion = z.object({
   by: person,
@@ -67,7 +71,7 @@ export const importReport = z.looseObject({
     .string()
     .optional()
     .describe('Only for a dry run. Send it as If-Match to import only if the result would be the same'),
-  approvals: z.array(protection).optional().describe('Only for a dry run: the protected environments that it changes'),
+  approvals: requiredApprovals,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: z.int().optional().describe('Number of further changes that the answer leaves out'),
   skipped: z.array(fault).optional().describe('Skipped flags and segments, with their path in the document'),

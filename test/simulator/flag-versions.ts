@@ -5,7 +5,9 @@ import { resourceKey } from '../../src/base/register-keys.ts'
 import { flagModelOf } from '../../src/catalog/model/resource-model.ts'
 import { hasVersion } from '../../src/catalog/visibility/known-version.ts'
 import { nothingWritten } from '../../src/catalog/writes/durable-writes.ts'
+import { WritePolicies } from '../../src/catalog/writes/policies.ts'
 import { ResourceWriter } from '../../src/catalog/writes/resource-writer.ts'
+import { WriteChecker } from '../../src/catalog/writes/write-checker.ts'
 import type { Flag, FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { sameJson } from '../../src/evaluation/model/values/same-json.ts'
 import { LocalRuleset } from '../../src/sdk/ruleset/local-ruleset.ts'
@@ -104,7 +106,10 @@ export class FlagVersions {
       writeNothing: () => nothingWritten,
       onEvent: () => undefined,
     }
-    const writer = new ResourceWriter(model, { writes, log, policies: { one: (_, options) => options } })
+    const pause = async () => undefined
+    const policies = new WritePolicies(ruleset, pause)
+    const checker = new WriteChecker({ ruleset, policies, quotaError: () => undefined, pause })
+    const writer = new ResourceWriter(model, { writes, log, checker })
     const before = ruleset.flag(namespace, key)
     const [change = {}] = sample(random, changes, 1)
     const after = model.parse(namespace, { key, ...(before && model.definition(before)), ...change })

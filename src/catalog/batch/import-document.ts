@@ -1,29 +1,23 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
-import { referencesCheckedAtOnce } from '../../base/limits.ts'
 import { resourceKey } from '../../base/register-keys.ts'
-import type { Checked } from '../../evaluation/compile/check/check-references.ts'
-import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import { placed } from '../model/broken-dependents.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { Pause } from '../run-with-pauses.ts'
-import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
-import type { KeyLocks } from '../writes/key-locks.ts'
+import { faultsIn } from '../writes/checks.ts'
 import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
 import type { BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import { changeOf, loggedRegisters, planOne } from './apply.ts'
+import { type BatchParts, commit, type Definition, type Planned, planOne } from './commit.ts'
 import { documentSections } from './document-sections.ts'
-import type { Definition, Planned } from './faults.ts'
 import { ImportFaults } from './import-faults.ts'
 import type { ImportCounts, ImportOptions, ImportReport } from './import-types.ts'
 import { keptBy } from './kept-definitions.ts'
@@ -48,26 +42,13 @@ const handledAtOnce = 10
 /** Hex digits of a plan's id: 128 bits, so that ids are unique. */
 const planIdCharacters = 32
 
-export interface ImporterParts<F extends Definition, G extends F & Stored, S extends Definition, T extends S & Stored> {
-  readonly flags: ResourceModel<F, G>
-  readonly segments: ResourceModel<S, T>
-  /**
-   * Checks the document together with the existing definitions, except for the namespaces that it replaces.
-   */
-  readonly check: (flags: readonly F[], segments: readonly S[], replaced: ReadonlySet<string>) => Iterable<Checked>
-  readonly ruleset: DefinitionSource
-  readonly writes: DurableWrites
-  readonly locks: KeyLocks
-  readonly log: ChangeLog
+export interface ImporterParts extends BatchParts {
   readonly policies: WritePolicies
   /** SHA-256 as hex. */
   readonly sha256: (text: string) => string
-  readonly pause: Pause
 }
 
-export function createImporter<F extends Definition, G extends F & Stored, S extends Definition, T extends S & Stored>(
-  parts: ImporterParts<F, G, S, T>,
-): Importer {
+export function createImporter(parts: ImporterParts): Importer {
   return {
     async run(document, mode, namespace, options) {
       const { flags: flagBodies, segments: segmentBodies } = documentSections(document)
@@ -87,7 +68,7 @@ export function createImporter<F extends Definition, G extends F & Stored, S ext
       // Without a valid definition, it is unknown which namespaces the document replaces.
       const isFaulty = named.length === 0 && flagBodies.length + segmentBodies.length > 0
       const replaced = mode === 'replace' && !isFaulty ? namespaces : new Set<string>()
-      const sound = await checkAll(parts, { flags, segments, replaced, faults, partOf: options.partOf })
+      const sound = await checkAll(parts, { flags, segments, replaced, faults }, options)
       const [flagDefinitions, segmentDefinitions] = [sound.flags, sound.segments]
       await parts.pause()
       const lockKeys = [
@@ -103,37 +84,20 @@ export function createImporter<F extends Definition, G extends F & Stored, S ext
         const to = { pause: parts.pause, replaced, kept, options }
         const flags = await plan(parts.flags, flagDefinitions, to)
         const segments = await plan(parts.segments, segmentDefinitions, to)
-        const changed = [
-          ...flags.map((one) => changeOf('flag', one)),
-          ...segments.map((one) => changeOf('segment', one)),
-        ]
-        const report = {
-          flags: countsOf('flag', flagDefinitions, changed, parts.segments.get),
-          segments: countsOf('segment', segmentDefinitions, changed, parts.segments.get),
-          ...(faults.skipped.length > 0 && { skipped: faults.skipped }),
-          ...(ignored.length > 0 && { warnings: ignored }),
+        const report = async (changes: readonly ResourceChange[]): Promise<ImportReport> => {
+          const counts = {
+            flags: countsOf('flag', flagDefinitions, changes, parts.segments.get),
+            segments: countsOf('segment', segmentDefinitions, changes, parts.segments.get),
+            ...(faults.skipped.length > 0 && { skipped: faults.skipped }),
+            ...(ignored.length > 0 && { warnings: ignored }),
+          }
+          const planId = options.dryRun || options.ifMatch !== undefined ? await planIdOf(parts, changes) : undefined
+          if (options.ifMatch !== undefined && options.ifMatch !== planId) throw planOutdated()
+          if (!options.dryRun) return counts
+          const shown = await planShown(new ChangeSummary(changes, parts.segments.get), view, parts.pause)
+          return { ...counts, dryRun: true, plan: planId, ...shown }
         }
-        const planId = options.dryRun || options.ifMatch !== undefined ? await planIdOf(parts, changed) : undefined
-        if (options.ifMatch !== undefined && options.ifMatch !== planId) throw planOutdated()
-        if (options.dryRun) {
-          const whole = new ChangeSummary(changed, parts.segments.get)
-          const shown = await planShown(whole, view, parts.pause)
-          const { approvals, warnings: ofPolicies } = await parts.policies.preview(changed, options)
-          const warnings = [...(report.warnings ?? []), ...ofPolicies]
-          const value = { ...report, ...(warnings.length > 0 && { warnings }), dryRun: true, plan: planId, ...shown }
-          const planned = approvals.length > 0 ? { ...value, approvals } : value
-          return { value: planned, changes: changed, spread: nothingWritten }
-        }
-        const allowed = await parts.policies.all(changed, options)
-        if (changed.length === 0) return { value: report, changes: changed, spread: parts.writes.writeNothing() }
-        const all = { ...allowed, change: 'imported', resources: changed.length } as const
-        const registers = [
-          ...(await loggedRegisters(parts, parts.flags, flags, all)),
-          ...(await loggedRegisters(parts, parts.segments, segments, all)),
-        ]
-        // The replica stamps all registers in one turn.
-        await parts.pause()
-        return { value: report, changes: changed, spread: (await parts.writes.write(registers, options.ack)).spread }
+        return commit(parts, { flags, segments, report }, { ...options, change: 'imported' })
       })
       return { ...written, ...(await spread) }
     },
@@ -151,41 +115,42 @@ interface Placed<D> {
   readonly index: number
 }
 
+/** The parsed definitions of a document. */
+interface ParsedDocument {
+  readonly flags: readonly Placed<FlagDefinition>[]
+  readonly segments: readonly Placed<SegmentDefinition>[]
+  /** The namespaces whose other definitions the import deletes. */
+  readonly replaced: ReadonlySet<string>
+  readonly faults: ImportFaults
+}
+
 /**
- * Checks the document and the existing definitions together. With `skipInvalid`, removes invalid definitions, and then
- * those that refer to them, until all are valid.
+ * Runs the checks of `commit` ahead, to report their faults by the position in the document. With `skipInvalid`,
+ * removes invalid definitions, and then those that refer to them, until all are valid.
  */
-async function checkAll<F extends Definition, G extends F & Stored, S extends Definition, T extends S & Stored>(
-  parts: Pick<ImporterParts<F, G, S, T>, 'check' | 'pause'>,
-  {
-    flags,
-    segments,
-    replaced,
-    faults,
-    partOf = new Map(),
-  }: {
-    readonly flags: readonly Placed<F>[]
-    readonly segments: readonly Placed<S>[]
-    readonly replaced: ReadonlySet<string>
-    readonly faults: ImportFaults
-    readonly partOf: ImportOptions['partOf']
-  },
-): Promise<{ readonly flags: readonly F[]; readonly segments: readonly S[] }> {
+async function checkAll(
+  parts: ImporterParts,
+  { flags, segments, replaced, faults }: ParsedDocument,
+  options: WriteOptions & ImportOptions,
+): Promise<{ readonly flags: readonly FlagDefinition[]; readonly segments: readonly SegmentDefinition[] }> {
+  const { partOf = new Map<number, number>() } = options
   let [flagsLeft, segmentsLeft] = [flags, segments]
   for (;;) {
     const left = new Set<number | undefined>(segmentsLeft.map(({ index }) => index))
     segmentsLeft = segmentsLeft.filter(({ index }) => !partOf.has(index) || left.has(partOf.get(index)))
-    const definitions = {
-      flags: flagsLeft.map(({ definition }) => definition),
-      segments: segmentsLeft.map(({ definition }) => definition),
+    const positions = new Map([...positionsOf(parts.flags, flagsLeft), ...positionsOf(parts.segments, segmentsLeft)])
+    const rejected = await parts.checker.rejected([...positions.keys()], options, replaced)
+    if (rejected.length === 0) {
+      return {
+        flags: flagsLeft.map(({ definition }) => definition),
+        segments: segmentsLeft.map(({ definition }) => definition),
+      }
     }
-    const found = await faultyOf(parts.check(definitions.flags, definitions.segments, replaced), parts.pause)
-    if (found.length === 0) return definitions
     const wrong = { flag: new Set<number>(), segment: new Set<number>() }
-    for (const { kind, index: at, faults: own } of found) {
-      const index = (kind === 'flag' ? flagsLeft : segmentsLeft)[at]?.index ?? 0
-      wrong[kind].add(index)
-      for (const fault of own) faults.add(`${kind}s`, index, fault)
+    for (const { change, faults: own } of rejected) {
+      const index = positions.get(change) as number
+      wrong[change.kind].add(index)
+      for (const fault of own) faults.add(`${change.kind}s`, index, fault)
     }
     faults.refuseUnlessSkipped()
     flagsLeft = flagsLeft.filter(({ index }) => !wrong.flag.has(index))
@@ -193,18 +158,15 @@ async function checkAll<F extends Definition, G extends F & Stored, S extends De
   }
 }
 
-/** Returns the definitions with faults. Yields regularly, because definitions with many references take long. */
-async function faultyOf(checks: Iterable<Checked>, pause: Pause): Promise<readonly Checked[]> {
-  const found: Checked[] = []
-  let looked = 0
-  for (const check of checks) {
-    if (check.faults.length > 0) found.push(check)
-    looked += check.looked + referencesCheckedAtOnce / handledAtOnce
-    if (looked < referencesCheckedAtOnce) continue
-    looked = 0
-    await pause()
-  }
-  return found
+/** Returns the change that each definition makes, with its position in the document. */
+function positionsOf<D extends Definition, T extends D & Stored>(
+  { kind, get }: ResourceModel<D, T>,
+  definitions: readonly Placed<D>[],
+): readonly (readonly [ResourceChange, number])[] {
+  return definitions.map(({ definition: after, index }) => {
+    const { namespace, key } = after
+    return [{ kind, namespace, key, before: get(namespace, key) ?? null, after }, index]
+  })
 }
 
 async function parseAll<D extends Definition, T extends D & Stored>(
@@ -243,13 +205,20 @@ async function parseAll<D extends Definition, T extends D & Stored>(
       seen.add(id)
       const held = model.get(definition.namespace, definition.key)
       const { namespace: name, key } = definition
-      policies.validate({ kind: model.kind, namespace: name, key, before: held ?? null, after: definition })
+      // Also here, so that a rejected definition does not decide which namespaces the document replaces.
+      const [rejection] = policies.rejections({
+        kind: model.kind,
+        namespace: name,
+        key,
+        before: held ?? null,
+        after: definition,
+      })
+      if (rejection) throw rejection
       parsed.push({ definition, index })
       ignored.push(...placed(section, definition.key, model.ignored(body, definition, held)))
     } catch (error) {
       if (!(error instanceof FlagsError) || error.code === 'FORBIDDEN') throw error
-      if (error.faults.length === 0) faults.add(section, index, { path: '', message: error.message })
-      for (const fault of error.faults) faults.add(section, index, fault)
+      for (const fault of faultsIn(error)) faults.add(section, index, fault)
     }
   }
   return parsed
@@ -326,7 +295,7 @@ function countsOf(
 
 /** Returns the id of a plan: a hash of each changed resource, the version that the import replaces and the result. */
 async function planIdOf(
-  { sha256, pause }: Pick<ImporterParts<never, never, never, never>, 'sha256' | 'pause'>,
+  { sha256, pause }: Pick<ImporterParts, 'sha256' | 'pause'>,
   changed: readonly ResourceChange[],
 ): Promise<string> {
   const hashes: string[] = []

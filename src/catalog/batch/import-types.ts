@@ -1,8 +1,7 @@
 import type { InputFault } from '../../base/errors.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 import type { Difference } from '../model/document-diff.ts'
-import type { BatchReport } from '../model/resource-change.ts'
-import type { Restriction } from '../writes/policies.ts'
+import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
 
 export interface ImportOptions {
   /** Returns the report without writing. */
@@ -44,7 +43,7 @@ export interface ImportReport {
    */
   readonly plan?: string
   /** Only for dry runs: the protected environments that the import affects. Absent if it requires no approval. */
-  readonly approvals?: readonly Required<Pick<Restriction, 'namespace' | 'environment' | 'approvals'>>[]
+  readonly approvals?: readonly RequiredApproval[]
   /** Only for dry runs: the first 1,000 planned changes. */
   readonly changes?: readonly PlannedChange[]
   /** The skipped definitions, with their paths in the original file. */

@@ -286,10 +286,10 @@ async function writeWhole(
       return { kind: 'segment', namespace, key: body.key, revise }
     })
     try {
-      const { value: _, ...spread } = await applyBatch(revisions, withoutPreconditions(options))
+      const { value: report, ...spread } = await applyBatch(revisions, withoutPreconditions(options))
       const value = get(namespace, key)
       if (!value) throw outdated(key)
-      return { value, created: held === undefined, ...spread }
+      return { value, created: held === undefined, ignored: report.warnings, ...spread }
     } catch (error) {
       if (!isOutdated) throw error
       if (attempt === attemptsMax) throw outdated(key)

@@ -27,8 +27,18 @@ export interface BatchReport {
   readonly updated: number
   readonly unchanged: number
   readonly deleted: number
-  /** Only for a dry run. */
+  /** What the checks have adjusted or tolerated. A dry run adds the reasons for which the write would fail. */
   readonly warnings?: readonly Warning[]
+  /** Only for a dry run. Absent if the write requires no approval. */
+  readonly approvals?: readonly RequiredApproval[]
+}
+
+/** A protected environment that a write affects. */
+export interface RequiredApproval {
+  readonly namespace: string
+  readonly environment: string
+  /** Number of people. */
+  readonly approvals: number
 }
 
 /** Returns a flag or segment without the properties that the server adds. */

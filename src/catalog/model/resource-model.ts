@@ -1,10 +1,6 @@
-import type { InputFault } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { RegisterChange } from '../../base/register.ts'
-import { checkFlagReferences, checkSegmentReferences } from '../../evaluation/compile/check/check-references.ts'
 import { parseFlag, parseSegment } from '../../evaluation/compile/check/parse.ts'
-import { isForPages } from '../../evaluation/model/available-to.ts'
-import { flagDependents, segmentDependents } from '../../evaluation/model/dependents.ts'
 import { withOwnSwitches } from '../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
@@ -56,12 +52,8 @@ export interface ResourceModel<D, T extends D & Stored> {
   ignored(body: unknown, definition: D, held?: D): readonly Warning[]
   /** Returns warnings for other resources that require what an edit removes. */
   broken(after: D, before: D): readonly Warning[]
-  /** Returns faults of the references to other resources. */
-  check(definition: D): readonly InputFault[]
   /** The environments in which a change takes effect, including those that inherit it. */
   affected(before: D, after: D): readonly string[]
-  /** Returns the references to a resource. */
-  users(namespace: string, key: string): readonly InputFault[]
   get(namespace: string, key: string): T | undefined
   /** Sorted by key. */
   all(namespace: string): readonly T[]
@@ -102,12 +94,10 @@ export function flagModelOf(
       ...(held ? [] : startingOffWarnings(body, flag, ruleset.startingOff(flag.namespace))),
     ],
     broken: (after, before) => brokenBy(ruleset, before, after),
-    check: (flag) => [...checkFlagReferences(ruleset, flag), ...pageUsers(ruleset, flag)],
     affected(before, after) {
       const names = [defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()]
       return names.filter((name) => !sameJson(settingsOf(before, name), settingsOf(after, name)))
     },
-    users: (namespace, key) => flagDependents(ruleset, namespace, key),
     get: ruleset.flag,
     all: ruleset.flags,
     definition: withoutProvenance,
@@ -129,9 +119,7 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
     patch: replaceCondition,
     ignored: () => [],
     broken: () => [],
-    check: (segment) => checkSegmentReferences(ruleset, segment),
     affected: () => [],
-    users: (namespace, key) => segmentDependents(ruleset, namespace, key),
     get: ruleset.segment,
     all: ruleset.segments,
     definition: withoutProvenance,
@@ -142,17 +130,6 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
       rulesetOf(splitSegment(segment, authorship), stamp).segment(segment.namespace, segment.key) as Segment,
     registerKeys: segmentRegisterKeys,
   }
-}
-
-/** Returns a fault for a flag for servers only that flags of pages refer to. */
-function pageUsers(ruleset: Ruleset, flag: FlagDefinition): InputFault[] {
-  if (isForPages(flag)) return []
-  const others = { flags: (namespace: string) => ruleset.flags(namespace).filter(isForPages), segments: () => [] }
-  const users = flagDependents(others, flag.namespace, flag.key)
-  return users.slice(0, 1).map(({ path }) => ({
-    path: 'availableTo',
-    message: `must include "page", because a flag that pages receive refers to this one: ${path}`,
-  }))
 }
 
 function settingsOf(flag: FlagDefinition, environment: string): object {

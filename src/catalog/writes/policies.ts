@@ -1,3 +1,4 @@
+import { FlagsError } from '../../base/errors.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
@@ -43,7 +44,7 @@ type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[
 /** Changes between two checks of the clock, less than 1 ms. */
 const checkedAtOnce = 20
 
-/** Applies the policies of all features. Every write of flags, segments and environments passes it. */
+/** The policies of all features. `WriteChecker` applies them to every write of flags and segments. */
 export class WritePolicies {
   /**
    * Changes of restricted environments on this node since its start, by the reason why they were allowed. `concurrent`
@@ -69,21 +70,31 @@ export class WritePolicies {
     return this.#ofEnvironments.flatMap((policy) => policy.restrictions(namespace))
   }
 
-  /** Throws INVALID. */
-  validate(change: ResourceChange): void {
-    for (const policy of this.#ofDefinitions) policy.validate(change)
+  /** Returns the error of each definition policy that rejects the change. */
+  rejections(change: ResourceChange): readonly FlagsError[] {
+    const errors: FlagsError[] = []
+    for (const policy of this.#ofDefinitions) {
+      try {
+        policy.validate(change)
+      } catch (error) {
+        if (!(error instanceof FlagsError)) throw error
+        errors.push(error)
+      }
+    }
+    return errors
   }
 
-  /** Returns the options for the write. Their `approval` is part of the log entry, and absent if it requires none. */
+  /**
+   * Applies the environment policies. Returns the options for the write. Their `approval` is part of the log entry, and
+   * absent if it requires none.
+   */
   one(change: ResourceChange, options: WriteOptions): WriteOptions {
-    this.validate(change)
     const affected = this.#ofEnvironments.map((policy) => [policy, this.finder(policy)(change)] as const)
     return this.#admit(affected, [change], options)
   }
 
   /** The same as `one` for several changes, with pauses. */
   async all(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
-    for (const change of changes) this.validate(change)
     return this.#admit(await this.#affectedBy(changes), changes, options)
   }
 

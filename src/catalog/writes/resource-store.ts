@@ -3,31 +3,32 @@ import { isObject } from '../../base/is-object.ts'
 import { pageFlagsMax } from '../../base/limits.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import { applyMergePatch } from '../model/merge-patch.ts'
-import type { ResourceModel, Stored } from '../model/resource-model.ts'
+import { type ResourceModel, registersOf, type Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import type { KeyLocks } from './key-locks.ts'
-import type { WritePolicies } from './policies.ts'
 import { checkPreconditions } from './preconditions.ts'
 import { alreadyThere, notThere, ResourceWriter, type VisibleWrite } from './resource-writer.ts'
 import type { Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } from './types.ts'
+import type { WriteChecker } from './write-checker.ts'
 import type { WriteOptions } from './write-options.ts'
 
 export interface ResourceStoreParts {
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
-  readonly policies: WritePolicies
+  readonly checker: WriteChecker
 }
 
 export function createResourceStore<D extends { key: string; namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { writes, locks, log, policies }: ResourceStoreParts,
+  { writes, locks, log, checker }: ResourceStoreParts,
 ): ResourceStore<T, D> {
   const { kind } = model
-  const writer = new ResourceWriter(model, { writes, log, policies })
+  const writer = new ResourceWriter(model, { writes, log, checker })
 
   /** Runs one write at a time per key, until it is visible, so that the state that `work` reads stays valid. */
   async function locked<R>(namespace: string, key: string, work: () => Promise<VisibleWrite<R>>): Promise<Written<R>> {
@@ -58,7 +59,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
       const parsed = parse(namespace, body, seen)
       const after = model.settle(options.view?.complete(before, parsed) ?? parsed)
       const ignored = warningsAbout(model, body, parsed, seen)
-      return { ...(await writer.revise(before, after, 'updated', options)), ignored }
+      return withWarnings(await writer.revise(before, after, 'updated', options), ignored)
     })
   }
 
@@ -74,7 +75,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
         if (model.get(namespace, definition.key)) throw alreadyThere(kind, definition.key)
         checkPreconditions({ kind, key: definition.key, before: undefined }, options)
         const created = await writer.replace(undefined, definition, 'created', options)
-        return { ...created, ignored: model.ignored(body, definition) }
+        return withWarnings(created, model.ignored(body, definition))
       })
     },
 
@@ -85,7 +86,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
         const after = model.settle(model.parseInput(namespace, keyed, before))
         checkPreconditions({ kind, key, before }, options)
         const replaced = await writer.replace(before, after, before ? 'updated' : 'created', options)
-        return { ...replaced, ignored: warningsAbout(model, keyed, after, before) }
+        return withWarnings(replaced, warningsAbout(model, keyed, after, before))
       })
     },
 
@@ -94,6 +95,16 @@ export function createResourceStore<D extends { key: string; namespace: string }
     },
 
     draft: (namespace, change, view) => draftOf(model, namespace, change, view),
+
+    preview(definition, options) {
+      const { namespace, key } = definition
+      const held = model.get(namespace, key)
+      const before = held && seenBy(options.view, held)
+      const after = seenBy(options.view, model.settle(definition))
+      const authorship = { ...model.generation(namespace, key), by: options.actor.name }
+      const registers = (result: D) => registersOf(model, before, result, authorship)
+      return checker.preview({ kind, namespace, key, before: before ?? null, after }, registers, options)
+    },
 
     async rollback(namespace, key, version, options) {
       return locked(namespace, key, async () => {
@@ -105,7 +116,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
         if (before) {
           const after = model.settle(options.view?.earlier(before, target) ?? target)
           const written = await writer.revise(before, after, 'rolledBack', options)
-          return { ...written, ignored: model.broken(after, before) }
+          return withWarnings(written, model.broken(after, before))
         }
         return writer.replace(undefined, model.settle(target), 'rolledBack', options)
       })
@@ -123,6 +134,11 @@ export function createResourceStore<D extends { key: string; namespace: string }
       return locked(namespace, key, async () => writer.remove(existing(namespace, key, options), options))
     },
   }
+}
+
+/** Adds the warnings about a request to those of the checks. */
+function withWarnings<T>(written: VisibleWrite<T>, warnings: readonly Warning[]): VisibleWrite<T> {
+  return warnings.length === 0 ? written : { ...written, ignored: [...warnings, ...(written.ignored ?? [])] }
 }
 
 function missingVersion(kind: string, key: string, version: string): FlagsError {

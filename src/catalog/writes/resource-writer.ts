@@ -1,15 +1,14 @@
-import { FlagsError, type InputFault } from '../../base/errors.ts'
-import { usersToldMax } from '../../base/limits.ts'
+import { FlagsError } from '../../base/errors.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { partName } from '../../base/register-keys.ts'
-import { newFaults } from '../../evaluation/compile/check/edited-flag.ts'
-import type { Generation } from '../../evaluation/ruleset/registers.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+import type { Authorship, Generation } from '../../evaluation/ruleset/registers.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
-import type { WritePolicies } from './policies.ts'
 import type { Deletion, Written } from './types.ts'
+import type { WriteChecker } from './write-checker.ts'
 import type { Spread, WriteOptions } from './write-options.ts'
 
 /** A write to a resource, for the log. */
@@ -67,7 +66,7 @@ export function checkWrite<D, T extends D & Stored>(
 export interface ResourceWriterParts {
   readonly writes: DurableWrites
   readonly log: ChangeLog
-  readonly policies: Pick<WritePolicies, 'one'>
+  readonly checker: Pick<WriteChecker, 'one'>
 }
 
 /** Writes resources of one kind, each together with its log entry. The caller holds the lock of the resource. */
@@ -75,30 +74,29 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   readonly #model: ResourceModel<D, T>
   readonly #writes: DurableWrites
   readonly #log: ChangeLog
-  readonly #policies: Pick<WritePolicies, 'one'>
+  readonly #checker: Pick<WriteChecker, 'one'>
 
-  constructor(model: ResourceModel<D, T>, { writes, log, policies }: ResourceWriterParts) {
+  constructor(model: ResourceModel<D, T>, { writes, log, checker }: ResourceWriterParts) {
     this.#model = model
     this.#writes = writes
     this.#log = log
-    this.#policies = policies
+    this.#checker = checker
   }
 
   /** Writes all registers of a definition, and deletes those that only `before` has. Throws INVALID. */
-  async replace(before: T | undefined, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
-    const life = this.#model.generation(after.namespace, after.key)
-    const changes = this.#model.split(after, { ...life, by: options.actor.name })
-    if (before) changes.push(...gone(this.#model.registerKeys(before), changes))
-    return this.#store(before, after, { change, changes, life }, options)
+  replace(before: T | undefined, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
+    return this.#store(before, after, change, options, (definition, authorship) => {
+      const registers = this.#model.split(definition, authorship)
+      if (before) registers.push(...gone(this.#model.registerKeys(before), registers))
+      return registers
+    })
   }
 
   /** Writes only the registers that differ between two definitions. Throws INVALID. */
-  async revise(before: T, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
-    const life = this.#model.generation(after.namespace, after.key)
-    const changes = this.#model.changed(before, after, { ...life, by: options.actor.name })
-    if (changes.length === 0)
-      return { value: before, former: before, created: false, spread: this.#writes.writeNothing() }
-    return this.#store(before, after, { change, changes, life }, options)
+  revise(before: T, after: D, change: ChangeKind, options: WriteOptions): Promise<VisibleWrite<T>> {
+    return this.#store(before, after, change, options, (definition, authorship) =>
+      this.#model.changed(before, definition, authorship),
+    )
   }
 
   /** Adds the reason of an earlier change to the log, whose entries are immutable. */
@@ -122,9 +120,8 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const life = this.#model.generation(namespace, key)
     const change = { change: 'deleted', namespace, key, before: version, after: null, life } as const
     checkWrite(this.#model, change, tombstones, options)
-    // Keys without permission to delete the resource do not see its users.
-    checkUnused(this.#model.users(namespace, key), this.#model.kind, key)
-    const allowed = this.#approved(before, null, options)
+    const { kind } = this.#model
+    const { options: allowed } = this.#checker.one({ kind, namespace, key, before, after: null }, options)
     const registers = logged(this.#log, this.#model, change, tombstones, allowed)
     const { stamp, spread } = await this.#writes.write(registers, options.ack)
     return { value: { version: stamp }, created: false, spread }
@@ -132,41 +129,38 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
 
   async #store(
     before: T | undefined,
-    after: D,
-    {
-      change,
-      changes,
-      life,
-    }: Pick<Change<D>, 'change'> & { readonly changes: readonly RegisterChange[]; readonly life: Generation },
+    requested: D,
+    change: ChangeKind,
     options: WriteOptions,
+    registersOf: (definition: D, authorship: Authorship) => readonly RegisterChange[],
   ): Promise<VisibleWrite<T>> {
-    const { get } = this.#model
-    const { namespace, key } = after
-    const entry = { change, namespace, key, before: before?.version ?? null, after, life }
+    const model = this.#model
+    const { namespace, key } = requested
+    const life = model.generation(namespace, key)
+    const authorship = { ...life, by: options.actor.name }
+    const planned = registersOf(requested, authorship)
+    if (before && planned.length === 0) return this.#unchanged(before, [])
     // First, because faults reveal other flags and environments.
-    checkWrite(this.#model, entry, changes, options)
-    this.#check(before, after)
-    const allowed = this.#approved(before, after, options)
+    checkWrite(model, { namespace, key, after: requested }, planned, options)
+    const checked = this.#checker.one(
+      { kind: model.kind, namespace, key, before: before ?? null, after: requested },
+      options,
+    )
+    const after = checked.change.after as D
+    const registers = after === requested ? planned : registersOf(after, authorship)
+    if (before && registers.length === 0) return this.#unchanged(before, checked.warnings)
+    const entry = { change, namespace, key, before: before?.version ?? null, after, life }
     const { stamp, spread } = await this.#writes.write(
-      logged(this.#log, this.#model, entry, changes, allowed),
+      logged(this.#log, model, entry, registers, checked.options),
       options.ack,
     )
     // A newer deletion by a peer can arrive during the write. The write is in the history in any case.
-    const value = get(namespace, key) ?? this.#model.asStored(after, { ...life, by: options.actor.name }, stamp)
-    return { value, former: before, created: before === undefined, spread }
+    const value = model.get(namespace, key) ?? model.asStored(after, authorship, stamp)
+    return { value, former: before, created: before === undefined, ignored: checked.warnings, spread }
   }
 
-  /** Throws ApprovalRequired. */
-  #approved(before: T | undefined, after: D | null, options: WriteOptions): WriteOptions {
-    const { namespace, key } = (after ?? before) as D
-    return this.#policies.one({ kind: this.#model.kind, namespace, key, before: before ?? null, after }, options)
-  }
-
-  #check(before: D | undefined, after: D): void {
-    const faults = newFaults(this.#model.check(after), () => (before ? this.#model.check(before) : []))
-    if (faults.length === 0) return
-    const message = `The ${this.#model.kind} "${after.key}" is invalid. Nothing was stored.`
-    throw new FlagsError('INVALID', message, { faults })
+  #unchanged(held: T, ignored: readonly Warning[]): VisibleWrite<T> {
+    return { value: held, former: held, created: false, ignored, spread: this.#writes.writeNothing() }
   }
 }
 
@@ -183,12 +177,4 @@ export function alreadyThere(kind: 'flag' | 'segment', key: string): FlagsError 
 function gone(existing: readonly string[], changes: readonly RegisterChange[]): RegisterChange[] {
   const written = new Set(changes.map((change) => change.key))
   return existing.filter((key) => !written.has(key)).map((key) => ({ key, value: null }))
-}
-
-/** Throws INVALID with the first users of a resource. A merge can still remove a resource that others refer to. */
-function checkUnused(users: readonly InputFault[], kind: string, key: string): void {
-  if (users.length === 0) return
-  const others = users.length === 1 ? '1 other refers to it' : `${users.length} others refer to it`
-  const message = `The ${kind} "${key}" is in use: ${others}. Nothing was deleted. Change them first.`
-  throw new FlagsError('INVALID', message, { faults: users.slice(0, usersToldMax) })
 }

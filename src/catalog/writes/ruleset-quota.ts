@@ -18,12 +18,19 @@ export interface QuotaOptions {
   readonly bytesMax: number
 }
 
+export interface LimitedWrites extends DurableWrites {
+  /** Returns the error that `write` would throw for lack of space. */
+  quotaError(changes: readonly RegisterChange[]): FlagsError | undefined
+}
+
 /** Wraps writes of flags and segments. Throws RULESET_TOO_LARGE, without storing anything, if there is no space. */
-export function withQuota(writes: DurableWrites, parts: QuotaOptions): DurableWrites {
+export function withQuota(writes: DurableWrites, parts: QuotaOptions): LimitedWrites {
   return {
     ...writes,
+    quotaError: (changes) => quotaError(parts, changes),
     async write(changes, ack) {
-      checkRoom(parts, changes)
+      const error = quotaError(parts, changes)
+      if (error) throw error
       return writes.write(changes, ack)
     },
   }
@@ -33,9 +40,12 @@ export function withQuota(writes: DurableWrites, parts: QuotaOptions): DurableWr
  * Limits the size of the ruleset, because every node holds it in memory. Checks only new local writes: changes of peers
  * are always merged, because nodes would otherwise diverge. Always accepts switches and writes that reduce the size.
  */
-function checkRoom({ ruleset, collection, bytesMax }: QuotaOptions, changes: readonly RegisterChange[]): void {
+function quotaError(
+  { ruleset, collection, bytesMax }: QuotaOptions,
+  changes: readonly RegisterChange[],
+): FlagsError | undefined {
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
-  if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return
+  if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return undefined
   let [more, hasNew] = [0, false]
   for (const { key, value } of changes) {
     const name = parseRegisterKey(key)
@@ -45,8 +55,8 @@ function checkRoom({ ruleset, collection, bytesMax }: QuotaOptions, changes: rea
     if (value && !held) hasNew = true
   }
   const room = hasNew ? shareForNew * bytesMax : bytesMax
-  if (more <= 0 || ruleset.bytes() + more <= room) return
+  if (more <= 0 || ruleset.bytes() + more <= room) return undefined
   const [has, may] = [ruleset.bytes(), bytesMax].map((bytes) => `${(bytes / 1e6).toFixed(1)} MB`)
   const message = `The ruleset has ${has}. The limit is ${may}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags (GET /reports/stale), or start the nodes with a larger --ruleset-mb-max.`
-  throw new FlagsError('RULESET_TOO_LARGE', message)
+  return new FlagsError('RULESET_TOO_LARGE', message)
 }

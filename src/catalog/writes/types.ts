@@ -3,6 +3,7 @@ import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { BatchReport, ResourceChange, Revision } from '../model/resource-change.ts'
+import type { Preview } from './write-checker.ts'
 import type { Spread, WriteOptions } from './write-options.ts'
 
 export interface Written<T> extends Spread {
@@ -11,7 +12,7 @@ export interface Written<T> extends Spread {
   readonly created: boolean
   /** The resource that the write replaced. */
   readonly former?: T | undefined
-  /** Warnings for parts of the request that have no effect, and for other resources that it breaks. */
+  /** Warnings for parts of the request that have no effect or were adjusted, and for other resources that it breaks. */
   readonly ignored?: readonly Warning[]
 }
 
@@ -52,10 +53,10 @@ export interface ResourceStore<T, D = unknown> {
   put(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
   /** Applies a JSON merge patch (RFC 7396). Writes only the changed registers. Also throws NOT_FOUND. */
   patch(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
-  /**
-   * Returns the result of `put` or `patch` without storing it. Throws the same errors, except for missing references.
-   */
+  /** Parses the input of `put` or `patch` without storing it. Throws their errors for the definition itself. */
   draft(namespace: string, change: DraftedChange, view?: KeyView): Draft<D>
+  /** Runs the checks of a write for the definition of a draft, and returns all that they find. Ignores rights. */
+  preview(definition: D, options: WriteOptions): Promise<Preview<D>>
   /**
    * Replaces a resource with the result of `revise`, a body for `put`. Writes only the changed registers. The resource
    * stays locked meanwhile. Also throws NOT_FOUND, and the errors of `revise`.

@@ -31,10 +31,15 @@ export function createKeyPatterns(catalog: Pick<Catalog, 'policies' | 'table'>):
       compiled(pattern) ? { namespace, pattern, ...written } : undefined,
   })
 
+  // An import checks thousands of keys.
+  const expressions = new WeakMap<KeyPattern, ReturnType<typeof compiled>>()
+
   catalog.policies.add({
     validate({ kind, namespace, key, before, after }) {
-      const pattern = before === null && after !== null ? table.get(namespace)?.pattern : undefined
-      if (pattern === undefined || key.includes(partMark) || compiled(pattern)?.test(key)) return
+      const row = before === null && after !== null ? table.get(namespace) : undefined
+      if (!row || key.includes(partMark)) return
+      const { pattern } = row
+      if (expressions.getOrInsertComputed(row, () => compiled(pattern))?.test(key)) return
       const faults = [{ path: 'key', message: `must match ${pattern}, the pattern of the namespace ${namespace}` }]
       throw new FlagsError('INVALID', `The key of the ${kind} "${key}" must match ${pattern}. Nothing was stored.`, {
         faults,

@@ -1,5 +1,7 @@
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import { segmentReferences } from '../../evaluation/model/references.ts'
+import { isForPages } from '../../evaluation/model/available-to.ts'
+import { referencesOf } from '../../evaluation/model/dependents.ts'
+import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { flagReferences, segmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Scope } from '../schemas.ts'
 
@@ -11,23 +13,46 @@ const namedMax = 20
  * accept changes that contradict each other, such as the deletion of a segment and a new flag that uses it.
  */
 export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boolean): readonly string[] {
-  if (ruleset.size().faults === 0) return []
+  const hasFaults = ruleset.size().faults > 0
   const hints = ruleset.namespaces().flatMap((namespace) => {
     const environments = new Set([defaultEnvironment, ...ruleset.others(namespace).environments.keys()])
     const seen = [...environments].filter((environment) => isSeen({ namespace, environment }))
     if (seen.length === 0) return []
-    const invalid = seen
+    const invalid = (hasFaults ? seen : [])
       .flatMap((environment) => ruleset.all(namespace, environment))
       .filter(({ fault }) => fault !== '')
     // Most errors are the same in all environments.
     const faults = new Map(invalid.reverse().map(({ key, fault }) => [`flag "${key}"`, fault]))
-    for (const [key, missing] of missingSegments(ruleset, namespace))
+    for (const [key, missing] of hasFaults ? missingSegments(ruleset, namespace) : [])
       faults.set(`segment "${key}"`, `refers to the segment "${missing}", which does not exist`)
+    for (const [key, hidden] of brokenForPages(ruleset, namespace, seen)) {
+      const fault = `pages cannot evaluate it, because it refers to the flag "${hidden}", which is for servers only. Give both the same availableTo`
+      if (!faults.has(`flag "${key}"`)) faults.set(`flag "${key}"`, fault)
+    }
     const place = namespace === 'default' ? '' : ` of the namespace ${namespace}`
     return [...faults].sort().map(([name, fault]) => `the ${name}${place} has an error: ${fault}`)
   })
   const more = hints.length - namedMax
   return more > 0 ? [...hints.slice(0, namedMax), `${more} more flags and segments have errors`] : hints
+}
+
+/** Returns the flags of pages that refer to a flag for servers only in one of the environments, with its key. */
+function brokenForPages(
+  ruleset: Ruleset,
+  namespace: string,
+  environments: readonly string[],
+): readonly (readonly [string, string])[] {
+  const flags = ruleset.flags(namespace)
+  const serverKeys = new Set(flags.filter((flag) => !isForPages(flag)).map(({ key }) => key))
+  if (serverKeys.size === 0) return []
+  const isForServers = (key: string) => serverKeys.has(key)
+  return flags
+    .filter((flag) => isForPages(flag) && referencesOf(flag).flags.some(isForServers))
+    .flatMap((flag) => {
+      const named = environments.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).flags.keys()])
+      const hidden = named.find(isForServers)
+      return hidden === undefined ? [] : [[flag.key, hidden] as const]
+    })
 }
 
 /** Returns the segments that refer to a missing one, with its key. */

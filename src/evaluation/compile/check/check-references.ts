@@ -57,6 +57,8 @@ export interface Checked {
   readonly faults: readonly InputFault[]
   /** The number of references that were checked. */
   readonly looked: number
+  /** The most steps that an evaluation takes in any environment. */
+  readonly steps: number
 }
 
 /** Yields only the faults that the stored definitions, which `flags` and `segments` replace, do not have. */
@@ -96,20 +98,19 @@ function* checkEach(
     const around = new KnownDefinitions(known, flag.namespace, storedStepsMax)
     const faults = left > 0 ? flagFaults(around, flag) : [tooLargeDocument]
     left -= around.looked
-    yield { kind: 'flag', index, faults, looked: around.looked }
+    yield { kind: 'flag', index, faults, looked: around.looked, steps: around.stepsFound }
   }
   for (const [index, segment] of segments.entries()) {
     const around = new KnownDefinitions(known, segment.namespace, storedStepsMax)
     const faults = left > 0 ? segmentFaults(around, segment) : [tooLargeDocument]
     left -= around.looked
-    yield { kind: 'segment', index, faults, looked: around.looked }
+    yield { kind: 'segment', index, faults, looked: around.looked, steps: around.stepsFound }
   }
 }
 
 /** Checks one flag. Paths are relative to it. */
 export function checkFlagReferences(existing: Existing, flag: FlagDefinition): InputFault[] {
-  // Most flags have no references.
-  if (!flag.environments && flagReferences(flag) === noReferences) return tooManySteps(targetingSteps(flag))
+  if (isPlain(flag)) return tooManySteps(targetingSteps(flag))
   return flagFaults(new KnownDefinitions(overlay(existing, [flag], []), flag.namespace), flag)
 }
 
@@ -132,7 +133,13 @@ function overlay(
   }
 }
 
+/** Returns whether a flag has neither references nor environments. Most flags are plain, and need few checks. */
+function isPlain(flag: FlagDefinition): boolean {
+  return !flag.environments && flagReferences(flag) === noReferences
+}
+
 function flagFaults(around: KnownDefinitions, flag: FlagDefinition): InputFault[] {
+  if (isPlain(flag)) return around.stepsFaults(targetingSteps(flag))
   const faults = new Map<string, InputFault>()
   for (const environment of environmentsAround(around, flag)) {
     for (const fault of faultsIn(environment, flag, around)) faults.set(`${fault.path} ${fault.message}`, fault)
@@ -158,7 +165,7 @@ function faultsIn(environment: string, flag: FlagDefinition, around: KnownDefini
   const next = (key: string) => around.references(key, environment).flags.keys()
   const missing = (key: string) => (around.has(key) ? '' : `refers to the flag "${key}", which does not exist`)
   faults.push(...chainFaults('flag', flag.key, references.flags, next, missing))
-  return [...faults, ...tooManySteps(stepsWithReferences(targeting, around.askableIn(environment)), around.stepsMax)]
+  return [...faults, ...around.stepsFaults(stepsWithReferences(targeting, around.askableIn(environment)))]
 }
 
 function tooManySteps(steps: number, most = evaluationStepsMax): InputFault[] {
@@ -197,11 +204,12 @@ class KnownDefinitions {
    * Maximum steps of an evaluation. Documents can contain flags from other meshes, which may exceed the limit for new
    * flags.
    */
-  readonly stepsMax: number
+  readonly #stepsMax: number
+  #stepsFound = 0
   #looked = 0
 
   constructor(known: Existing, namespace: string, stepsMax = evaluationStepsMax) {
-    this.stepsMax = stepsMax
+    this.#stepsMax = stepsMax
     this.#known = known
     this.#namespace = namespace
   }
@@ -213,6 +221,16 @@ class KnownDefinitions {
 
   get looked(): number {
     return this.#looked
+  }
+
+  /** The largest number that `stepsFaults` has received. */
+  get stepsFound(): number {
+    return this.#stepsFound
+  }
+
+  stepsFaults(steps: number): InputFault[] {
+    this.#stepsFound = Math.max(this.#stepsFound, steps)
+    return tooManySteps(steps, this.#stepsMax)
   }
 
   has(key: string): boolean {
@@ -270,7 +288,7 @@ function segmentFaults(around: KnownDefinitions, segment: SegmentDefinition): In
   const missing = (key: string) => (find(key) ? '' : `refers to the segment "${key}", which does not exist`)
   const faults = chainFaults('segment', segment.key, references, next, missing)
   const steps = segmentSteps(segment) + segmentsSteps(references.keys(), { segment: find })
-  return [...faults, ...tooManySteps(steps, around.stepsMax)]
+  return [...faults, ...around.stepsFaults(steps)]
 }
 
 /**

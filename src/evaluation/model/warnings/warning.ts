@@ -76,6 +76,14 @@ export type WarningCode =
   | 'GUARD_WITHOUT_EFFECT'
   /** A dry run of changes that a frozen environment rejects. */
   | 'ENVIRONMENT_FROZEN'
+  /** A dry run or a preview of a change that the write rejects. */
+  | 'WRITE_REJECTED'
+  /** A flag stays available to pages, because one of their flags refers to it. */
+  | 'KEPT_FOR_PAGES'
+  /** A flag of pages refers to a flag that they do not receive. */
+  | 'BROKEN_FOR_PAGES'
+  /** An evaluation can take more steps than a single write accepts. */
+  | 'TOO_MANY_STEPS'
   /** There are many warnings with the same codes. */
   | 'WARNINGS_LEFT_OUT'
 

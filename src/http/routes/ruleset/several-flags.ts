@@ -3,12 +3,13 @@ import { FlagsError } from '../../../base/errors.ts'
 import type { KeyView } from '../../../catalog/audit-log/key-view.ts'
 import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
+import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
 import { copied } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition } from '../../../evaluation/model/model.ts'
-import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { warnings } from '../../../schemas/common.ts'
+import { requiredApprovals } from '../../../schemas/planned-changes.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, stale } from '../../openapi/operation.ts'
 import { key, trueOrFalse } from '../../schemas.ts'
@@ -30,6 +31,7 @@ export const severalReport = z.object({
     .optional()
     .describe('Flags and segments with later changes, which stay as they are'),
   warnings,
+  approvals: requiredApprovals,
 })
 const definition = z.looseObject({})
 const differing = z.object({ path: z.string(), before: z.unknown().optional(), after: z.unknown().optional() })
@@ -72,7 +74,6 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
     async handler(request, reply) {
       const { query, body, view } = request
       const { namespace, environment, from, dryRun } = query
-      const changes: Changed[] = []
       const ignored: Warning[] = []
       const copy = from === undefined ? undefined : copier(query, body)
       if (copy && from !== defaultEnvironment) {
@@ -99,36 +100,27 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
           const drafted = catalog.flags.draft(namespace, { key, patch: own }, view)
           ignored.push(...placed('flags', key, drafted.ignored))
           const changed = copy ? copy(drafted.definition, isNew) : drafted.definition
-          const next = patch === null ? null : view.complete(held ?? {}, changed)
-          if (dryRun && held && !sameJson(held, next)) changes.push({ key, before: held, after: next })
-          return next
+          return patch === null ? null : view.complete(held ?? {}, changed)
         },
       }))
       const options = { ...writeOptions(request, query), change: 'updated' as const, dryRun }
       const written = await catalog.applyBatch(revisions, options)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
-      const value = dryRun ? { ...report, ...shownChanges(changes, view) } : report
+      const value = dryRun ? { ...report, ...shownChanges(written.changes, view) } : report
       return answerChanges(reply, { ...written, value }, warner)
     },
   })
 }
 
-interface Changed {
-  readonly key: string
-  readonly before: object
-  /** Null for a deletion. */
-  readonly after: object | null
-}
-
 /** Returns the changes for the report of a dry run, the deletions first. */
-function shownChanges(changes: readonly Changed[], view: KeyView) {
-  const isDeletion = ({ after }: Changed) => after === null
+function shownChanges(changes: readonly ResourceChange[], view: KeyView) {
+  const isDeletion = ({ after }: ResourceChange) => after === null
   const ordered = [...changes.filter(isDeletion), ...changes.filter((one) => !isDeletion(one))]
   const left = changes.length - changesShownMax
   return {
     changes: ordered.slice(0, changesShownMax).map(({ key, ...change }) => {
-      const [before, after] = [view.flag(change.before), view.flag(change.after ?? {})]
+      const [before, after] = [view.flag(withoutProvenance(change.before as Flag)), view.flag(change.after ?? {})]
       return { key, differs: differences(before, after), before, after }
     }),
     ...(left > 0 && { changesLeftOut: left }),

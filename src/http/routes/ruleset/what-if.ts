@@ -1,13 +1,14 @@
 import { z } from 'zod'
-import { batchRequestsMax } from '../../../base/limits.ts'
+import type { InputFault } from '../../../base/errors.ts'
+import { batchRequestsMax, faultsListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
-import { checkEdits, type Existing } from '../../../evaluation/compile/check/check-references.ts'
 import { scheduleWarnings } from '../../../evaluation/compile/time/schedule-warnings.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { newWarnings } from '../../../evaluation/model/warnings/warning.ts'
 import { explaining } from '../../access/access.ts'
+import { actorOf } from '../../access/guard.ts'
 import { checkContext } from '../../evaluation/context.ts'
 import { answerOf, type NativeAnswer, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
@@ -63,7 +64,8 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfParts): 
         key === undefined ? { body: flag } : { key, patch },
         request.view,
       )
-      const draft = ruleset.draft(definition, environment)
+      const preview = await catalog.flags.preview(definition, { actor: actorOf(request), view: request.view })
+      const draft = ruleset.draft(preview.adjusted ?? definition, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
       warnOfEnvironment(reply, meter, request.query, draft.environment)
       const nowMs = nodeTime.wallMs()
@@ -92,31 +94,34 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfParts): 
       const held = ruleset.flag(definition.namespace, definition.key)
       // A schedule that has ended as planned is no mistake.
       const known = held ? scheduleWarnings(request.view.flag(held), nodeTime.wallMs()) : []
+      const { faults, approvals } = preview
       const warnings = [
+        ...preview.warnings,
         ...(held ? brokenBy(ruleset, held, definition, request.view) : []),
         ...ignored.filter(({ path }) => request.view.seesPath(path)),
         ...newWarnings(warner.ofFlag(request.view.flag(definition), request.view, held), () => known),
       ]
-      // A write rejects a draft with such references. Those of hidden environments could name their flags.
-      const seen: Existing = {
-        flag(space, name) {
-          const found = ruleset.flag(space, name)
-          return found && request.view.flag(found)
-        },
-        segment: (space, name) => ruleset.segment(space, name),
-      }
-      const checked = [...checkEdits(seen, seen, [request.view.flag(definition)], [])]
-      const fault = checked.flatMap(({ faults }) => faults).find(({ path }) => request.view.seesPath(path))
       const rest = JSON.stringify({
         key: definition.key,
         changed,
-        fault: draft.fault || (fault && `${fault.path} ${fault.message}`),
+        fault: faultText(draft.fault, faults),
         ...(warnings.length > 0 && { warnings }),
+        ...(approvals.length > 0 && { approvals }),
       })
       reply.header('flags-version', catalog.root())
       return sendJson(reply, `${rest.slice(0, -1)},"results":[${results.join()}]}`)
     },
   })
+}
+
+/** Returns the faults of the compiled draft and those of the checks as one text, separated by `; `. */
+function faultText(compiled: string, faults: readonly InputFault[]): string | undefined {
+  const known = compiled === '' ? [] : compiled.split('; ')
+  // Both report missing and circular references, in their own words.
+  const isKnown = ({ path, message }: InputFault) =>
+    known.some((text) => (path === '' ? text.includes(message) : text.startsWith(`${path} `)))
+  const others = faults.filter((fault) => !isKnown(fault)).slice(0, faultsListedMax)
+  return [...known, ...others.map(({ path, message }) => `${path} ${message}`)].join('; ') || undefined
 }
 
 type Outcome = Pick<NativeAnswer, 'value' | 'variation' | 'errorCode'>

@@ -1,0 +1,155 @@
+import type { RegisterChange } from '../../base/register.ts'
+import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { Generation } from '../../evaluation/ruleset/registers.ts'
+import type { ChangeLog } from '../audit-log/change-log.ts'
+import type { BatchReport, ResourceChange } from '../model/resource-change.ts'
+import { type ResourceModel, registersOf, type Stored } from '../model/resource-model.ts'
+import { unchangedPartsOf } from '../model/segment-parts.ts'
+import type { Pause } from '../run-with-pauses.ts'
+import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
+import type { KeyLocks } from '../writes/key-locks.ts'
+import type { Definitions } from '../writes/pending-write.ts'
+import { checkWrite, logged } from '../writes/resource-writer.ts'
+import type { BatchOptions } from '../writes/types.ts'
+import type { WriteChecker } from '../writes/write-checker.ts'
+import type { Spread, WriteOptions } from '../writes/write-options.ts'
+
+export interface BatchParts {
+  readonly flags: ResourceModel<FlagDefinition, Flag>
+  readonly segments: ResourceModel<SegmentDefinition, Segment>
+  readonly ruleset: Definitions
+  readonly writes: DurableWrites
+  readonly locks: KeyLocks
+  readonly log: ChangeLog
+  readonly checker: WriteChecker
+  readonly pause: Pause
+}
+
+export interface Definition {
+  readonly key: string
+  readonly namespace: string
+}
+
+/** A change of a flag or segment with its registers. `after` is null for a deletion. */
+export interface Planned<D, T> extends Definition {
+  readonly before: T | undefined
+  readonly after: D | null
+  readonly life: Generation
+  /** The registers to write. */
+  readonly own: readonly RegisterChange[]
+}
+
+/** A write of several flags and segments whose versions and rights are checked. */
+export interface Plan<Report> {
+  readonly flags: readonly Planned<FlagDefinition, Flag>[]
+  readonly segments: readonly Planned<SegmentDefinition, Segment>[]
+  /** Returns the report for the changes that passed the checks, before they are stored. Can throw to end the write. */
+  report(changes: readonly ResourceChange[]): Report | Promise<Report>
+  /** Runs in the same turn as the write. Can throw to end it. */
+  beforeWrite?(): void
+}
+
+export interface Committed<Report> {
+  readonly value: Report & Pick<BatchReport, 'warnings' | 'approvals'>
+  readonly changes: readonly ResourceChange[]
+  readonly spread: Promise<Spread>
+}
+
+/**
+ * Checks a plan, and writes it with its log entries under one stamp. A dry run takes the same steps up to the write.
+ * The caller holds the locks. Throws INVALID and the errors of policies.
+ */
+export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
+  parts: BatchParts,
+  plan: Plan<Report>,
+  options: BatchOptions,
+): Promise<Committed<Report>> {
+  const { checker, writes, pause } = parts
+  const accepted = await checker.all(changesOf(plan.flags, plan.segments), options)
+  const flags = replanned(parts.flags, plan.flags, accepted.changes, options)
+  const segments = replanned(parts.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
+  const changes = changesOf(flags, segments)
+  const report = await plan.report(changes)
+  const warnings = [...(report.warnings ?? []), ...accepted.warnings]
+  const restricted = options.restores && changes.every(options.restores) ? [] : changes
+
+  if (options.dryRun) {
+    const registers = [...flags, ...segments].flatMap(({ own }) => own)
+    const { approvals, warnings: obstacles } = await checker.forecast(restricted, registers, options)
+    warnings.push(...obstacles)
+    const value = { ...report, ...(warnings.length > 0 && { warnings }), ...(approvals.length > 0 && { approvals }) }
+    return { value, changes, spread: nothingWritten }
+  }
+
+  const value = warnings.length > 0 ? { ...report, warnings } : report
+  const { change, also = [] } = options
+  if (changes.length + also.length === 0) return { value, changes, spread: writes.writeNothing() }
+  const admitted = { ...(await checker.admit(restricted, options)), change, resources: changes.length }
+  const registers = [
+    ...(await loggedRegisters(parts, parts.flags, flags, admitted)),
+    ...(await loggedRegisters(parts, parts.segments, segments, admitted)),
+    ...also,
+  ]
+  // The replica stamps all registers in one turn.
+  await pause()
+  plan.beforeWrite?.()
+  return { value, changes, spread: (await writes.write(registers, options.ack)).spread }
+}
+
+/** Returns undefined for a definition that changes nothing. Throws FORBIDDEN. */
+export function planOne<D extends Definition, T extends D & Stored>(
+  model: ResourceModel<D, T>,
+  { namespace, key, before, after }: Omit<Planned<D, T>, 'life' | 'own'>,
+  options: WriteOptions,
+): Planned<D, T> | undefined {
+  const life = model.generation(namespace, key)
+  const own = registersOf(model, before, after, { ...life, by: options.actor.name })
+  if (own.length === 0) return undefined
+  checkWrite(model, { namespace, key, after }, own, options)
+  return { namespace, key, before, after, life, own }
+}
+
+function changesOf(
+  flags: readonly Planned<object, object>[],
+  segments: readonly Planned<object, object>[],
+): readonly ResourceChange[] {
+  const changeOf = (kind: ResourceChange['kind'], { namespace, key, before, after }: Planned<object, object>) => {
+    return { kind, namespace, key, before: before ?? null, after }
+  }
+  return [...flags.map((flag) => changeOf('flag', flag)), ...segments.map((segment) => changeOf('segment', segment))]
+}
+
+/** Plans the changes again that a check has adjusted. `accepted` starts with these changes, in the same order. */
+function replanned<D extends Definition, T extends D & Stored>(
+  model: ResourceModel<D, T>,
+  planned: readonly Planned<D, T>[],
+  accepted: readonly ResourceChange[],
+  options: WriteOptions,
+): readonly Planned<D, T>[] {
+  return planned.flatMap((change, index) => {
+    const after = (accepted[index] as ResourceChange).after as D | null
+    return after === change.after ? change : (planOne(model, { ...change, after }, options) ?? [])
+  })
+}
+
+/** Returns the registers of all changes, each with its log entry. */
+async function loggedRegisters<D extends Definition, T extends D & Stored>(
+  { log, pause }: Pick<BatchParts, 'log' | 'pause'>,
+  model: ResourceModel<D, T>,
+  planned: readonly Planned<D, T>[],
+  options: BatchOptions & { readonly resources: number },
+): Promise<readonly RegisterChange[]> {
+  const registers: RegisterChange[] = []
+  const unchangedParts = model.kind === 'segment' ? unchangedPartsOf(planned, model.get) : () => undefined
+  for (const one of planned) {
+    await pause()
+    const { namespace, key, before, after, life } = one
+    const others = unchangedParts(one)
+    const authorship = { ...life, by: options.actor.name, others }
+    const own = others === undefined ? one.own : registersOf(model, before, after, authorship)
+    const change = after === null ? 'deleted' : before || options.change !== 'updated' ? options.change : 'created'
+    const entry = { change, namespace, key, before: before?.version ?? null, after, life, resources: options.resources }
+    for (const register of logged(log, model, entry, own, options)) registers.push(register)
+  }
+  return registers
+}

@@ -1,0 +1,92 @@
+import type { InputFault } from '../../base/errors.ts'
+import { evaluationStepsMax, referencesCheckedAtOnce } from '../../base/limits.ts'
+import {
+  checkEdits,
+  checkFlagReferences,
+  checkSegmentReferences,
+  type Existing,
+} from '../../evaluation/compile/check/check-references.ts'
+import { newFaults } from '../../evaluation/compile/check/edited-flag.ts'
+import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
+import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import { checkPageDependents } from './page-dependents.ts'
+import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+
+/**
+ * The checks of every write of flags and segments, also of dry runs and previews. `WriteChecker` runs them. A feature
+ * adds its check with `catalog.policies.add`.
+ */
+export const checks: readonly Check[] = [checkReferences, checkDeletions, checkPageDependents, checkPolicies]
+
+/** Definitions between two checks of the clock, about 1 ms on a slow core. */
+const checkedAtOnce = 10
+
+/** Finds new references that are missing, circular or too costly. */
+function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
+  const { changes, stored, others } = write
+  if (write.isSingle) {
+    for (const change of changes) {
+      const faults = referenceFaults(change, stored, stored)
+      if (faults.length > 0) yield { change, faults }
+    }
+    return
+  }
+  const { flag = [], segment = [] } = Object.groupBy(changes, ({ kind, after }) => (after ? kind : 'deleted'))
+  const flags = flag.map(({ after }) => after as FlagDefinition)
+  const segments = segment.map(({ after }) => after as SegmentDefinition)
+  let result: Existing | undefined
+  let work = 0
+  for (const { kind, index, faults, looked, steps } of checkEdits(others, stored, flags, segments)) {
+    const change = (kind === 'flag' ? flag : segment)[index] as ResourceChange
+    if (faults.length > 0) yield { change, faults }
+    work += looked + referencesCheckedAtOnce / checkedAtOnce
+    if (work >= referencesCheckedAtOnce) {
+      work = 0
+      yield
+    }
+    if (faults.length > 0 || steps <= evaluationStepsMax) continue
+    // Batches have a higher limit, so that the export of an earlier release stays valid.
+    result ??= resultOf(write)
+    const costly = referenceFaults(change, stored, result).find(({ excess }) => excess !== undefined)
+    if (!costly) continue
+    yield { change, faults: [costly], warning: { code: 'TOO_MANY_STEPS', path: costly.path, message: costly.message } }
+  }
+}
+
+/** Returns the faults that the definition has in `result`, and did not have before. */
+function referenceFaults({ kind, before, after }: ResourceChange, stored: Existing, result: Existing) {
+  const faultsOf = (definition: object | null, existing: Existing): readonly InputFault[] => {
+    if (!definition) return []
+    return kind === 'flag'
+      ? checkFlagReferences(existing, definition as FlagDefinition)
+      : checkSegmentReferences(existing, definition as SegmentDefinition)
+  }
+  return newFaults(faultsOf(after, result), () => faultsOf(before, stored))
+}
+
+/** Finds references to deleted flags and segments. A merge can still remove a resource that others refer to. */
+function* checkDeletions({ changes, others, isSingle }: PendingWrite): Iterable<Finding | undefined> {
+  const deletions = changes.filter(({ after }) => after === null)
+  if (deletions.length === 0) return
+  const isReferenced = isSingle ? () => true : referenceFinder(others)
+  for (const change of deletions) {
+    const { kind, namespace, key } = change
+    if (!isReferenced(kind, namespace, key)) continue
+    const faults = (kind === 'flag' ? flagDependents : segmentDependents)(others, namespace, key)
+    yield faults.length > 0 ? { change, faults } : undefined
+  }
+}
+
+/** Finds what the definition policies of features reject. */
+function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding | undefined> {
+  for (const [index, change] of changes.entries()) {
+    for (const error of policies.rejections(change)) yield { change, error, faults: faultsIn(error) }
+    if (index % checkedAtOnce === checkedAtOnce - 1) yield
+  }
+}
+
+/** Returns the faults of an error, or else its message as a fault of the whole definition. */
+export function faultsIn({ faults, message }: { faults: readonly InputFault[]; message: string }) {
+  return faults.length > 0 ? faults : [{ path: '', message }]
+}

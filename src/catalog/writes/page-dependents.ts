@@ -1,0 +1,87 @@
+import type { Existing } from '../../evaluation/compile/check/check-references.ts'
+import { isForPages } from '../../evaluation/model/available-to.ts'
+import { flagDependents, referenceFinder, referencesOf } from '../../evaluation/model/dependents.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { reach } from '../../evaluation/model/references.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import { type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+
+interface FlagChange extends ResourceChange {
+  readonly before: FlagDefinition | null
+  readonly after: FlagDefinition
+}
+
+/**
+ * Finds flags that become for servers only while a flag of pages refers to them. Pages evaluate with their own ruleset,
+ * so that flag would fail there. Batches and imports keep such a flag available to pages. They never publish a flag
+ * that pages did not receive before.
+ */
+export function* checkPageDependents(write: PendingWrite): Iterable<Finding | undefined> {
+  const hiding = write.changes.filter(hidesFlag)
+  if (hiding.length === 0) return
+  const result = resultOf(write)
+  for (const [namespace, changes] of Map.groupBy(hiding, (change) => change.namespace)) {
+    const pageFlags = write.others.flags(namespace).filter(isForPages)
+    const pages = { flags: () => pageFlags, segments: () => [] }
+    const isReferenced = write.isSingle ? () => true : referenceFinder(pages)
+    const published = new Map(changes.flatMap((change) => (change.before ? [[change.key, change] as const] : [])))
+    const kept = new Set<string>()
+    for (const change of changes) {
+      if (kept.has(change.key) || !isReferenced('flag', namespace, change.key)) continue
+      const [dependent] = flagDependents(pages, namespace, change.key)
+      yield
+      if (!dependent) continue
+      const needed = serverFlagsBehind(result, change.after).map((key) => published.get(key))
+      if (!needed.every((other) => other !== undefined)) {
+        yield brokenForPages(change, dependent.path)
+        continue
+      }
+      for (const other of needed) {
+        if (!kept.has(other.key)) yield keptForPages(other, dependent.path)
+        kept.add(other.key)
+      }
+    }
+  }
+}
+
+function hidesFlag(change: ResourceChange): change is FlagChange {
+  if (change.kind !== 'flag' || !change.after) return false
+  const { before, after } = change as FlagChange
+  return !isForPages(after) && (!before || isForPages(before))
+}
+
+/** Returns the keys of the flags for servers only that an evaluation of this flag needs, including its own. */
+function serverFlagsBehind(result: Existing, { namespace, key }: FlagDefinition): readonly string[] {
+  const serverFlag = (name: string) => {
+    const flag = result.flag(namespace, name)
+    return flag && !isForPages(flag) ? flag : undefined
+  }
+  const reached = reach([key], (name) => {
+    const flag = serverFlag(name)
+    return flag ? referencesOf(flag).flags : []
+  })
+  return [...reached].filter(serverFlag)
+}
+
+function keptForPages(change: FlagChange, dependent: string): Finding {
+  const availableTo = change.before?.availableTo
+  const message = `still includes "page", because a flag that pages receive needs this one: ${dependent}. Set availableTo to ["server"] there too`
+  return {
+    ...rejected(change, dependent),
+    warning: { code: 'KEPT_FOR_PAGES', path: 'availableTo', message },
+    adjust(after) {
+      const { availableTo: _, ...flag } = after as FlagDefinition
+      return availableTo ? { ...flag, availableTo } : flag
+    },
+  }
+}
+
+function brokenForPages(change: FlagChange, dependent: string): Finding {
+  const message = `does not include "page", so pages cannot evaluate a flag that refers to this one: ${dependent}. Remove this reference, or set availableTo to ["server"] there too`
+  return { ...rejected(change, dependent), warning: { code: 'BROKEN_FOR_PAGES', path: 'availableTo', message } }
+}
+
+function rejected(change: FlagChange, dependent: string): Finding {
+  const message = `must include "page", because a flag that pages receive refers to this one: ${dependent}`
+  return { change, faults: [{ path: 'availableTo', message }] }
+}

@@ -1,0 +1,229 @@
+import { FlagsError, type InputFault } from '../../base/errors.ts'
+import { faultsListedMax, usersToldMax } from '../../base/limits.ts'
+import type { RegisterChange } from '../../base/register.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+import type { KeyView } from '../audit-log/key-view.ts'
+import { placed } from '../model/broken-dependents.ts'
+import type { RequiredApproval, ResourceChange } from '../model/resource-change.ts'
+import type { Pause } from '../run-with-pauses.ts'
+import { checks } from './checks.ts'
+import { type Definitions, type Finding, idOf, type PendingWrite, untouched, within } from './pending-write.ts'
+import type { WritePolicies } from './policies.ts'
+import type { WriteOptions } from './write-options.ts'
+
+export interface WriteCheckerParts {
+  readonly ruleset: Definitions
+  readonly policies: WritePolicies
+  /** Returns the error with which the quota rejects these registers, if it does. */
+  readonly quotaError: (registers: readonly RegisterChange[]) => FlagsError | undefined
+  readonly pause: Pause
+}
+
+/** A single write that has passed the checks and the policies. */
+export interface Admitted {
+  /** The same object unless a check has adjusted it. */
+  readonly change: ResourceChange
+  readonly warnings: readonly Warning[]
+  /** The options for the log entry. */
+  readonly options: WriteOptions
+}
+
+/** Changes that have passed the checks. */
+export interface Accepted {
+  /** In the order of the request. A change that no check has adjusted is the same object. */
+  readonly changes: readonly ResourceChange[]
+  readonly warnings: readonly Warning[]
+}
+
+/** The obstacles to a valid write. They do not fail a dry run or a preview. */
+export interface Forecast {
+  readonly warnings: readonly Warning[]
+  readonly approvals: readonly RequiredApproval[]
+}
+
+/** The result of the checks for a single write that is not stored. */
+export interface Preview<D> extends Forecast {
+  /** The definition that the write would store, if a check adjusts it. */
+  readonly adjusted: D | undefined
+  /** The reasons for which the write would be invalid. */
+  readonly faults: readonly InputFault[]
+}
+
+/**
+ * Runs the list in `checks.ts` for all kinds of writes. Each write takes the same steps:
+ * 1. The caller parses the definitions, and checks versions and rights, because faults reveal other flags.
+ * 2. The checks reject or adjust the changes.
+ * 3. Environment policies and the quota admit the adjusted changes. A dry run reports them instead.
+ */
+export class WriteChecker {
+  readonly #parts: WriteCheckerParts
+
+  constructor(parts: WriteCheckerParts) {
+    this.#parts = parts
+  }
+
+  /** Checks and admits a single write without a pause. Throws INVALID and the errors of policies. */
+  one(change: ResourceChange, options: WriteOptions): Admitted {
+    const findings = this.#findingsOfOne(change, options, this.#parts.ruleset)
+    const rejected = findings.filter(({ faults }) => faults.length > 0)
+    if (rejected.length > 0) throw errorOfOne(change, rejected)
+    const accepted = adjusted(change, findings)
+    return { change: accepted, warnings: warningsIn(findings), options: this.#parts.policies.one(accepted, options) }
+  }
+
+  /** Returns all that `one` and the quota would object to, as far as the key sees it. */
+  async preview<D>(
+    change: ResourceChange,
+    registersOf: (after: D) => readonly RegisterChange[],
+    options: WriteOptions,
+  ): Promise<Preview<D>> {
+    const { view } = options
+    const findings = this.#findingsOfOne(change, options, seenBy(view, this.#parts.ruleset))
+    const accepted = findings.filter(({ faults }) => faults.length === 0)
+    const result = adjusted(change, accepted)
+    const after = result.after as D
+    const { warnings, approvals } = await this.forecast([result], registersOf(after), options)
+    const isSeen = ({ path }: InputFault) => view?.seesPath(path) ?? true
+    return {
+      adjusted: result === change ? undefined : after,
+      faults: findings.flatMap(({ faults }) => faults).filter(isSeen),
+      warnings: [...warningsIn(accepted), ...warnings].filter(isSeen),
+      approvals,
+    }
+  }
+
+  /** Checks the changes of a batch or an import as a whole. Throws INVALID. */
+  async all(changes: readonly ResourceChange[], options: WriteOptions & { dryRun?: boolean }): Promise<Accepted> {
+    const findings = await this.#findingsOfAll(changes, options)
+    const rejected = findings.filter(rejectsBatch)
+    rejectBatch(rejected.flatMap(batchFaults))
+    const error = rejected[0]?.error
+    // Earlier releases accepted dry runs that a policy rejects.
+    if (error && !options.dryRun) throw error
+    const byChange = Map.groupBy(findings, ({ change }) => change)
+    return {
+      changes: changes.map((change) => adjusted(change, byChange.get(change) ?? [])),
+      warnings: findings.flatMap(({ change, faults, warning }) =>
+        placed(`${change.kind}s`, change.key, warning ? [warning] : faults.map(rejectionWarning)),
+      ),
+    }
+  }
+
+  /**
+   * Returns the findings for which `all` would reject the changes, so that an import can name or skip their
+   * definitions. The stored definitions of the `replaced` namespaces count as deleted.
+   */
+  async rejected(
+    changes: readonly ResourceChange[],
+    options: WriteOptions,
+    replaced: ReadonlySet<string>,
+  ): Promise<readonly Finding[]> {
+    return (await this.#findingsOfAll(changes, options, outside(this.#parts.ruleset, replaced))).filter(rejectsBatch)
+  }
+
+  /** Admits the result of `all`. Returns the options for the write. Throws the errors of environment policies. */
+  admit(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
+    return this.#parts.policies.all(changes, options)
+  }
+
+  /** Returns what `admit` and the quota would object to. */
+  async forecast(
+    changes: readonly ResourceChange[],
+    registers: readonly RegisterChange[],
+    options: WriteOptions,
+  ): Promise<Forecast> {
+    const { warnings, approvals } = await this.#parts.policies.preview(changes, options)
+    const full = this.#parts.quotaError(registers)
+    return {
+      warnings: full ? [...warnings, rejectionWarning({ path: '', message: full.message })] : warnings,
+      approvals: approvals.filter(({ environment }) => options.view?.seesEnvironment(environment) ?? true),
+    }
+  }
+
+  #findingsOfOne(change: ResourceChange, options: WriteOptions, stored: Definitions): readonly Finding[] {
+    const { policies } = this.#parts
+    const write: PendingWrite = { changes: [change], options, isSingle: true, stored, others: stored, policies }
+    const findings: Finding[] = []
+    for (const check of checks) for (const finding of check(write)) if (finding) findings.push(finding)
+    return findings
+  }
+
+  async #findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#parts.ruleset) {
+    const { ruleset: stored, policies, pause } = this.#parts
+    const others = untouched(staying, new Set(changes.map(idOf)))
+    const write: PendingWrite = { changes, options, isSingle: false, stored, others, policies }
+    const findings: Finding[] = []
+    for (const check of checks) {
+      for (const finding of check(write)) {
+        if (finding) findings.push(finding)
+        await pause()
+      }
+    }
+    return findings
+  }
+}
+
+/** Throws INVALID if a batch has faults. Their paths start with the key. */
+export function rejectBatch(faults: readonly InputFault[]): void {
+  if (faults.length === 0) return
+  const message = `${faults.length === 1 ? 'One change is' : `${faults.length} changes are`} not possible. Nothing was stored.`
+  throw new FlagsError('INVALID', message, { faults: faults.slice(0, faultsListedMax) })
+}
+
+/** Returns the warning of a dry run or a preview for a fault that the write rejects. */
+function rejectionWarning({ path, message }: InputFault): Warning {
+  return { code: 'WRITE_REJECTED', path, message }
+}
+
+function rejectsBatch({ faults, warning }: Finding): boolean {
+  return faults.length > 0 && !warning
+}
+
+function batchFaults({ change: { kind, key, after }, faults, error }: Finding): readonly InputFault[] {
+  if (error) return []
+  return after === null ? faults : faults.map((fault) => within(kind, key, fault))
+}
+
+function errorOfOne({ kind, key, after }: ResourceChange, rejected: readonly Finding[]): FlagsError {
+  const faults = rejected.flatMap((finding) => (finding.error ? [] : finding.faults))
+  const error = rejected[0]?.error
+  if (error && faults.length === 0) return error
+  if (after) return new FlagsError('INVALID', `The ${kind} "${key}" is invalid. Nothing was stored.`, { faults })
+  const others = faults.length === 1 ? '1 other refers to it' : `${faults.length} others refer to it`
+  const message = `The ${kind} "${key}" is in use: ${others}. Nothing was deleted. Change them first.`
+  return new FlagsError('INVALID', message, { faults: faults.slice(0, usersToldMax) })
+}
+
+function adjusted(change: ResourceChange, findings: readonly Finding[]): ResourceChange {
+  let { after } = change
+  for (const { adjust } of findings) if (adjust && after) after = adjust(after)
+  return after === change.after ? change : { ...change, after }
+}
+
+function warningsIn(findings: readonly Finding[]): readonly Warning[] {
+  return findings.flatMap(({ warning }) => warning ?? [])
+}
+
+/** Returns the definitions without the environments that the key does not see, whose references could name flags. */
+function seenBy(view: KeyView | undefined, stored: Definitions): Definitions {
+  if (!view?.environments) return stored
+  return {
+    flag(namespace, key) {
+      const flag = stored.flag(namespace, key)
+      return flag && view.flag(flag)
+    },
+    flags: (namespace) => stored.flags(namespace).map((flag) => view.flag(flag)),
+    segment: stored.segment,
+    segments: stored.segments,
+  }
+}
+
+/** Returns the definitions outside the given namespaces. */
+function outside(stored: Definitions, namespaces: ReadonlySet<string>): Definitions {
+  return {
+    flag: (namespace, key) => (namespaces.has(namespace) ? undefined : stored.flag(namespace, key)),
+    segment: (namespace, key) => (namespaces.has(namespace) ? undefined : stored.segment(namespace, key)),
+    flags: (namespace) => (namespaces.has(namespace) ? [] : stored.flags(namespace)),
+    segments: (namespace) => (namespaces.has(namespace) ? [] : stored.segments(namespace)),
+  }
+}
