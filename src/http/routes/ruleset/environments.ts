@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
+import type { Revision } from '../../../catalog/model/resource-change.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { firstSettings } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
@@ -58,10 +59,14 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         environments.check({ namespace, name })
         // Such as after the import of a backup. Flags that inherit the switch of `default` would turn off.
         const inheriting = ruleset.flags(namespace).filter((flag) => !environmentsWith(flag, 'enabled').includes(name))
-        const revisions = inheriting.map(({ key }) => ({
-          ...({ kind: 'flag', namespace, key } as const),
-          revise: (held: object | undefined) => held && withSwitch(held as Flag, name),
-        }))
+        const revisions = inheriting.map(
+          ({ key }): Revision => ({
+            kind: 'flag',
+            namespace,
+            key,
+            revise: (held) => held && withSwitch(held as Flag, name),
+          }),
+        )
         await catalog.applyBatch(revisions, { ...options, change: 'updated' })
       }
       await environments.create({ namespace, name }, options)
@@ -90,10 +95,14 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
       const options = writeOptions(request, request.query)
       await environments.remove({ namespace, name }, options)
       const affected = ruleset.flags(namespace).filter((flag) => hasSettings(flag, name))
-      const revisions = affected.map(({ key }) => ({
-        ...({ kind: 'flag', namespace, key } as const),
-        revise: (held: object | undefined) => held && withoutEnvironment(held as Flag, name),
-      }))
+      const revisions = affected.map(
+        ({ key }): Revision => ({
+          kind: 'flag',
+          namespace,
+          key,
+          revise: (held) => held && withoutEnvironment(held as Flag, name),
+        }),
+      )
       const written = await catalog.applyBatch(revisions, { ...options, change: 'updated' })
       return tellReplicated(reply, written).code(204).send()
     },
