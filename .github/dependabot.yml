@@ -1,5 +1,5 @@
-# All versions are exact, so updates arrive only through these pull requests. A new Node.js image needs the same version
-# in .nvmrc and the npm packages of Node.js: test/scripts/exact-versions.test.ts compares them.
+# All versions are exact, so updates arrive only through these pull requests. Node.js is the exception: several files
+# must change together, which `npm run node:update` does.
 version: 2
 updates:
   - package-ecosystem: npm
@@ -8,9 +8,10 @@ updates:
     versioning-strategy: increase
     groups:
       minor-and-patch: { update-types: [minor, patch] }
+    ignore:
+      - dependency-name: node-linux-*
+      - dependency-name: node-darwin-*
+      - dependency-name: node-bin-darwin-*
   - package-ecosystem: github-actions
-    directory: /
-    schedule: { interval: weekly }
-  - package-ecosystem: docker
     directory: /
     schedule: { interval: weekly }

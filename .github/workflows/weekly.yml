@@ -24,6 +24,23 @@ jobs:
     permissions: { contents: read, actions: read }
     with: { all: true }
 
+  # Users of the npm package bring their own Node.js, and the transport uses undocumented parts of it.
+  newest-node:
+    strategy:
+      fail-fast: false
+      matrix: { node: [26, latest] }
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: '${{ matrix.node }}', check-latest: true }
+      - run: npm ci --ignore-scripts
+      # npm scripts prefer this link to the Node.js on the PATH.
+      - run: ln -sf "$(command -v node)" node_modules/.bin/node && node_modules/.bin/node --version
+      - run: npm test
+      - run: npm run test:nodes
+
   container:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
