@@ -181,7 +181,7 @@ function sessionOf(name: string, adminKey: string): string {
   return `flags_session_${createSeals({ meshKeyring: [], adminKey, context }).seal('session', session)}`
 }
 
-/** Creates environments in which flags start off: a new one, one that a flag had before, and one that is deleted. */
+/** Creates environments in which flags start off: a new one, a former one of a flag, and a deleted one. */
 async function fillCreatedEnvironments(send: Send): Promise<void> {
   const create = (flag: object) => send('POST', '/flags?namespace=stages', { enabled: true, ...flag })
   await create({ key: 'before', environments: { production: { rolloutPercentage: 50 }, old: { enabled: false } } })
@@ -192,7 +192,7 @@ async function fillCreatedEnvironments(send: Send): Promise<void> {
   await send('DELETE', '/environments/old?namespace=stages')
 }
 
-/** Creates a freeze with an emergency change, one that begins later, and one that is removed. */
+/** Creates a freeze with an emergency change, a future freeze, and a removed freeze. */
 async function fillFreezes(send: Send): Promise<void> {
   const [on, until] = [{ enabled: true }, '2099-01-01T00:00:00Z']
   const environments = { production: on, qa: on, staging: on }
