@@ -3,20 +3,13 @@ import { pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
+import type { ListedFreeze as Freeze } from './routes.ts'
 
 interface FreezeOptions {
   readonly from?: string
   readonly until?: string
   readonly remove?: boolean
   readonly reason?: string
-}
-
-interface Freeze {
-  readonly namespace: string
-  readonly environment: string
-  readonly from: string
-  readonly until: string
-  readonly createdBy: string
 }
 
 /** `freeze`. */

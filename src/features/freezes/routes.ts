@@ -27,6 +27,8 @@ const freezeShape = {
   createdBy: z.string(),
 }
 
+export type ListedFreeze = z.infer<z.ZodObject<typeof freezeShape>>
+
 /** Adds `/freezes`, the periods in which environments do not change. */
 export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void {
   app.route({

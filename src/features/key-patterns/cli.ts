@@ -2,14 +2,11 @@ import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
+import type { PatternList } from './routes.ts'
 
 interface KeyPatternOptions {
   readonly remove?: boolean
   readonly reason?: string
-}
-
-interface Patterns {
-  readonly patterns: readonly { readonly namespace: string; readonly pattern: string; readonly createdBy: string }[]
 }
 
 /** `key-pattern`. */
@@ -29,7 +26,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
       }
       if (pattern === undefined) {
         const answer = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
-        return print(answer, () => tableOf(answer as Patterns))
+        return print(answer, () => tableOf(answer as PatternList))
       }
       const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
       await print(made, () => `The keys of new flags and segments must match ${pattern}. Existing ones stay valid.\n`)
@@ -37,7 +34,7 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
   )
 }
 
-function tableOf({ patterns }: Patterns): string {
+function tableOf({ patterns }: PatternList): string {
   if (patterns.length === 0) return 'New flags and segments can have any key.\n'
   return formatTable([
     ['NAMESPACE', 'PATTERN', 'BY'],

@@ -19,6 +19,9 @@ const answer = z.object({
   createdAt: z.string(),
   createdBy: z.string(),
 })
+const listAnswer = () => z.object({ patterns: z.array(answer) })
+
+export type PatternList = z.infer<ReturnType<typeof listAnswer>>
 
 /** Adds `/key-patterns`, which the keys of new flags and segments match. */
 export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ruleset): void {
@@ -30,7 +33,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
       operation: {
         tag: 'Flags',
         summary: 'List the patterns for new keys',
-        answers: { 200: () => z.object({ patterns: z.array(answer) }) },
+        answers: { 200: listAnswer },
       },
     },
     schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },

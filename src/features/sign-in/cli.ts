@@ -7,24 +7,7 @@ import { reasonOption, type Start, talking } from '../../cli/connection/session.
 import { confirmed } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
-
-interface Grant {
-  readonly id: string
-  readonly claim: string
-  readonly value: string
-  readonly issuer?: string
-  readonly role: string
-  readonly reviewed?: boolean
-  readonly namespaces?: readonly string[]
-  readonly environments?: readonly string[]
-  readonly createdBy: string
-  /** True if the caller is no administrator without it. */
-  readonly own?: true
-}
-
-interface Grants {
-  readonly grants: readonly Grant[]
-}
+import type { GrantList, ListedGrant } from './grant-schemas.ts'
 
 interface AllowOptions {
   readonly role: string
@@ -56,7 +39,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
       if (!claim || !value) throw new UsageError(`${text} is not CLAIM=VALUE, such as groups=platform.`)
       const grant = { claim, value, issuer, role, reviewed, namespaces: namespace, environments: environment }
       const request = { method: 'POST', path: '/grants', query: { reason }, body: JSON.stringify(grant) } as const
-      const made = (await api.request(request)) as Grant
+      const made = (await api.request(request)) as ListedGrant
       await print(made, () => `Everyone with ${made.claim}=${made.value} has the role ${role}.\n`)
     }),
   )
@@ -64,7 +47,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
   talking(people.command('list', { isDefault: true }).description('list the rights')).action(
     start(async ({ api, print }) => {
       const answer = await api.request({ method: 'GET', path: '/grants' })
-      await print(answer, () => tableOf((answer as Grants).grants))
+      await print(answer, () => tableOf((answer as GrantList).grants))
     }),
   )
 
@@ -75,7 +58,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .option('--yes', 'skip the confirmation for your own access')
   talking(remove).action(
     start(async ({ api, print, terminal }, id: string, { yes }: { readonly yes?: boolean }) => {
-      const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as Grants
+      const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as GrantList
       if (grants.some((grant) => grant.id === id && grant.own))
         await confirmed('You are no administrator without these rights. Remove them?', terminal, yes)
       await api.request({ method: 'DELETE', path: pathOf('grants', id) })
@@ -116,7 +99,7 @@ async function checkKnown(api: ApiClient, who: string): Promise<void> {
 /** Maximum names in an error. */
 const namesMax = 20
 
-function tableOf(grants: readonly Grant[]): string {
+function tableOf(grants: readonly ListedGrant[]): string {
   return formatTable([
     ['ID', 'CLAIM', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'ISSUER', 'BY'],
     ...grants.map(({ id, claim, value, namespaces, environments, issuer = 'sign-in', createdBy, ...rights }) => [

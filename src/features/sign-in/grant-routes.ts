@@ -1,52 +1,23 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
-import { confinedToMax, keyNameCharactersMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { roles } from '../../base/roles.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
 import { unusedNames } from '../../http/routes/access/unused-names.ts'
-import { ackFields, key, line, reason } from '../../http/schemas.ts'
+import { ackFields, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { AccessRights } from './access-rights.ts'
 import { personIn, sessionOf } from './authenticator.ts'
+import { grantAnswer, grantsAnswer, newGrantBody, peopleAnswer } from './grant-schemas.ts'
 import type { NewGrant } from './grants.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
-const confinedTo = z.array(key).min(1).max(confinedToMax).optional()
-
-const newGrantBody = z.strictObject({
-  claim: line.describe('What the identity provider states, such as groups, email or realm_access.roles'),
-  value: line.describe('The value that people need; * stands for any characters'),
-  issuer: z.url().max(keyNameCharactersMax).optional().describe('For CI jobs: the issuer of their tokens'),
-  role: z.enum(roles),
-  reviewed: z.literal(true).optional().describe('For CI jobs: changes of protected environments need no approval'),
-  namespaces: confinedTo.describe('The only namespaces; all when left out'),
-  environments: confinedTo.describe('The only environments; all when left out'),
-})
 const grantsQuery = z.strictObject({ ...ackFields, reason })
-
-const grant = () => newGrantBody.extend({ id: z.string(), createdAt: z.string(), createdBy: z.string() })
-const listedGrant = () =>
-  grant().extend({ own: z.literal(true).optional().describe('True if the caller is no administrator without it') })
-const grants = () => z.object({ grants: z.array(listedGrant()) })
-
-const people = z.object({
-  people: z.array(
-    z.object({
-      id: z.string(),
-      name: z.string(),
-      lastUsedAt: z.iso.datetime(),
-      role: z.enum(roles).optional().describe('Absent if the access was removed'),
-      grant: z.string().optional().describe('The id of the grant with this role'),
-    }),
-  ),
-})
 
 export type GrantsParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'> & { readonly rights: AccessRights }
 
@@ -61,7 +32,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
     url: '/grants',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'List the rights of people', answers: { 200: grants } },
+      operation: { tag: 'People', summary: 'List the rights of people', answers: { 200: grantsAnswer } },
     },
     handler: ({ caller }) => ({
       grants: rights.grants.list().map((one) => {
@@ -82,7 +53,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
         summary: 'Give rights to people or CI jobs',
         example: { claim: 'groups', value: 'shop', role: 'write', namespaces: ['shop'] },
         refusals: invalid,
-        answers: { 201: grant },
+        answers: { 201: grantAnswer },
       },
     },
     schema: { querystring: grantsQuery, body: newGrantBody },
@@ -130,7 +101,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsParts): void {
     url: '/sessions',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'List the people of the last 90 days', answers: { 200: () => people } },
+      operation: { tag: 'People', summary: 'List the people of the last 90 days', answers: { 200: peopleAnswer } },
     },
     handler() {
       const grants = new Map(rights.grants.list().map((one) => [one.id, one]))

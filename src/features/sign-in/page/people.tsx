@@ -13,6 +13,7 @@ import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import type { ListedGrant as Grant, PeopleList } from '../grant-schemas.ts'
 import { peopleTexts as t } from './texts.ts'
 
 /** People rarely need `evaluate`, so the form offers it last. */
@@ -61,21 +62,6 @@ function nameOf({ claim, value, issuer }: Pick<Grant, 'claim' | 'value' | 'issue
   if (issuer !== undefined) return `${t.kinds.job} ${claim}=${value}`
   if (claim === 'groups') return t.group(value)
   return claim === 'email' ? t.email(value) : `${claim}=${value}`
-}
-
-interface Grant {
-  readonly id: string
-  readonly claim: string
-  readonly value: string
-  readonly issuer?: string
-  readonly role: Role
-  readonly reviewed?: true
-  readonly namespaces?: readonly string[]
-  readonly environments?: readonly string[]
-  readonly createdAt: string
-  readonly createdBy: string
-  /** True if the user is no administrator without it. */
-  readonly own?: true
 }
 
 /** Lists, creates and removes the rights of people who sign in, and of CI jobs. Lists the people, and ends sessions. */
@@ -127,18 +113,11 @@ function AccessAndPeople({ items, onRemove }: GrantTableProps) {
   )
 }
 
-interface Person {
-  readonly id: string
-  readonly name: string
-  readonly lastUsedAt: string
-  /** Absent if the access was removed. */
-  readonly role?: Role
-  readonly grant?: string
-}
+type Person = PeopleList['people'][number]
 
 /** Lists who has signed in, and ends their sessions. */
 function People({ grants }: { readonly grants: readonly Grant[] }) {
-  const { body, problem, again } = useAnswer<{ readonly people: readonly Person[] }>('/sessions', {}, grants)
+  const { body, problem, again } = useAnswer<PeopleList>('/sessions', {}, grants)
   const [ending, setEnding] = useState<Person>()
   async function end({ id, name }: Person, reason: string): Promise<void> {
     try {
