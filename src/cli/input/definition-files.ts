@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { FlagsError, type InputFault } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
-import { isCollection } from '../../formats/combine-documents.ts'
+import { isCollection, wholeDocument } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'
@@ -22,9 +22,6 @@ const extension = /\.(json|ya?ml)$/i
 /** Extensions that resemble these, but are not read. Editors of Windows append `.txt`, and its folders hide it. */
 const otherExtension = /\.(json5|jsonc|jsonl|ndjson|toml|json\.txt|ya?ml\.txt)$/i
 
-/** Identifies a definition without a wrapper as a segment. */
-const segmentProperties = ['if', 'included', 'excluded']
-
 /**
  * Reads a file, or all JSON and YAML files in a folder: documents, lists of flags, single flags and segments, documents
  * of other servers, and YAML files with several documents. Throws CommandError.
@@ -39,7 +36,7 @@ export async function readDefinitions(path: string, namespace = 'default'): Prom
     const warn = (warning: string) => warnings.push(`${sourceName(file)}: ${warning}`)
     const parts = await parseText(content, file, warn)
     const known = await Promise.all(parts.map((part) => translated(part, { file, namespace, warn })))
-    for (const [section, definition] of known.flatMap((part) => definitionsIn(part, file))) {
+    for (const [section, definition] of known.flatMap((part) => withSections(part, file))) {
       document[section].push(definition)
       origins[section].push(file)
     }
@@ -116,22 +113,18 @@ async function translated(part: unknown, { file, namespace, warn }: Origin): Pro
   }
 }
 
-function definitionsIn(part: unknown, file: string): [Section, unknown][] {
+/** Returns the definitions in a document, each with its section. Throws CommandError for other formats. */
+function withSections(part: unknown, file: string): [Section, unknown][] {
   if (part === null) return []
-  if (Array.isArray(part)) return part.map((flag) => ['flags', flag])
-  const { flags, segments, key } = part as { flags?: unknown; segments?: unknown; key?: unknown }
-  if (key !== undefined) {
-    const isSegment = segmentProperties.some((name) => Object.hasOwn(part as object, name))
-    return [[isSegment ? 'segments' : 'flags', part]]
-  }
-  if (!Array.isArray(flags) && !Array.isArray(segments)) {
+  const document = (Array.isArray(part) ? { flags: part } : wholeDocument(part)) as Record<Section, unknown>
+  const sections = (['flags', 'segments'] as const).filter((section) => Array.isArray(document[section]))
+  if (sections.length === 0) {
     const advice = 'other formats are for flags-mesh import'
     throw new CommandError(
       `${sourceName(file)} holds neither a flag, nor a segment, nor a document of them; ${advice}.`,
     )
   }
-  return [
-    ...(Array.isArray(flags) ? flags : []).map((flag): [Section, unknown] => ['flags', flag]),
-    ...(Array.isArray(segments) ? segments : []).map((segment): [Section, unknown] => ['segments', segment]),
-  ]
+  return sections.flatMap((section) =>
+    (document[section] as unknown[]).map((definition): [Section, unknown] => [section, definition]),
+  )
 }
