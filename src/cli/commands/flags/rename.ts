@@ -82,11 +82,16 @@ function alias(flag: FlagDefinition, next: string): FlagDefinition {
   // SDKs of other servers know prerequisites, but no conditions on flags.
   if (others.length <= 1)
     return {
-      ...{ ...shared, enabled: true, offVariation: off, fallthrough: { variation: only } },
+      ...shared,
+      enabled: true,
+      offVariation: off,
+      fallthrough: { variation: only },
       prerequisites: [{ flag: next, variations: [only] }],
     }
   return {
-    ...{ ...shared, enabled: true, fallthrough: { variation: off } },
+    ...shared,
+    enabled: true,
+    fallthrough: { variation: off },
     rules: others.map((variation) => ({ if: { flag: next, variations: [variation] }, serve: { variation } })),
   }
 }
