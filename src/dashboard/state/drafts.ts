@@ -1,4 +1,5 @@
 import { computed, effect, signal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
 import { isObject } from '../../base/is-object.ts'
 import { clashes, createMergePatch, merged, withPart } from '../../evaluation/model/edits/merge-edits.ts'
 import { changedParts, partsOf, pathIn } from '../../evaluation/model/edits/parts.ts'
@@ -232,4 +233,15 @@ async function judge(
     const waitMs = retryMsOf(error)
     if (waitMs !== undefined && !signal.aborted) timer = setTimeout(() => void judge(draft, query, contexts), waitMs)
   }
+}
+
+/** Lets the browser ask before it closes or reloads the tab with unsaved changes, which exist only there. */
+export function useUnsaved(): void {
+  const isUnsaved = hasDrafts.value
+  useEffect(() => {
+    if (!isUnsaved) return
+    const ask = (event: Event) => event.preventDefault()
+    addEventListener('beforeunload', ask)
+    return () => removeEventListener('beforeunload', ask)
+  }, [isUnsaved])
 }

@@ -1,9 +1,10 @@
-import { useEffect, useRef } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
 import { type Features, useFeatures } from '../page-feature.ts'
 import { root } from '../root.ts'
 import { texts } from '../texts.ts'
-import { environment } from './scope.ts'
+import { withScope } from './environment-names.ts'
+import { environment, isEnvironmentChosen, namespace } from './scope.ts'
 
 /** Scroll positions by screen, for the Back button. */
 const positions = new Map<string, number>()
@@ -74,4 +75,14 @@ function titleOf(path: string, environment: string, features: Features): string 
   const label = screen === 'flags' ? undefined : (ofFeature?.label ?? screens[screen as keyof typeof screens])
   const tabLabel = features.flagTabs.find(({ name }) => name === tab)?.label ?? flag.tabs[tab as keyof typeof flag.tabs]
   return [key, tabLabel, label, key && environment, title].filter(Boolean).join(' · ')
+}
+
+/** Keeps the namespace and the environment in the URL, so that a reload or a shared link opens the same view. */
+export function useScopeInUrl(): void {
+  const { url, route } = useLocation()
+  const [space, env] = [namespace.value, isEnvironmentChosen.value ? environment.value : undefined]
+  useLayoutEffect(() => {
+    const wanted = withScope(url, space, env)
+    if (wanted !== url) route(wanted, true)
+  }, [url, space, env, route])
 }
