@@ -87,7 +87,7 @@ export interface Staleness {
 
 type Loaded<T> = Omit<Asked<T>, 'again'>
 
-/** Hooks for the counts of evaluations in the lists and confirmations of the core. Without them, the page shows none. */
+/** Hooks for the counts of evaluations on the screens of the core. Without them, the page shows none. */
 export interface UsageSource {
   /** Returns the last day in an environment, or in all for ''. `partial` is true if some counts are missing. */
   useDay(environment: string): Loaded<Day> & { readonly partial?: true | undefined }

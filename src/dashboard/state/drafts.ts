@@ -22,7 +22,7 @@ export interface Draft {
 
 /** By namespace and key, so that a draft stays when the user opens another flag. */
 const drafts = signal<ReadonlyMap<string, Draft>>(new Map())
-export const hasDrafts = computed(() => drafts.value.size > 0)
+const hasDrafts = computed(() => drafts.value.size > 0)
 /** The flag that is open. */
 export const openKey = signal<string | undefined>(undefined)
 
