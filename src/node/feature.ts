@@ -28,7 +28,7 @@ export interface NodeServices {
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
 }
 
-/** A server of a feature beside the HTTP API. */
+/** A server of a feature on another port. */
 export interface OtherServer {
   close(): void
 }

@@ -34,12 +34,12 @@ export interface Identity {
  * `catalog.keys.notifyChange` is called.
  */
 export interface Authenticator {
-  /** Returns undefined for secrets of another kind. Throws UNAUTHENTICATED for one that is no longer valid. */
+  /** Returns undefined for secrets of another kind. Throws UNAUTHENTICATED if the secret has expired. */
   read(secret: string, nowMs: number): Identity | undefined
   /** True for secrets that only `verify` can check. */
   needsIssuer(secret: string): boolean
   /** Checks a secret with the help of its issuer. Throws UNAUTHENTICATED, FORBIDDEN and PROVIDER_UNAVAILABLE. */
   verify(secret: string, nowMs: number): Promise<Identity | undefined>
-  /** True while a caller that it has accepted has the same rights. */
+  /** True while an accepted caller has the same rights. */
   isInForce(caller: Caller, nowMs: number): boolean
 }
