@@ -24,7 +24,13 @@ export function scheduledEntry(write: Scheduling, { atMs, registers }: Scheduled
   const { namespace, kind, key, node, after } = write
   const version = write.version as Stamp
   return {
-    ...{ namespace, kind, key, version, node, after, registers },
+    namespace,
+    kind,
+    key,
+    version,
+    node,
+    after,
+    registers,
     at: new Date(atMs).toISOString(),
     change: 'updated',
     actor: schedule,

@@ -74,8 +74,16 @@ export class RegisterTable<Row, Content extends object> {
     const [key = '', namespace = ''] = id.split('|').reverse()
     checkPreconditions({ kind, key, before: before === null ? undefined : { version: before } }, options)
     const entry = log.register({
-      ...{ namespace, kind, key, registers: [kind] },
-      ...{ change, before, after, actor, reason, requestId },
+      namespace,
+      kind,
+      key,
+      registers: [kind],
+      change,
+      before,
+      after,
+      actor,
+      reason,
+      requestId,
     })
     const value = content && encoder.encode(JSON.stringify({ schema: 1, by: actor.name, ...content }))
     const { stamp, spread } = await writes.write([{ key: registerKey, value }, entry], ack)

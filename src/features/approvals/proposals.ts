@@ -150,7 +150,10 @@ class ProposalStore {
     const ending = { id, before: stamp, change: 'deleted', after: null, approval: approval ?? unprotected } as const
     const entry = this.#entryOf(ending, options)
     const written = await this.#parts.applyBatch([...revisions, ...unchanged], {
-      ...{ ...options, ...authored, approval, change: 'updated' },
+      ...options,
+      ...authored,
+      approval,
+      change: 'updated',
       also: [...this.#records.removal(id), entry],
     })
     return { status, applied: written.stamp }

@@ -50,7 +50,8 @@ test('the parents of a feature count as used, with the variations that an enable
   const text = { type: 'string', variations: { red: 'r', blue: 'b' }, enabled: true, fallthrough: { variation: 'red' } }
   await send('POST', '/flags', { key: 'grandparent', enabled: true })
   await send('POST', '/flags', {
-    ...{ key: 'parent', ...text },
+    key: 'parent',
+    ...text,
     prerequisites: [{ flag: 'grandparent', variations: ['on'] }],
   })
   const prerequisites = [{ flag: 'parent', variations: ['red', 'blue'] }]
