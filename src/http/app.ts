@@ -9,7 +9,7 @@ import { allRoutes, firstRoutes } from './all-routes.ts'
 import { honourMinVersion, tellIsolation } from './evaluation/freshness.ts'
 import { errorsBeforeRouting } from './evaluation/ofrep-errors.ts'
 import { noticeConfirmations } from './fast-path/confirmations.ts'
-import { addShortcuts, Shortcuts } from './fast-path/shortcuts.ts'
+import { addFastHandlers, FastRouter } from './fast-path/fast-router.ts'
 import { allowWorkers } from './fast-path/worker-api.ts'
 import { LateRoutes } from './late-routes.ts'
 import { collectRoutes } from './openapi/route-collector.ts'
@@ -48,8 +48,8 @@ export async function createApp(parts: AppParts): Promise<App> {
   const shared = createSharedParts(parts, { logError, cuts })
   const { budgets, callers, freshness, meter } = shared
   const times = createRequestTimes(shared.registry)
-  const shortcuts = new Shortcuts()
-  // Traces and the log level `debug` cover every request, so none may take a shortcut.
+  const fastRouter = new FastRouter()
+  // Traces and the log level `debug` cover every request, so none may use a fast handler.
   const isWatched = parts.instrument || logger.isLevelEnabled('debug')
 
   async function addRoutes(app: App, routesOf: (scope: App, parts: RouteServices) => Promise<void>): Promise<void> {
@@ -60,7 +60,7 @@ export async function createApp(parts: AppParts): Promise<App> {
     if (!callers) rejectForeignPages(app, node, parts.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
-    if (!isWatched) addShortcuts(app, shortcuts, { callers, isOutdated: node.isolated, times })
+    if (!isWatched) addFastHandlers(app, fastRouter, { callers, isOutdated: node.isolated, times })
     logRequests(app, logger)
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
@@ -76,7 +76,7 @@ export async function createApp(parts: AppParts): Promise<App> {
     return complete
   })
   const app = createFastify(parts, logError, (handler) =>
-    createListener(parts, cuts, lateRoutes.before(handler), { shortcuts, clients: shared.clients }),
+    createListener(parts, cuts, lateRoutes.before(handler), { fastRouter, clients: shared.clients }),
   )
   lateRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
@@ -125,13 +125,13 @@ function createListener(
   { logger, settings, events }: AppParts,
   cuts: ConnectionCuts,
   handler: RequestListener,
-  { shortcuts, clients }: { readonly shortcuts: Shortcuts } & Pick<RouteServices, 'clients'>,
+  { fastRouter, clients }: { readonly fastRouter: FastRouter } & Pick<RouteServices, 'clients'>,
 ): Server {
   const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
   const notice = noticeConfirmations(clients)
   return events
-    ? createHttpServer(withEvents(shortcuts.before(handler), events), identity, cuts)
-    : createHttpServer(shortcuts.before(handler), identity, cuts, { answer: shortcuts.answerWhole, notice })
+    ? createHttpServer(withEvents(fastRouter.before(handler), events), identity, cuts)
+    : createHttpServer(fastRouter.before(handler), identity, cuts, { answer: fastRouter.answerWhole, notice })
 }
 
 function isBehindWorkers({ workers = 1 }: HttpSettings): boolean {

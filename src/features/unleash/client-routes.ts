@@ -7,7 +7,7 @@ import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
 import type { SdkUses } from '../../http/compat/sdk-uses.ts'
 import type { TranslationCache } from '../../http/compat/translation-cache.ts'
-import type { Shortcut } from '../../http/fast-path/shortcuts.ts'
+import type { FastHandler } from '../../http/fast-path/fast-router.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import { jsonParts, type ResponseCache } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
@@ -39,7 +39,7 @@ export function unleashClientRoutes(app: App, parts: UnleashClientParts): void {
   )
 
   /** Answers polls without a change, which are the majority. */
-  const unchanged: Shortcut = ({ scope, headers }) => {
+  const unchanged: FastHandler = ({ scope, headers }) => {
     const all = headers['if-none-match'] === undefined ? undefined : book.known(scope)
     if (!all || all.etag !== headers['if-none-match'] || all.missing.size > 0) return undefined
     if (all.environment !== scope.environment) return undefined
@@ -57,7 +57,7 @@ export function unleashClientRoutes(app: App, parts: UnleashClientParts): void {
     app.route({
       method: 'GET',
       url,
-      config: { ...config, hot: true, shortcut: unchanged },
+      config: { ...config, hot: true, fastHandler: unchanged },
       schema: { querystring: foreignQuery },
       async handler(request, reply) {
         const scope = scopeOfRequest(request)

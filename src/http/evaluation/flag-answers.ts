@@ -13,7 +13,7 @@ import { type NativeRequest, nativeResult, nativeText } from './native-evaluatio
 import { type OfrepFailure, ofrepFailure, ofrepSuccess } from './ofrep-answers.ts'
 
 /*
- * One function for each route that evaluates one flag. The handler and the shortcut of the route both call it. It
+ * One function for each route that evaluates one flag. The handler and the fast handler of the route both call it. It
  * evaluates, counts, and returns JSON and headers. The handler adds errors, missing flags and warnings about the scope.
  */
 
@@ -22,7 +22,7 @@ export interface FlagAnswerParts {
   readonly meter: Pick<EvaluationMeter, 'count'>
 }
 
-/** The client of a request. A shortcut passes its request, which saves an object. */
+/** The client of a request. A fast handler passes its request, which saves an object. */
 interface Requester extends Pick<Asking, 'trust'> {
   readonly headers: IncomingHttpHeaders
 }

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
-import type { Shortcut } from './shortcuts.ts'
+import type { FastHandler } from './fast-router.ts'
 
 /*
  * The fast path of `POST /stream`. Thousands of clients confirm a change together, and checking and answering their
@@ -53,7 +53,7 @@ export function noticeConfirmations(clients: ConfirmationParts['clients']): (req
 }
 
 /** Answers `POST /stream`. */
-export function usualConfirmation({ clients, headersForPages }: ConfirmationParts): Shortcut {
+export function usualConfirmation({ clients, headersForPages }: ConfirmationParts): FastHandler {
   return ({ headers, body }) => {
     if (!isObject(body) || typeof body.confirm !== 'string' || Object.keys(body).length > 1) return undefined
     clients.answer(body.confirm)

@@ -8,14 +8,14 @@ import { type ConnectionCuts, createHttpServer } from '../transport/http-server.
 import type { TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
 import { noticeConfirmations, usualConfirmation } from './confirmations.ts'
+import { type OfrepFastParts, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
+import { FastRouter } from './fast-router.ts'
 import { proxyTo } from './proxy-to.ts'
-import { Shortcuts } from './shortcuts.ts'
-import { type OfrepUsualParts, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './usual-answers.ts'
 
-export interface EvaluationServerParts extends Omit<OfrepUsualParts, 'streamToken'> {
+export interface EvaluationServerParts extends Omit<OfrepFastParts, 'streamToken'> {
   /** undefined if the node is open. */
   readonly keys:
-    | (Pick<Callers, 'recall'> & Pick<OfrepUsualParts, 'streamToken'> & { learn(secret: string): void })
+    | (Pick<Callers, 'recall'> & Pick<OfrepFastParts, 'streamToken'> & { learn(secret: string): void })
     | undefined
   /** True if this thread may be outdated. It then proxies every request. */
   readonly isOutdated: () => boolean
@@ -35,30 +35,30 @@ export function createEvaluationServer(parts: EvaluationServerParts): {
   readonly endStreams: () => void
 } {
   const { keys, isOutdated, socketPath, tls, logger, cuts, countRequest } = parts
-  const shortcuts = new Shortcuts()
-  shortcuts.open({ callers: keys, isOutdated })
+  const fastRouter = new FastRouter()
+  fastRouter.open({ callers: keys, isOutdated })
   // Only the main thread records exposures.
   const usual = { ...parts, leavesExposures: true }
   const ofrep = { ...usual, streamToken: keys?.streamToken ?? (() => undefined) }
   const time = (_status: number, seconds: number) => countRequest(seconds)
   const post = { method: 'POST', time } as const
   const url = '/ofrep/v1/evaluate/flags'
-  shortcuts.add({ ...post, url: `${url}/:key`, access: evaluatingOfrep, shortcut: usualOfrep(ofrep) })
-  shortcuts.add({ ...post, url, access: evaluatingOfrep, shortcut: usualOfrepBulk(ofrep) })
-  shortcuts.add({ ...post, url: '/evaluate', access: evaluating, shortcut: usualPost(usual) })
-  shortcuts.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, shortcut: usualGet(usual) })
+  fastRouter.add({ ...post, url: `${url}/:key`, access: evaluatingOfrep, fastHandler: usualOfrep(ofrep) })
+  fastRouter.add({ ...post, url, access: evaluatingOfrep, fastHandler: usualOfrepBulk(ofrep) })
+  fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(usual) })
+  fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(usual) })
   function answer(text: string): boolean {
     parts.confirm(text)
     return true
   }
   const confirmation = usualConfirmation({ clients: { answer }, headersForPages: parts.headersForPages })
-  shortcuts.add({ ...post, url: '/stream', access: evaluating, shortcut: confirmation })
+  fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: confirmation })
   const onward = proxyTo(socketPath, (request) => {
     const secret = secretOf(request)
     if (secret !== undefined) keys?.learn(secret)
   })
   const identity = tls && createTlsIdentity(tls, logger)
-  const whole = { answer: shortcuts.answerWhole, notice: noticeConfirmations({ answer }) }
-  const server = createHttpServer(shortcuts.before(onward.listener), identity, cuts, whole)
+  const whole = { answer: fastRouter.answerWhole, notice: noticeConfirmations({ answer }) }
+  const server = createHttpServer(fastRouter.before(onward.listener), identity, cuts, whole)
   return { server: server.on('clientError', answerBrokenRequest), endStreams: onward.endStreams }
 }

@@ -5,7 +5,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
 import { forEachInTurns } from './in-turns.ts'
 
-export interface WholeAnswer {
+export interface RawResponse {
   readonly status: '200 OK' | '304 Not Modified'
   readonly headers: Readonly<Record<string, string | number>>
   readonly body: string
@@ -15,7 +15,7 @@ export interface WholeAnswer {
 
 /** A connection with its answer until this is sent. */
 interface Answered extends Socket {
-  flagsAnswer?: WholeAnswer | undefined
+  flagsAnswer?: RawResponse | undefined
 }
 
 /**
@@ -30,7 +30,7 @@ export class HeldAnswers {
     this.#server = server
   }
 
-  add(socket: Answered, answer: WholeAnswer): void {
+  add(socket: Answered, answer: RawResponse): void {
     // Large answers would only fill the memory.
     if (answer.onRead) {
       write(socket, answer, this.#server.keepAliveTimeout)
@@ -58,7 +58,7 @@ export class HeldAnswers {
   }
 }
 
-function write(socket: Socket, { status, headers, body, onRead }: WholeAnswer, keepAliveMs: number): void {
+function write(socket: Socket, { status, headers, body, onRead }: RawResponse, keepAliveMs: number): void {
   let text = `HTTP/1.1 ${status}\r\n`
   for (const name in headers) text += `${name}: ${headers[name]}\r\n`
   const idleSeconds = Math.floor(keepAliveMs / 1_000)

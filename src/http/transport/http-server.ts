@@ -13,8 +13,8 @@ import {
   requestTimeoutMs,
   silenceMs,
 } from './limits.ts'
+import { handleRawRequests, type RawRequests } from './raw-requests.ts'
 import type { TlsIdentity } from './tls-identity.ts'
-import { answerWholeRequests, type WholeRequests } from './whole-requests.ts'
 
 /** Limits that protect the node from clients that are slow, idle or too numerous. */
 const limits: ServerOptions = {
@@ -42,7 +42,7 @@ export function createHttpServer(
   handler: RequestListener,
   tls: TlsIdentity | undefined,
   cuts: ConnectionCuts,
-  whole?: WholeRequests,
+  whole?: RawRequests,
 ): Server {
   const { onRequest, onConnection, take } = takeTurns(dated(handler), () => cuts.pipelined++)
   const server = tls ? createHttpsServer(onRequest, tls) : createServer(limits, onRequest)
@@ -50,7 +50,7 @@ export function createHttpServer(
   server.maxConnections = connectionsMax
   server.on('drop', () => cuts.tooMany++)
   limitSilence(server, silenceMs)
-  if (whole) answerWholeRequests(server, whole, take)
+  if (whole) handleRawRequests(server, whole, take)
   return server
 }
 

@@ -13,7 +13,7 @@ import { contextFromQuery } from '../../evaluation/context.ts'
 import { answerGet, sendAnswer } from '../../evaluation/flag-answers.ts'
 import { isoTime } from '../../evaluation/get-answer.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
-import { usualGet } from '../../fast-path/usual-answers.ts'
+import { usualGet } from '../../fast-path/fast-handlers.ts'
 import { missing } from '../../openapi/operation.ts'
 import { type Query, single } from '../../query.ts'
 import { contextQuery, keyWithSlash } from '../../schemas.ts'
@@ -45,7 +45,7 @@ export function evaluateByGetRoute(app: App, parts: EvaluateByGetParts): void {
     config: {
       hot: true,
       access: evaluating,
-      shortcut: usualGet(parts),
+      fastHandler: usualGet(parts),
       operation: {
         tag: 'Evaluation',
         summary: 'Evaluate a flag for the context in the query',

@@ -21,7 +21,7 @@ import {
 } from '../../evaluation/native-evaluation.ts'
 import { warnOfScope } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
-import { usualPost } from '../../fast-path/usual-answers.ts'
+import { usualPost } from '../../fast-path/fast-handlers.ts'
 import type { Asking, EvaluationMeter } from '../../metering/evaluation-meter.ts'
 import * as examples from '../../openapi/examples.ts'
 import { missing } from '../../openapi/operation.ts'
@@ -71,7 +71,7 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
     url: '/evaluate',
     config: {
       access: evaluating,
-      shortcut: usualPost(parts),
+      fastHandler: usualPost(parts),
       operation: {
         tag: 'Evaluation',
         summary: 'Evaluate a flag',

@@ -12,7 +12,7 @@ import { bulkAnswer, openBulk } from '../../evaluation/ofrep-bulk.ts'
 import { ofrepErrors } from '../../evaluation/ofrep-errors.ts'
 import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
-import { usualOfrep, usualOfrepBulk } from '../../fast-path/usual-answers.ts'
+import { usualOfrep, usualOfrepBulk } from '../../fast-path/fast-handlers.ts'
 import * as examples from '../../openapi/examples.ts'
 import { environment, keyParams, keyWithSlash, namespace, type Scope, subject } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -66,7 +66,7 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
     url: '/evaluate/flags/:key',
     config: {
       access: evaluatingOfrep,
-      shortcut: usualOfrep(parts),
+      fastHandler: usualOfrep(parts),
       operation: {
         ...described,
         summary: 'Evaluate a flag',
@@ -113,7 +113,7 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
     config: {
       access: evaluatingOfrep,
       client: 'OpenFeature',
-      shortcut: usualOfrepBulk(parts),
+      fastHandler: usualOfrepBulk(parts),
       operation: {
         ...described,
         summary: 'Evaluate all flags, or some of them',

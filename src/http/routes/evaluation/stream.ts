@@ -72,7 +72,7 @@ export function confirmRoute(
     url: '',
     config: {
       access: evaluating,
-      shortcut: usualConfirmation({ clients, headersForPages }),
+      fastHandler: usualConfirmation({ clients, headersForPages }),
       operation: {
         tag: 'Live updates',
         summary: 'Confirm the changes of a stream',

@@ -15,14 +15,14 @@ import type { Scope } from '../schemas.ts'
 import { uncached } from '../server/cache-control.ts'
 import { parseJson } from '../server/json-body.ts'
 import { wholeBody } from '../server/read-body.ts'
+import type { AnswerWhole } from '../transport/raw-requests.ts'
 import { withoutPrefix } from '../transport/url-prefix.ts'
-import type { AnswerWhole } from '../transport/whole-requests.ts'
 import type { App } from '../types.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** Answers common requests several times faster than the handler of the route, which answers all others. */
-    shortcut?: Shortcut
+    fastHandler?: FastHandler
   }
 }
 
@@ -41,21 +41,21 @@ export interface UsualRequest {
 }
 
 /** An answer with status 200, or 304 if `json` is null. Has the same headers as that of the route. */
-export interface UsualAnswer {
+export interface FastResponse {
   readonly json: string | null
   readonly headers: Readonly<Record<string, string>>
 }
 
 /** Returns undefined, or throws, if it cannot answer. It then has counted nothing. */
-export type Shortcut = (request: UsualRequest) => UsualAnswer | undefined
+export type FastHandler = (request: UsualRequest) => FastResponse | undefined
 
-/** A route with a shortcut. */
+/** A route with a fast handler. */
 export interface ShortRoute {
   readonly method: 'GET' | 'POST'
   /** In the syntax of Fastify. One segment can be `:key`. */
   readonly url: string
   readonly access: Access
-  readonly shortcut: Shortcut
+  readonly fastHandler: FastHandler
   readonly time: (status: number, seconds: number) => void
 }
 
@@ -72,7 +72,7 @@ interface Target {
   readonly query: Query
 }
 
-interface ShortcutParts {
+interface FastHandlerParts {
   /** undefined if the node is open. */
   readonly callers: Pick<Callers, 'recall'> | undefined
   /** True if the ruleset may be outdated. Fastify then answers every request and reports it. */
@@ -95,17 +95,17 @@ const emptyBody = Buffer.alloc(0)
 /**
  * Answers common requests without Fastify's lifecycle, which costs more than an evaluation (docs/decisions/033). Only
  * routes with a `shortcut` take part. Fastify receives all other requests unchanged, and answers, counts and logs them:
- * unknown keys, keys close to their limit, bodies in several parts, and all errors. A shortcut therefore makes no
+ * unknown keys, keys close to their limit, bodies in several parts, and all errors. A fast handler therefore makes no
  * decision that the route does not make too.
  */
-export class Shortcuts {
+export class FastRouter {
   readonly #routes: Route[] = []
   /** Keyed by method and URL. GET URLs have no query here, because it differs for each subject. */
   readonly #targets: { GET?: Map<string, Target | null>; POST?: Map<string, Target | null> } = {}
-  #parts: ShortcutParts = { callers: undefined, isOutdated: () => true }
+  #parts: FastHandlerParts = { callers: undefined, isOutdated: () => true }
   #unreadBytes = 0
 
-  open(parts: ShortcutParts): void {
+  open(parts: FastHandlerParts): void {
     this.#parts = parts
   }
 
@@ -117,12 +117,12 @@ export class Shortcuts {
     this.#targets[route.method] = new Map()
   }
 
-  /** Disables the shortcuts. Fastify then answers every request. */
+  /** Disables the fast handlers. Fastify then answers every request. */
   close(): void {
     this.#parts = { callers: undefined, isOutdated: () => true }
   }
 
-  /** Returns a listener that tries the shortcut first and calls `handler` for all other requests. */
+  /** Returns a listener that tries the fast handler first and calls `handler` for all other requests. */
   before(handler: RequestListener): RequestListener {
     return (request, response) => {
       const target = isUsual(request) ? this.#find(request) : null
@@ -164,7 +164,7 @@ export class Shortcuts {
     headers: IncomingHttpHeaders,
     bytes: Buffer,
     address: string | undefined,
-  ): UsualAnswer | undefined {
+  ): FastResponse | undefined {
     const startedMs = performance.now()
     const { callers, isOutdated } = this.#parts
     if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
@@ -182,7 +182,7 @@ export class Shortcuts {
       return undefined
     const answer = attempt(() => {
       const body = route.method === 'GET' ? undefined : parseJson(bytes)
-      return route.shortcut({ key, scope, headers, query, caller: credential?.caller ?? null, body, address })
+      return route.fastHandler({ key, scope, headers, query, caller: credential?.caller ?? null, body, address })
     })
     if (!answer) return undefined
     credential?.window.use(nowMs)
@@ -190,7 +190,7 @@ export class Shortcuts {
     return ignored === undefined ? answer : { ...answer, headers: withFirstWarning(answer.headers, ignoresKeys) }
   }
 
-  #send(answer: UsualAnswer, response: ServerResponse): void {
+  #send(answer: FastResponse, response: ServerResponse): void {
     const { json, headers } = answer
     if (json === null) {
       response.writeHead(304, { 'cache-control': uncached, ...headers }).end()
@@ -254,26 +254,26 @@ export class Shortcuts {
   }
 }
 
-/** Adds the shortcuts of all routes that are registered later, until the app closes. */
-export function addShortcuts(
+/** Adds the fast handlers of all routes that are registered later, until the app closes. */
+export function addFastHandlers(
   app: App,
-  shortcuts: Shortcuts,
-  { times, ...parts }: ShortcutParts & { readonly times: RequestTimes },
+  fastRouter: FastRouter,
+  { times, ...parts }: FastHandlerParts & { readonly times: RequestTimes },
 ): void {
-  shortcuts.open(parts)
+  fastRouter.open(parts)
   app.addHook('onRoute', ({ method: asked, url, config }) => {
     const method = (['GET', 'POST'] as const).find((one) => one === asked)
-    if (!config?.shortcut || !config.access || !method) return
-    const { shortcut, access } = config
-    shortcuts.add({ method, url, access, shortcut, time: times.of({ method, url, config }) })
+    if (!config?.fastHandler || !config.access || !method) return
+    const { fastHandler, access } = config
+    fastRouter.add({ method, url, access, fastHandler, time: times.of({ method, url, config }) })
   })
   app.addHook('preClose', (done) => {
-    shortcuts.close()
+    fastRouter.close()
     done()
   })
 }
 
-function headersOf({ headers }: UsualAnswer, length: number): Record<string, string | number> {
+function headersOf({ headers }: FastResponse, length: number): Record<string, string | number> {
   return {
     'cache-control': uncached,
     ...headers,

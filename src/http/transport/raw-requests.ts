@@ -2,7 +2,7 @@ import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { connectionEvent } from './connection-event.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
-import { HeldAnswers, type WholeAnswer } from './held-answers.ts'
+import { HeldAnswers, type RawResponse } from './held-answers.ts'
 import { connectionsCheckedMs } from './limits.ts'
 import { PatientRequests } from './patient-requests.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
@@ -12,9 +12,9 @@ import { whileListening } from './while-listening.ts'
 /**
  * Returns undefined if it cannot answer. It then has changed nothing. `address` is that of the client, if it is known.
  */
-export type AnswerWhole = (request: ReadRequest, address: string | undefined) => WholeAnswer | undefined
+export type AnswerWhole = (request: ReadRequest, address: string | undefined) => RawResponse | undefined
 
-export interface WholeRequests {
+export interface RawRequests {
   readonly answer: AnswerWhole
   /**
    * Receives the bytes of each request before any check, and must not keep them. If it has done what is urgent, and the
@@ -24,7 +24,7 @@ export interface WholeRequests {
 }
 
 /** What the connections of a server share. */
-interface Reading extends WholeRequests, Pick<EventLoopBudget, 'take'> {
+interface Reading extends RawRequests, Pick<EventLoopBudget, 'take'> {
   readonly server: Server
   /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
   readonly holding: Set<() => void>
@@ -48,7 +48,7 @@ type Connection = Socket & {
  * request of each connection, requests that `answer` leaves or that do not wait for the previous response, and all
  * requests while the server has another listener for them.
  */
-export function answerWholeRequests(server: Server, requests: WholeRequests, take: EventLoopBudget['take']): void {
+export function handleRawRequests(server: Server, requests: RawRequests, take: EventLoopBudget['take']): void {
   const [holding, answers, patient] = [new Set<() => void>(), new HeldAnswers(server), new PatientRequests()]
   const reading: Reading = { ...requests, server, take, holding, answers, patient }
 

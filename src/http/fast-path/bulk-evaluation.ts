@@ -13,22 +13,22 @@ const flagsMax = 1_000
 const charactersMax = 256 * 1024
 
 /** Keyed by the array of compiled flags, which every ruleset change replaces. */
-const known = new WeakMap<readonly CompiledFlag[], FlagsAtOnce | null>()
+const known = new WeakMap<readonly CompiledFlag[], BulkEvaluation | null>()
 
 /** Returns null if there are no flags, which can need a warning, or if they need too much work for one pass. */
-export function flagsAtOnce(flags: readonly CompiledFlag[]): FlagsAtOnce | null {
+export function bulkEvaluation(flags: readonly CompiledFlag[]): BulkEvaluation | null {
   let all = known.get(flags)
   if (all === undefined) {
     const steps = flags.reduce((sum, flag) => sum + flag.steps, 0)
     const isUsual = flags.length > 0 && flags.length <= flagsMax && steps <= stepsMax
-    all = isUsual ? new FlagsAtOnce(flags) : null
+    all = isUsual ? new BulkEvaluation(flags) : null
     known.set(flags, all)
   }
   return all
 }
 
 /** Answers bulk evaluations of these flags in one pass, with cached texts. */
-class FlagsAtOnce {
+class BulkEvaluation {
   /** True if any flag records exposures. */
   readonly recordsExposure: boolean
   readonly #flags: readonly CompiledFlag[]

@@ -134,7 +134,7 @@ const unusual: readonly Asked[] = [
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?namespace=a&namespace=b' },
 ]
 
-test('the shortcut of a route answers the usual request as its handler does, and leaves all others to it', async () => {
+test('the fast handler of a route answers the usual request as its handler does, and leaves all others to it', async () => {
   for (const settings of [{}, { corsOrigins: ['https://shop.example'] }, { corsOrigins: [] }]) {
     const shop = await createShop(settings)
     for (const asked of [...usual, ...unusual]) {
@@ -169,7 +169,7 @@ test('a known Unleash SDK that is up to date gets its response on the fast path,
   expect(await ask(shop, asked)).toMatchObject({ status: 200, short: false })
 })
 
-test('a key for one environment gets that one by the shortcut as well', async () => {
+test('a key for one environment gets that one by the fast handler as well', async () => {
   const bed = await createGuardedTestbed({}, { instrument: undefined })
   const flag = { key: 'f', environments: { qa: { enabled: true, fallthrough: { variation: 'on' } } } }
   await bed.as('an-admin-key-for-tests', 'POST', '/flags', flag)
@@ -240,7 +240,7 @@ test('a body that comes in pieces goes the long way, whole', async () => {
   expect(await ask(shop, { url: one, body: ReadableStream.from(pieces()) })).toEqual({ ...whole, short: false })
 })
 
-test('a key takes the shortcut once it is known, within what it may see and its limit, until it is revoked', async () => {
+test('a key uses the fast handler once it is known, within what it may see and its limit, until it is revoked', async () => {
   const bed = await createGuardedTestbed({}, { instrument: undefined })
   await bed.as('an-admin-key-for-tests', 'POST', '/flags?namespace=a', { key: 'f', enabled: true })
   const url = `${one}/f`

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { pipelinedMax, requestsTurnMs } from '../../../src/base/limits.ts'
 import { createHttpServer } from '../../../src/http/transport/http-server.ts'
 import { connectionsCheckedMs } from '../../../src/http/transport/limits.ts'
-import { type AnswerWhole, answerWholeRequests } from '../../../src/http/transport/whole-requests.ts'
+import { type AnswerWhole, handleRawRequests } from '../../../src/http/transport/raw-requests.ts'
 
 const post = (body: string, url = '/') =>
   `POST ${url} HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`
@@ -257,7 +257,7 @@ test('a request that waits for its turn ends with its connection', async () => {
     response.end()
   })
   const waiting = Promise.withResolvers<Socket>()
-  answerWholeRequests(server, { answer: () => undefined }, waiting.resolve)
+  handleRawRequests(server, { answer: () => undefined }, waiting.resolve)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   const { port } = server.address() as AddressInfo

@@ -13,15 +13,15 @@ import type { Scope } from '../schemas.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
 import { knows } from '../writes/writing.ts'
-import { flagsAtOnce } from './flags-at-once.ts'
-import type { Shortcut } from './shortcuts.ts'
+import { bulkEvaluation } from './bulk-evaluation.ts'
+import type { FastHandler } from './fast-router.ts'
 
 /*
- * Shortcuts for common evaluations: the flag exists, a flag names the environment, and no error occurs. Otherwise they
- * return undefined or throw, and the handler of the route answers.
+ * Fast handlers for common evaluations: the flag exists, a flag names the environment, and no error occurs. Otherwise
+ * they return undefined or throw, and the handler of the route answers.
  */
 
-export interface UsualParts {
+export interface FastParts {
   readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
   readonly meter: Pick<EvaluationMeter, 'count' | 'countAll'>
   /**
@@ -31,7 +31,7 @@ export interface UsualParts {
   readonly leavesExposures?: boolean
 }
 
-export interface OfrepUsualParts extends UsualParts {
+export interface OfrepFastParts extends FastParts {
   /** Notes which clients poll. Worker threads have none, and leave polls to the main thread. */
   readonly clients?: Pick<ConnectedClients, 'polled'>
   readonly headersForPages: PageHeaders
@@ -42,7 +42,7 @@ export interface OfrepUsualParts extends UsualParts {
 }
 
 /** Returns the flag, or undefined if only the route can answer. */
-function usualFlag(parts: UsualParts, scope: Scope, caller: Caller | null, key: string): CompiledFlag | undefined {
+function usualFlag(parts: FastParts, scope: Scope, caller: Caller | null, key: string): CompiledFlag | undefined {
   const flag = rulesetFor(parts.catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
   if (flag?.environment !== scope.environment) return undefined
   // The flags that it depends on can also record exposures.
@@ -51,7 +51,7 @@ function usualFlag(parts: UsualParts, scope: Scope, caller: Caller | null, key: 
 }
 
 /** Answers `GET /flags/:key/evaluate`. */
-export function usualGet(parts: UsualParts): Shortcut {
+export function usualGet(parts: FastParts): FastHandler {
   return (usual) => {
     const { key, scope, query, caller } = usual
     const flag = usualFlag(parts, scope, caller, key)
@@ -62,7 +62,7 @@ export function usualGet(parts: UsualParts): Shortcut {
 }
 
 /** Answers `POST /evaluate`. */
-export function usualPost(parts: UsualParts): Shortcut {
+export function usualPost(parts: FastParts): FastHandler {
   return (usual) => {
     const { scope, body, caller } = usual
     const request = nativeRequest(body)
@@ -72,7 +72,7 @@ export function usualPost(parts: UsualParts): Shortcut {
 }
 
 /** Answers OFREP evaluations of one flag. */
-export function usualOfrep(parts: OfrepUsualParts): Shortcut {
+export function usualOfrep(parts: OfrepFastParts): FastHandler {
   return (usual) => {
     const { key, scope, headers, body, caller } = usual
     const flag = usualFlag(parts, scope, caller, key)
@@ -92,13 +92,13 @@ export function usualOfrepBulk({
   leavesExposures,
   headersForPages,
   streamToken,
-}: OfrepUsualParts): Shortcut {
+}: OfrepFastParts): FastHandler {
   return ({ scope, headers, caller, body, address: ip }) => {
     const ruleset = rulesetFor(catalog.ruleset, caller)
     if (ruleset.environment(scope.namespace, scope.environment) !== scope.environment) return undefined
     const isPoll = headers['if-none-match'] !== undefined
     if (isPoll && (!clients || !ip)) return undefined
-    const flags = flagsAtOnce(ruleset.all(scope.namespace, scope.environment))
+    const flags = bulkEvaluation(ruleset.all(scope.namespace, scope.environment))
     if (!flags || lacksContext(body) || (flags.recordsExposure && (leavesExposures || caller?.browser)))
       return undefined
     const context = ofrepContext(body)
