@@ -8,10 +8,10 @@ import { originOf } from './support/http-served.ts'
  */
 const body = readFileSync(process.argv[2] as string)
 const head = `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n`
-const answer = Buffer.concat([Buffer.from(head), body])
+const response = Buffer.concat([Buffer.from(head), body])
 
 const server = createServer((socket) => {
-  socket.on('data', () => socket.write(answer))
+  socket.on('data', () => socket.write(response))
   socket.on('error', () => undefined)
 })
 server.listen(0, '127.0.0.1', () => console.log(originOf(server)))

@@ -56,8 +56,8 @@ for (let i = 0; i < writes; i++) {
   writing = `flag-${i}`
   seenAtMs.clear()
   const sentMs = performance.now()
-  const answer = await ask(writer, 'PATCH', `/flags/${writing}`, { description: `write ${i}` })
-  if (answer?.status !== 200) throw new Error(`write ${i} was answered with ${answer?.status}`)
+  const response = await ask(writer, 'PATCH', `/flags/${writing}`, { description: `write ${i}` })
+  if (response?.status !== 200) throw new Error(`write ${i} was answered with ${response?.status}`)
   await until(`all clients tell of write ${i}`, async () => seenAtMs.size === nodes || null)
   for (const [node, atMs] of seenAtMs) if (node !== writer) changeMs.push(atMs - sentMs)
   await delay(20)

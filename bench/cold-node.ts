@@ -42,8 +42,8 @@ async function once(): Promise<void> {
   for (;;) {
     if ((await rootOf(node)) === root) break
   }
-  const answer = await ask(node, 'GET', `/flags/flag-${flagCount - 1}/evaluate?user_id=u&country=DE`)
-  if (answer?.status !== 200) throw new Error(`the cold node answers with ${answer?.status}`)
+  const response = await ask(node, 'GET', `/flags/flag-${flagCount - 1}/evaluate?user_id=u&country=DE`)
+  if (response?.status !== 200) throw new Error(`the cold node answers with ${response?.status}`)
   const doneWallMs = Date.now()
   const contact = node.log.find(({ msg }) => msg === 'member up')
   if (contact === undefined) throw new Error('the cold node met nobody')

@@ -79,8 +79,8 @@ async function once(round: number): Promise<void> {
 }
 
 async function importAt(node: WireNode, prefix: string): Promise<void> {
-  const answer = await ask(node, 'POST', '/import', { flags: makeFlags(differences / 2, prefix), segments: [] })
-  if (answer?.status !== 200) throw new Error(`the import was answered with ${answer?.status}`)
+  const response = await ask(node, 'POST', '/import', { flags: makeFlags(differences / 2, prefix), segments: [] })
+  if (response?.status !== 200) throw new Error(`the import was answered with ${response?.status}`)
 }
 
 /** Waits until the nodes of one side hold the same ruleset. */

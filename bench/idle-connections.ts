@@ -75,8 +75,8 @@ async function measure({ url }: NodeProcess, durationSeconds: number): Promise<P
   const endMs = performance.now() + 1_000 * durationSeconds
   while (performance.now() < endMs) {
     const startedMs = performance.now()
-    const answer = await fetch(`${url}/flags/f/evaluate?user_id=u`).catch(() => undefined)
-    if (answer?.status === 200) await answer.arrayBuffer()
+    const response = await fetch(`${url}/flags/f/evaluate?user_id=u`).catch(() => undefined)
+    if (response?.status === 200) await response.arrayBuffer()
     else failures++
     timesMs.push(performance.now() - startedMs)
     await delay(5)

@@ -34,7 +34,7 @@ for (let round = 0; round < rounds; round++) {
   for (const { url, waited } of sides) {
     const loaded = load(url, questions.bulk350, connections, 3)
     await delay(1_500)
-    waited.push(...(await Promise.all(Array.from({ length: connections }, () => firstAnswerMs(new URL(url))))))
+    waited.push(...(await Promise.all(Array.from({ length: connections }, () => firstResponseMs(new URL(url))))))
     await loaded
   }
 }
@@ -52,7 +52,7 @@ async function start(root?: string): Promise<string> {
   return url
 }
 
-async function firstAnswerMs({ hostname, port }: URL): Promise<number> {
+async function firstResponseMs({ hostname, port }: URL): Promise<number> {
   const startedMs = performance.now()
   const socket = connect(Number(port), hostname)
   socket.write('GET /flags/flag-500/evaluate?user_id=new HTTP/1.1\r\nHost: bench\r\n\r\n')

@@ -10,7 +10,7 @@ import { byOfrep } from './peers/ofrep.ts'
 import { type Asked, answered, type Peer, type Subject } from './peers/peer.ts'
 import { relayProxy } from './peers/relay-proxy.ts'
 import { unleashEdge } from './peers/unleash-edge.ts'
-import { startFixed } from './support/fixed-answers.ts'
+import { startFixed } from './support/fixed-responses.ts'
 import { startNode } from './support/node-alone.ts'
 import { decidedByRule, questionOf, subjects, subjectsBy } from './support/questions.ts'
 import { machine, publish } from './support/report.ts'
@@ -138,7 +138,7 @@ async function start(peer: Peer, route: Asked): Promise<Competitor & { readonly 
   children.add(child)
   const origin = `http://127.0.0.1:${port}`
   const question = (of: readonly Subject[]) => peer.question(route, of)
-  await until(`${peer.command} answers`, () => answerOf(origin, question(subjects), 0).catch(() => null), 60_000)
+  await until(`${peer.command} answers`, () => responseOf(origin, question(subjects), 0).catch(() => null), 60_000)
   return { name: peer.command, origin, pid: child.pid as number, question, valuesOf: peer.valuesOf, child }
 }
 
@@ -149,7 +149,7 @@ async function start(peer: Peer, route: Asked): Promise<Competitor & { readonly 
 async function check({ name, origin, question, valuesOf }: Competitor, count: number): Promise<void> {
   const byLot: unknown[] = []
   for (const [i, subject] of subjects.slice(0, 200).entries()) {
-    const given = valuesOf(await answerOf(origin, question(subjects), i))
+    const given = valuesOf(await responseOf(origin, question(subjects), i))
     if (given.length !== count) throw new Error(`${name} answers with ${given.length} flags and not ${count}`)
     const decided = decidedByRule(subject)
     if (decided === null) byLot.push(...given)
@@ -159,7 +159,7 @@ async function check({ name, origin, question, valuesOf }: Competitor, count: nu
   if (share < 0.35 || share > 0.65) throw new Error(`${name} rolls out to ${share} of the subjects and not to half`)
 }
 
-async function answerOf(origin: string, { method, headers, requests }: Question, i: number): Promise<unknown> {
+async function responseOf(origin: string, { method, headers, requests }: Question, i: number): Promise<unknown> {
   const { path, body = null } = requests[i] ?? { path: '/' }
   const response = await fetch(origin + path, {
     method,

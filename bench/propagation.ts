@@ -98,10 +98,10 @@ async function write(i: number): Promise<{ readonly answerMs: number; readonly t
   const node = mesh.nodes[Math.floor(Math.random() * nodes)] as NodeProcess
   const key = `flag-${Math.floor(Math.random() * flagCount)}`
   const sentMs = performance.now()
-  const answer = await ask(node, 'PATCH', `/flags/${key}`, { owner: `team-${i}` })
-  if (answer?.status !== 200) throw new Error(`write ${i} was answered with ${answer?.status}`)
+  const response = await ask(node, 'PATCH', `/flags/${key}`, { owner: `team-${i}` })
+  if (response?.status !== 200) throw new Error(`write ${i} was answered with ${response?.status}`)
   const answerMs = performance.now() - sentMs
-  const name = `${key}@${answer.body.version}`
+  const name = `${key}@${response.body.version}`
   const times = await until(`all streams tell of write ${i}`, async () =>
     seen.get(name)?.size === nodes ? [...(seen.get(name)?.values() ?? [])] : null,
   )

@@ -51,14 +51,14 @@ async function revokeOne(turn: number): Promise<number> {
 }
 
 async function statusOf(node: NodeProcess, key: string): Promise<number> {
-  const answer = await fetch(`${node.url}/flags?limit=1`, { headers: { 'x-api-key': key } })
-  await answer.arrayBuffer()
-  return answer.status
+  const response = await fetch(`${node.url}/flags?limit=1`, { headers: { 'x-api-key': key } })
+  await response.arrayBuffer()
+  return response.status
 }
 
 async function membersOf(node: NodeProcess): Promise<number> {
-  const answer = await fetch(`${node.url}/mesh`, { headers: { 'x-api-key': adminKey } })
-  const { members } = (await answer.json()) as { members: { state: string }[] }
+  const response = await fetch(`${node.url}/mesh`, { headers: { 'x-api-key': adminKey } })
+  const { members } = (await response.json()) as { members: { state: string }[] }
   return members.filter(({ state }) => state === 'alive').length
 }
 

@@ -67,8 +67,8 @@ async function measure(root: string, args: readonly string[]) {
 async function store(program: string, flags: number): Promise<string> {
   const dataDir = mkdtempSync(join(folder, 'stored-'))
   const node = await whenReady(launch(program, ['--data-dir', dataDir, '--multicast', 'off']))
-  const answer = await ask(node, 'POST', '/import', { flags: makeFlags(flags) })
-  if (answer?.status !== 200) throw new Error(`The import failed with ${answer?.status}.`)
+  const response = await ask(node, 'POST', '/import', { flags: makeFlags(flags) })
+  if (response?.status !== 200) throw new Error(`The import failed with ${response?.status}.`)
   await node.end('SIGTERM')
   return dataDir
 }

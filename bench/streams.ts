@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import type { Answer } from '../src/schemas/answers.ts'
+import type { ApiResponse } from '../src/schemas/responses.ts'
 import { FlagsClient } from '../src/sdk/node.ts'
 import { ask } from '../test/support/cluster/api.ts'
 import { spawnMain, whenReady } from '../test/support/cluster/launch.ts'
@@ -86,7 +86,7 @@ for (let i = 0; i < changes; i++) {
   const startedMs = performance.now()
   await ask(node, 'PATCH', '/flags/f', { variations: { x: `confirmed-${i}` } })
   for (;;) {
-    const clients = (await ask(node, 'GET', '/flags/f/reach'))?.body.clients as Answer<'reach'>['clients']
+    const clients = (await ask(node, 'GET', '/flags/f/reach'))?.body.clients as ApiResponse<'reach'>['clients']
     if (clients.confirmed >= 0.99 * streams) break
     if (performance.now() - startedMs > 10_000) throw new Error(`only ${clients.confirmed} clients confirm`)
   }
@@ -159,7 +159,7 @@ async function openConfirming(number: number): Promise<void> {
 }
 
 function confirm(number: number, body: string): void {
-  // A shared connection has time for the answer to the other client.
+  // A shared connection has time for the response to the other client.
   const socket = confirming[number] ?? confirming[number - Math.floor(streams / 2)]
   socket?.write(`${confirmationHead}${body.length}\r\n\r\n${body}`, 'latin1')
 }
@@ -181,8 +181,8 @@ async function openStream(number: number): Promise<void> {
   const socket = connect({ host: '127.0.0.1', port: Number(new URL(node.url).port), localAddress, onread })
   sockets.push(socket)
   socket.write('GET /stream?definitions=true HTTP/1.1\r\nHost: node\r\nAccept: text/event-stream\r\n\r\n')
-  const answer = await head.promise
-  if (!answer.includes(' 200 ')) throw new Error(`stream ${number} is refused: ${answer}`)
+  const response = await head.promise
+  if (!response.includes(' 200 ')) throw new Error(`stream ${number} is refused: ${response}`)
 }
 
 async function residentBytes(): Promise<number> {

@@ -94,8 +94,8 @@ async function measureStreaming(): Promise<number[]> {
     flag = `flag-${i}`
     seenAtMs.clear()
     const sentMs = performance.now()
-    const answer = await ask(mesh.nodes[writer] as NodeProcess, 'PATCH', `/flags/${flag}`, { enabled: false })
-    if (answer?.status !== 200) throw new Error(`write ${i} was answered with ${answer?.status}`)
+    const response = await ask(mesh.nodes[writer] as NodeProcess, 'PATCH', `/flags/${flag}`, { enabled: false })
+    if (response?.status !== 200) throw new Error(`write ${i} was answered with ${response?.status}`)
     await until(`all SDKs answer by write ${i}`, async () => seenAtMs.size === nodes || null)
     for (const [at, atMs] of seenAtMs) if (at !== writer) changeMs.push(atMs - sentMs)
     await delay(20)

@@ -85,14 +85,17 @@ async function whileImporting(namespace: string) {
     headers: { 'content-type': 'application/json' },
     body,
   })
-  const importDone = imported.then((answer) => {
-    if (answer.status !== 200) throw new Error(`the import is answered with ${answer.status}`)
+  const importDone = imported.then((response) => {
+    if (response.status !== 200) throw new Error(`the import is answered with ${response.status}`)
     importMs = Math.round(performance.now() - startedMs)
   })
   const took: number[] = []
   while (importMs === 0) {
     const askedMs = performance.now()
-    await Promise.race([fetch(`${url}/flags/flag-1/evaluate?user_id=u`).then((answer) => answer.text()), importDone])
+    await Promise.race([
+      fetch(`${url}/flags/flag-1/evaluate?user_id=u`).then((response) => response.text()),
+      importDone,
+    ])
     took.push(performance.now() - askedMs)
     await delay(2)
   }

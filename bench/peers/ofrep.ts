@@ -17,8 +17,8 @@ export const byOfrep: Pick<Peer, 'question' | 'valuesOf'> = {
     const path = `/ofrep/v1/evaluate/flags${asked === 'single' ? `/flag-500` : ''}`
     return { method: 'POST', requests: subjects.map((context) => ({ path, body: JSON.stringify({ context }) })) }
   },
-  valuesOf(answer) {
-    const { flags, value } = answer as {
+  valuesOf(response) {
+    const { flags, value } = response as {
       readonly flags?: readonly { readonly value: unknown }[]
       readonly value?: unknown
     }

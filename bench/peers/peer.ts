@@ -23,5 +23,5 @@ export interface Peer {
   prepare(asked: Asked, folder: string, port: number): Promise<readonly string[]>
   question(asked: Asked, subjects: readonly Subject[]): Question
   /** Returns the value of each flag in a response. */
-  valuesOf(answer: unknown): readonly unknown[]
+  valuesOf(response: unknown): readonly unknown[]
 }

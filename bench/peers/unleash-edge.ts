@@ -54,6 +54,6 @@ export const unleashEdge: Peer = {
       body: JSON.stringify({ userId: targetingKey, properties: { country, plan, age: `${age}` } }),
     })),
   }),
-  valuesOf: (answer) =>
-    (answer as { readonly toggles: readonly { readonly enabled: boolean }[] }).toggles.map(({ enabled }) => enabled),
+  valuesOf: (response) =>
+    (response as { readonly toggles: readonly { readonly enabled: boolean }[] }).toggles.map(({ enabled }) => enabled),
 }

@@ -114,7 +114,7 @@ export async function tellBare(bare: Side, node: Side, { method, requests: [firs
   if (!first) return
   const { path, body } = first
   const headers = { 'content-type': 'application/json' }
-  const answer = await fetch(node.origin + path, { method, headers, body })
-  if (answer.status !== 200) throw new Error(`${path} is answered with ${answer.status}: ${await answer.text()}`)
-  await fetch(bare.origin + path, { method: 'PUT', body: await answer.arrayBuffer() })
+  const response = await fetch(node.origin + path, { method, headers, body })
+  if (response.status !== 200) throw new Error(`${path} is answered with ${response.status}: ${await response.text()}`)
+  await fetch(bare.origin + path, { method: 'PUT', body: await response.arrayBuffer() })
 }

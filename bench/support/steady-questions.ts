@@ -16,8 +16,9 @@ parentPort?.on('message', () => parentPort?.postMessage(tookMs.splice(0)))
 for (;;) {
   const startedMs = performance.now()
   socket.write(`GET ${pathname}${search} HTTP/1.1\r\nHost: ${hostname}\r\n\r\n`)
-  const [answer] = (await once(socket, 'data')) as [string]
+  const [response] = (await once(socket, 'data')) as [string]
   tookMs.push(performance.now() - startedMs)
-  if (!answer.startsWith('HTTP/1.1 200 ') || !answer.endsWith('}')) throw new Error(`an evaluation failed: ${answer}`)
+  if (!response.startsWith('HTTP/1.1 200 ') || !response.endsWith('}'))
+    throw new Error(`an evaluation failed: ${response}`)
   await delay(10)
 }

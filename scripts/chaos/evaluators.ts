@@ -12,7 +12,7 @@ const timeoutMs = 5_000
 /** Younger writes may still be propagating to a healthy node. */
 const onItsWayMs = 200
 
-interface Answer {
+interface ReceivedResponse {
   readonly status: number
   readonly root: string
   readonly value: number
@@ -64,22 +64,22 @@ export class Evaluators {
     const [key = ''] = sample(this.#random, this.#acknowledgedWrites.beatKeys, 1)
     const impact = this.#current()
     const askedMs = performance.now()
-    const answer = await request(life, key).catch((error: unknown) => String(error))
+    const response = await request(life, key).catch((error: unknown) => String(error))
     // A fault hit the node during the request, so it did not have to answer.
     if (this.#cluster.serving(node) !== life || life.pauses !== pauses) return
     const tookMs = performance.now() - askedMs
-    if (typeof answer === 'string' || answer.status !== 200) {
-      const failure = typeof answer === 'string' ? answer : `status ${answer.status}`
+    if (typeof response === 'string' || response.status !== 200) {
+      const failure = typeof response === 'string' ? response : `status ${response.status}`
       impact.add({ node, failure: `${failure} after ${Math.round(tookMs)} ms`, behindMs: 0, tookMs })
       return
     }
-    this.#roots.set(node, { root: answer.root, askedMs })
-    const behindMs = this.#acknowledgedWrites.behindMs(key, answer.value, askedMs)
+    this.#roots.set(node, { root: response.root, askedMs })
+    const behindMs = this.#acknowledgedWrites.behindMs(key, response.value, askedMs)
     impact.add({ node, failure: null, behindMs: behindMs > onItsWayMs ? behindMs : 0, tookMs })
   }
 }
 
-function request({ process, agent }: Life, key: string): Promise<Answer> {
+function request({ process, agent }: Life, key: string): Promise<ReceivedResponse> {
   const url = `${process.url}/api/v1/flags/${key}/evaluate?user_id=u`
   return new Promise((resolve, reject) => {
     const outgoing = get(url, { agent, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
@@ -89,7 +89,7 @@ function request({ process, agent }: Life, key: string): Promise<Answer> {
   })
 }
 
-async function read(response: IncomingMessage): Promise<Answer> {
+async function read(response: IncomingMessage): Promise<ReceivedResponse> {
   let text = ''
   for await (const chunk of response.setEncoding('utf8')) text += chunk
   const { value } = JSON.parse(text) as { value?: unknown }

@@ -152,9 +152,9 @@ class Run {
 
   async #lostAt(node: number): Promise<readonly string[]> {
     const life = this.#cluster.serving(node) as Life
-    const answer = await ask(life.process, 'GET', '/export')
-    if (answer?.status !== 200) throw new Error(`node ${node} does not export`)
-    const flags = answer.body.flags as { key: string; variations: Record<string, unknown> }[]
+    const response = await ask(life.process, 'GET', '/export')
+    if (response?.status !== 200) throw new Error(`node ${node} does not export`)
+    const flags = response.body.flags as { key: string; variations: Record<string, unknown> }[]
     return this.#acknowledgedWrites.newlyLost(new Map(flags.map(({ key, variations }) => [key, variations.now])))
   }
 

@@ -80,21 +80,21 @@ export class Writers {
       offVariation: 'off',
       fallthrough: { variation: 'now' },
     }
-    const answer = await ask(process, 'POST', '/flags', flag)
-    if (answer?.status === 201) this.#acknowledgedWrites.beat(key, 0, performance.now())
-    return answer?.status === 201
+    const response = await ask(process, 'POST', '/flags', flag)
+    if (response?.status === 201) this.#acknowledgedWrites.beat(key, 0, performance.now())
+    return response?.status === 201
   }
 
   async #setBeat({ node, process }: Life, sequence: number): Promise<void> {
     const key = `beat-${node}`
-    const answer = await ask(process, 'PATCH', `/flags/${key}`, { variations: { now: sequence } })
-    if (answer?.status === 200) this.#acknowledgedWrites.beat(key, sequence, performance.now())
+    const response = await ask(process, 'PATCH', `/flags/${key}`, { variations: { now: sequence } })
+    if (response?.status === 200) this.#acknowledgedWrites.beat(key, sequence, performance.now())
   }
 
   async #createKept({ node, process }: Life, sequence: number): Promise<void> {
     const key = `kept-${node}-${sequence}`
-    const answer = await ask(process, 'POST', '/flags', { key })
-    if (answer?.status === 201) this.#acknowledgedWrites.keep(key)
+    const response = await ask(process, 'POST', '/flags', { key })
+    if (response?.status === 201) this.#acknowledgedWrites.keep(key)
   }
 
   /** Changes two parts of one flag concurrently on two nodes. No node wrote the merged flag. */

@@ -12,7 +12,7 @@ export interface MeshView {
 const requestTimeoutMs = 2_000
 const pollEveryMs = 100
 
-interface MeshAnswer {
+interface MeshResponse {
   readonly self: { readonly id: string }
   readonly members: readonly { readonly id: string; readonly state: string }[]
   readonly ruleset: { readonly root: string }
@@ -24,7 +24,7 @@ export async function viewOf(url: string, apiKey: string | undefined): Promise<M
   try {
     const mesh = await get('/api/v1/mesh')
     if (!mesh.ok) return null
-    const { self, members, ruleset } = (await mesh.json()) as MeshAnswer
+    const { self, members, ruleset } = (await mesh.json()) as MeshResponse
     const ready = await get('/health/ready')
     await ready.body?.cancel()
     const alive = new Set([self.id, ...members.filter(({ state }) => state === 'alive').map(({ id }) => id)])

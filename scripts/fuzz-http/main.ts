@@ -12,7 +12,7 @@ import { type FuzzedRequest, fuzzRequests } from './requests.ts'
  * document and have no 5xx status. `npm run fuzz:http -- [--requests 100000] [--seed N] [--parallel 16]`
  */
 
-const answerTimeoutMs = 10_000
+const responseTimeoutMs = 10_000
 
 const { values } = parseArgs({
   options: {
@@ -24,7 +24,7 @@ const { values } = parseArgs({
 const [requestsCount, seed, parallel] = [Number(values.requests), Number(values.seed), Number(values.parallel)]
 console.log(`npm run fuzz:http -- --requests ${requestsCount} --seed ${seed}`)
 
-interface Answer {
+interface ReceivedResponse {
   readonly status: number
   readonly type: string
   readonly body: string
@@ -61,20 +61,20 @@ async function run(): Promise<void> {
 
 async function check(api: OpenApi, fuzzed: FuzzedRequest): Promise<void> {
   const { operation, url, headers, body } = fuzzed
-  const answer = await send(node, fuzzed).catch((error: Error) => ({ status: 0, type: '', body: error.message }))
-  statuses.set(answer.status, (statuses.get(answer.status) ?? 0) + 1)
-  const streams = operation.path.endsWith('/stream') && answer.status === 200
-  const fault = streams ? '' : api.faultOf(operation, answer.status, answer.type, answer.body)
-  if (fault === '' && answer.status < 500) return
+  const response = await send(node, fuzzed).catch((error: Error) => ({ status: 0, type: '', body: error.message }))
+  statuses.set(response.status, (statuses.get(response.status) ?? 0) + 1)
+  const streams = operation.path.endsWith('/stream') && response.status === 200
+  const fault = streams ? '' : api.faultOf(operation, response.status, response.type, response.body)
+  if (fault === '' && response.status < 500) return
   faults.push(
-    `${operation.method} ${url} ${JSON.stringify(headers)} ${body ?? ''}\n  ${answer.status} ${fault} ${answer.body}`,
+    `${operation.method} ${url} ${JSON.stringify(headers)} ${body ?? ''}\n  ${response.status} ${fault} ${response.body}`,
   )
 }
 
-function send({ url }: NodeProcess, fuzzed: FuzzedRequest): Promise<Answer> {
+function send({ url }: NodeProcess, fuzzed: FuzzedRequest): Promise<ReceivedResponse> {
   const { operation, headers, body } = fuzzed
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(answerTimeoutMs)
+    const signal = AbortSignal.timeout(responseTimeoutMs)
     const length = body ? { 'content-length': String(body.length) } : {}
     const { hostname, port } = new URL(url)
     // A separate `path`, because URL parsing would normalize it.

@@ -84,12 +84,12 @@ export function readOpenApi(text: string): OpenApi {
     },
 
     faultOf({ responses }, status, contentType, body) {
-      const answer = responses[status] ?? (refusalsOfAll.has(status) ? responses.default : undefined)
-      if (!answer) return `the status ${status} is not documented`
-      if (!answer.content) return body === '' ? '' : 'there should be no body'
+      const response = responses[status] ?? (refusalsOfAll.has(status) ? responses.default : undefined)
+      if (!response) return `the status ${status} is not documented`
+      if (!response.content) return body === '' ? '' : 'there should be no body'
       const type = contentType.split(';')[0] ?? ''
       // OFREP documents its own errors and leaves 401, 403, 413, 415 and 429 to HTTP.
-      const media = answer.content[type] ?? (status >= 400 ? responses.default?.content?.[type] : undefined)
+      const media = response.content[type] ?? (status >= 400 ? responses.default?.content?.[type] : undefined)
       if (!media) return `the type ${type} is not documented for ${status}`
       const validate = validatorOf(media.schema)
       return validate(type.endsWith('json') ? JSON.parse(body) : body) ? '' : ajv.errorsText(validate.errors)

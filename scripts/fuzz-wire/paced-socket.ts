@@ -10,7 +10,7 @@ import { Seal } from '../../src/mesh/transport/seal.ts'
 /** Maximum datagrams in flight. The smallest common receive buffer (208 KB) holds this many of the largest size. */
 const batchDatagrams = 64
 /** Timeout for the response to a probe. After it, the probe or its response counts as lost. */
-const answerMs = 1_000
+const responseMs = 1_000
 
 /**
  * Sends datagrams no faster than the node reads them. A probe follows each batch, and the next batch waits for its
@@ -61,7 +61,7 @@ export class PacedSocket {
     if (probe === null) throw new Error('A probe does not fit a datagram.')
     this.probes++
     const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, answerMs)
+    const timer = setTimeout(resolve, responseMs)
     this.#answered = () => {
       this.answers++
       resolve()
@@ -75,7 +75,7 @@ export class PacedSocket {
   #onDatagram(datagram: Buffer): void {
     const opened = this.#seal.open(datagram)
     const messages = opened?.channel === 'swim' ? decodeSwimMessages(opened.body) : null
-    const isAnswer = messages?.some(({ event, data }) => event === 'ack' && data.seq === this.#sequence)
-    if (isAnswer) this.#answered?.()
+    const isResponse = messages?.some(({ event, data }) => event === 'ack' && data.seq === this.#sequence)
+    if (isResponse) this.#answered?.()
   }
 }

@@ -53,7 +53,7 @@ const attemptsMax = 3
 const [roundDatagrams, linePerDatagrams] = [2_500, 100_000]
 const bodiesAtOnce = 4
 /** Longer than any response of a running node on a busy machine. */
-const answerTimeoutMs = 30_000
+const responseTimeoutMs = 30_000
 /** Peers report their state once a second. */
 const heardMsMax = 2_000
 const faultsMax = 10
@@ -129,17 +129,18 @@ export class Storm {
     while (this.#bodiesBegun < bodies && this.#goesOn()) {
       this.#bodiesBegun++
       const headers = { 'content-type': 'application/octet-stream' }
-      const signal = AbortSignal.timeout(answerTimeoutMs)
+      const signal = AbortSignal.timeout(responseTimeoutMs)
       const body = Buffer.from(inputs.bulkBody())
       try {
-        const answer = await fetch(`${node.url}/mesh/bulk`, {
+        const response = await fetch(`${node.url}/mesh/bulk`, {
           method: 'POST',
           headers,
           body,
           signal,
         })
-        await answer.arrayBuffer()
-        if (answer.status !== 204 && answer.status !== 400) this.#fault(`a bulk body was answered ${answer.status}`)
+        await response.arrayBuffer()
+        if (response.status !== 204 && response.status !== 400)
+          this.#fault(`a bulk body was answered ${response.status}`)
         this.#bodiesAnswered++
       } catch (error) {
         const { code } = ((error as Error).cause ?? {}) as { readonly code?: unknown }
@@ -202,7 +203,7 @@ async function silenceMs(node: NodeProcess, { mesh }: RawPeer): Promise<number> 
 }
 
 function lookAt({ url }: NodeProcess): Promise<Metrics> {
-  return metricsOf(url, AbortSignal.timeout(answerTimeoutMs))
+  return metricsOf(url, AbortSignal.timeout(responseTimeoutMs))
 }
 
 function between(before: Metrics, after: Metrics, name: string): number {

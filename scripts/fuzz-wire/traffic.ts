@@ -69,8 +69,8 @@ export function meshAddressOf(node: NodeProcess): string {
 /** Waits until the node and the peer hold the same ruleset. Returns its root hash. */
 export function agreement(node: NodeProcess, { rules }: RawPeer): Promise<string> {
   return until('the node and its peer hold the same', async () => {
-    const answer = await ask(node, 'GET', '/health')
-    return answer?.body.root === rules.root() ? rules.root() : null
+    const response = await ask(node, 'GET', '/health')
+    return response?.body.root === rules.root() ? rules.root() : null
   })
 }
 
@@ -85,6 +85,6 @@ export function openEnvelope(
 }
 
 async function write(node: NodeProcess, method: string, path: string, body: object): Promise<void> {
-  const answer = await ask(node, method, path, body)
-  if (answer === null || answer.status >= 300) throw new Error(`${method} ${path} was answered ${answer?.status}`)
+  const response = await ask(node, method, path, body)
+  if (response === null || response.status >= 300) throw new Error(`${method} ${path} was answered ${response?.status}`)
 }

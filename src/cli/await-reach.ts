@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
 import { printable } from '../base/printable.ts'
-import type { Answer } from '../schemas/answers.ts'
+import type { ApiResponse } from '../schemas/responses.ts'
 import { CommandError, RefusedError } from './command-error.ts'
 import { pathOf } from './connection/api-client.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
 
-type Reach = Answer<'reach'>
+type Reach = ApiResponse<'reach'>
 
 const askEveryMs = 200
 /** Rejected because of too many requests. Higher ones report that the node cannot answer now. */
@@ -36,19 +36,19 @@ export function parseTimeout(text: string): number {
  */
 export async function printReach(
   session: Session,
-  answer: unknown,
+  response: unknown,
   { keys, ...change }: Change & { readonly keys: readonly string[] },
 ): Promise<void> {
   const isOne = keys.length === 1
   const all: Reach[] = []
   let lines = ''
   for (const key of keys) {
-    const version = isOne ? (answer as { readonly version?: string }).version : undefined
+    const version = isOne ? (response as { readonly version?: string }).version : undefined
     const { reach, text } = await awaitReach(session, { ...change, key, version })
     all.push(reach)
     lines += isOne ? text : `${key}:\n${text}`
   }
-  await session.print({ ...(answer as object), reach: isOne ? all[0] : all }, () => lines)
+  await session.print({ ...(response as object), reach: isOne ? all[0] : all }, () => lines)
   if (!all.every(isComplete))
     throw new CommandError(`The change is stored, but some did not confirm it within ${change.timeoutMs / 1_000} s.`)
 }

@@ -25,7 +25,7 @@ import { resumeSignIn } from './state/session.ts'
 const patienceMs = 150
 
 /** Resolves when the page can show the flags or the login, or after a short time. */
-function firstAnswers(): Promise<void> {
+function firstResponses(): Promise<void> {
   return new Promise((resolve) => {
     effect(() => {
       if (isLoaded.value || isLockedOut.value) resolve()
@@ -41,7 +41,7 @@ icon?.setAttribute('href', icon.href)
 if (!(await resumeSignIn())) {
   void follow()
   void loadScreens()
-  await firstAnswers()
+  await firstResponses()
   const place = document.getElementById('page') as HTMLElement
   // Preact would keep the static header next to the login.
   place.replaceChildren()

@@ -4,7 +4,7 @@ import type { Role } from '../base/roles.ts'
 import type { Flag } from './api/types.ts'
 import type { IconName } from './components/icon.tsx'
 import type { paths } from './screens/paths.ts'
-import type { Asked } from './state/use-answer.ts'
+import type { Asked } from './state/use-response.ts'
 import type { texts } from './texts.ts'
 
 /**

@@ -17,16 +17,16 @@ import type { EventSink } from './ports.ts'
 import { createRequestTimes, timeRequests } from './request-times.ts'
 import { preventCaching } from './server/cache-control.ts'
 import { createErrorLog, type ErrorLog } from './server/error-log.ts'
-import { answerBrokenRequest, answerErrors, problemHandler } from './server/errors.ts'
+import { handleBrokenRequest, handleErrors, problemHandler } from './server/errors.ts'
 import { acceptJson } from './server/json-body.ts'
-import { limitAnswers } from './server/large-answers.ts'
+import { limitResponses } from './server/large-responses.ts'
 import { noteMethods } from './server/method-guard.ts'
 import { logRequests } from './server/request-log.ts'
 import { zodValidator } from './server/zod-validator.ts'
 import type { RouteServices } from './services.ts'
 import { type AppParts, createSharedParts } from './shared-parts.ts'
 import { noteClients } from './stream/note-clients.ts'
-import { answerNodes } from './stream/reach.ts'
+import { respondToNodes } from './stream/reach.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
 import { type ConnectionCuts, createHttpServer } from './transport/http-server.ts'
 import { type HttpSettings, pathSegmentCharactersMax } from './transport/limits.ts'
@@ -55,7 +55,7 @@ export async function createApp(parts: AppParts): Promise<App> {
   async function addRoutes(app: App, routesOf: (scope: App, parts: RouteServices) => Promise<void>): Promise<void> {
     await parts.instrument?.(app as unknown as FastifyInstance)
     acceptJson(app, budgets.bodies)
-    limitAnswers(app, budgets.answers, cuts)
+    limitResponses(app, budgets.answers, cuts)
     guard(app, callers, parts.catalog.keys)
     if (!callers) rejectForeignPages(app, node, parts.settings)
     const routes = collectRoutes(app)
@@ -71,7 +71,7 @@ export async function createApp(parts: AppParts): Promise<App> {
 
   const lateRoutes = new LateRoutes(async () => {
     const complete = createFastify(parts, logError, createServer)
-    answerErrors(complete, noteMethods(complete), logError)
+    handleErrors(complete, noteMethods(complete), logError)
     await addRoutes(complete, allRoutes)
     return complete
   })
@@ -80,7 +80,7 @@ export async function createApp(parts: AppParts): Promise<App> {
   )
   lateRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
-  answerNodes(app, shared.reachHere)
+  respondToNodes(app, shared.reachHere)
   app.decorate('clients', shared.clients)
   allowWorkers(app, { callers, meter, cuts, clients: shared.clients, countHot: times.addHot })
   await addRoutes(app, firstRoutes)
@@ -110,12 +110,12 @@ function createFastify(
     rewriteUrl: ({ url = '' }) => withoutPrefix(url),
     routerOptions: { maxParamLength: pathSegmentCharactersMax },
     frameworkErrors: errorsBeforeRouting(logError),
-    clientErrorHandler: answerBrokenRequest,
+    clientErrorHandler: handleBrokenRequest,
     schemaController: noJsonSchema,
   }).withTypeProvider<ZodTypeProvider>()
   app.setValidatorCompiler(zodValidator)
   preventCaching(app)
-  // Answers need no validation. Their schemas only describe them in the API document.
+  // Responses need no validation. Their schemas only describe them in the API document.
   app.setSerializerCompiler(() => (data) => JSON.stringify(data))
   return app
 }

@@ -81,7 +81,7 @@ export interface NodeApi {
   readonly events?: EventSink | undefined
   /**
    * Determines whether this node is the first in the mesh to accept a name with this number or a greater one. Clients
-   * without an answer send their batch again, to any node.
+   * without a response send their batch again, to any node.
    */
   readonly claim: Claim
   /** Asks another node. Resolves with undefined if it does not answer. */

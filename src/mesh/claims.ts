@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { murmur32Joined } from '../base/hash.ts'
 import type { Address, MemberView } from '../replica/ports.ts'
-import { AwaitedAnswers } from './awaited-answers.ts'
+import { AwaitedResponses } from './awaited-responses.ts'
 import { ClaimTable } from './claim-table.ts'
 import { isCount, isId, parseFields } from './transport/fields.ts'
 
@@ -31,7 +31,7 @@ export class Claims {
   readonly #parts: ClaimsParts
   readonly #book = new ClaimTable()
   /** True if the node is the first. */
-  readonly #answers = new AwaitedAnswers<boolean>(patienceMs)
+  readonly #responses = new AwaitedResponses<boolean>(patienceMs)
   readonly counters = { claimsUnanswered: 0 }
 
   constructor(parts: ClaimsParts) {
@@ -52,12 +52,12 @@ export class Claims {
     return true
   }
 
-  /** Processes a question or an answer. Returns false for anything else. */
+  /** Processes a question or a response. Returns false for anything else. */
   onMessage(from: Address, body: Uint8Array): boolean {
     const [first, second, attempt] = parseFields(body) ?? []
     if (!isId(first) || !isCount(second)) return false
     if (isId(attempt)) this.#send(from, [attempt, this.#book.take(first, second, attempt) ? 1 : 0])
-    else this.#answers.take(from, first, second === 1)
+    else this.#responses.take(from, first, second === 1)
     return true
   }
 
@@ -71,7 +71,7 @@ export class Claims {
   }
 
   async #ask(keeper: Address, question: readonly [name: string, number: number, attempt: string]): Promise<boolean> {
-    const isFirst = await this.#answers.ask(keeper, question[2], () => this.#send(keeper, question))
+    const isFirst = await this.#responses.ask(keeper, question[2], () => this.#send(keeper, question))
     if (isFirst === undefined) this.counters.claimsUnanswered++
     return isFirst ?? true
   }

@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import type { Address } from '../replica/ports.ts'
-import { AwaitedAnswers } from './awaited-answers.ts'
+import { AwaitedResponses } from './awaited-responses.ts'
 import { isId, parseFields } from './transport/fields.ts'
 
 /** Delays before a question is repeated. The member counts as silent after 1.5 s. */
 const patienceMs = [300, 400, 800]
 
-/** Returns the answer to a question of another node, or undefined if it does not know the question. */
-export type Answerer = (question: unknown) => Promise<unknown>
+/** Returns the response to a question of another node, or undefined if it does not know the question. */
+export type Responder = (question: unknown) => Promise<unknown>
 
 /**
  * Asks members for something that they know, in one datagram each way. Answers must not depend on whether a question
@@ -19,8 +19,8 @@ export type Answerer = (question: unknown) => Promise<unknown>
 export class Questions {
   /** Sends a datagram without a guarantee. */
   readonly #send: (to: Address, body: Uint8Array) => void
-  readonly #answers = new AwaitedAnswers<unknown>(patienceMs)
-  answerer: Answerer | undefined
+  readonly #responses = new AwaitedResponses<unknown>(patienceMs)
+  answerer: Responder | undefined
 
   constructor(send: (to: Address, body: Uint8Array) => void) {
     this.#send = send
@@ -29,21 +29,21 @@ export class Questions {
   /** Resolves with undefined if the member does not answer. */
   ask(member: Address, question: object): Promise<unknown> {
     const id = randomBytes(8).toString('hex')
-    return this.#answers.ask(member, id, () => this.#send(member, encode([id, 0, question])))
+    return this.#responses.ask(member, id, () => this.#send(member, encode([id, 0, question])))
   }
 
-  /** Processes a question or an answer. Returns false for anything else. */
+  /** Processes a question or a response. Returns false for anything else. */
   onMessage(from: Address, body: Uint8Array): boolean {
     const [id, kind, content] = parseFields(body) ?? []
     if (!isId(id) || (kind !== 0 && kind !== 1) || content === undefined) return false
-    if (kind === 1) this.#answers.take(from, id, content)
-    else void this.#answer(from, id, content)
+    if (kind === 1) this.#responses.take(from, id, content)
+    else void this.#respond(from, id, content)
     return true
   }
 
-  async #answer(from: Address, id: string, question: unknown): Promise<void> {
-    const answer = await this.answerer?.(question)
-    if (answer !== undefined) this.#send(from, encode([id, 1, answer]))
+  async #respond(from: Address, id: string, question: unknown): Promise<void> {
+    const response = await this.answerer?.(question)
+    if (response !== undefined) this.#send(from, encode([id, 1, response]))
   }
 }
 

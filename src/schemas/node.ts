@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** Answers of the routes about the node, only for the API document. */
+/** Responses of the routes about the node, only for the API document. */
 
 export const root = z.string().describe('The version of the ruleset')
 

@@ -1,7 +1,7 @@
 import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
-import type { Answering } from './answering.ts'
 import type { Scope } from './connection/node-api.ts'
+import type { Evaluable } from './evaluable.ts'
 import type { AssignmentStorage } from './options.ts'
 
 /** A result of a flag, with the name of the variation here or in OFREP. */
@@ -26,7 +26,7 @@ export class Assignments {
   }
 
   /** Returns the flag with the stored variations in its contexts. */
-  remember(flag: Answering, key: string): Answering {
+  remember(flag: Evaluable, key: string): Evaluable {
     return {
       version: flag.version,
       metadata: flag.metadata,
@@ -36,9 +36,9 @@ export class Assignments {
       isForPages: flag.isForPages,
       evaluate: (context, nowMs) => {
         const known = this.addTo(context)
-        const answer = flag.evaluate(known, nowMs)
-        if (known !== context) this.store(known, [{ ...answer, key }])
-        return answer
+        const result = flag.evaluate(known, nowMs)
+        if (known !== context) this.store(known, [{ ...result, key }])
+        return result
       },
     }
   }
@@ -58,9 +58,9 @@ export class Assignments {
   }
 
   /** Stores the variations that rollouts have served for a context from `addTo`. */
-  store(context: EvaluationContext, answers: readonly Served[]): void {
+  store(context: EvaluationContext, results: readonly Served[]): void {
     const held = context[assignedAttribute] as readonly string[]
-    const served = answers.flatMap(({ key, variant, variation = variant, reason }) =>
+    const served = results.flatMap(({ key, variant, variation = variant, reason }) =>
       reason === 'SPLIT' && variation !== undefined ? [assignedText(key, variation)] : [],
     )
     if (served.some((one) => !held.includes(one)))

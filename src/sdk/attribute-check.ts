@@ -1,7 +1,7 @@
 import { settingsIn } from '../evaluation/model/effective-settings.ts'
 import { isInSeconds } from '../evaluation/model/relative-time.ts'
 import { conditionsOf } from '../evaluation/model/walk-conditions.ts'
-import type { AnswerSource } from './answer-source.ts'
+import type { ResultSource } from './result-source.ts'
 
 /** A check takes longer than an evaluation. After the first calls, the client checks one in `checkedOneIn`. */
 const checkedFirst = 1_000
@@ -13,7 +13,7 @@ const valuesMax = 200
 const timeName = /(?:[a-z]At|_at|[Dd]ate|[Tt]ime|[Tt]imestamp|[Ss]ince|[Uu]ntil)$/
 
 /** Returns a function that reports the attributes of a context that rules misread. For development only. */
-export function createAttributeCheck(source: AnswerSource, report: (text: string) => void): (context: unknown) => void {
+export function createAttributeCheck(source: ResultSource, report: (text: string) => void): (context: unknown) => void {
   let calls = 0
   let valuesLeft = 0
   let times: { readonly root: string | undefined; readonly attributes: ReadonlySet<string> } | undefined
@@ -54,7 +54,7 @@ export function createAttributeCheck(source: AnswerSource, report: (text: string
 }
 
 /** Returns the attributes that conditions compare as milliseconds. */
-function timeAttributes(source: AnswerSource): ReadonlySet<string> {
+function timeAttributes(source: ResultSource): ReadonlySet<string> {
   const { flags = [], segments = [] } = source.definitions?.() ?? {}
   const holders = [...flags.map((flag) => settingsIn(flag, source.environment).targeting), ...segments]
   const conditions = holders.flatMap(conditionsOf)

@@ -1,9 +1,9 @@
 import { subjectWarning } from '../evaluation/model/intended-names.ts'
 import type { Evaluation, EvaluationContext } from '../evaluation/model/model.ts'
-import type { AnswerSource } from './answer-source.ts'
 import { createAttributeCheck } from './attribute-check.ts'
+import type { ResultSource } from './result-source.ts'
 
-interface Answer extends Pick<Evaluation, 'subjectMissing'> {
+interface Result extends Pick<Evaluation, 'subjectMissing'> {
   readonly value: unknown
   readonly variation: unknown
   readonly errorCode?: string | undefined
@@ -18,11 +18,11 @@ const mistakesMax = 100
  */
 export function printMistakes(
   client: {
-    evaluate(key: string, context?: EvaluationContext): Answer
+    evaluate(key: string, context?: EvaluationContext): Result
     /** The only user of a client whose flags a node evaluates. */
     readonly context?: EvaluationContext
   },
-  source: AnswerSource,
+  source: ResultSource,
   valueOr: (value: unknown, fallback: unknown) => unknown,
 ): void {
   const evaluate = client.evaluate.bind(client)
@@ -57,12 +57,12 @@ export function printMistakes(
 
   const checked = {
     evaluate(key: string, context?: EvaluationContext) {
-      const answer = evaluate(key, context)
+      const result = evaluate(key, context)
       checkContext(context)
-      if (answer.errorCode === 'FLAG_NOT_FOUND') print(`missing ${key}`, () => `The flags client has no flag "${key}".`)
-      if (answer.subjectMissing)
+      if (result.errorCode === 'FLAG_NOT_FOUND') print(`missing ${key}`, () => `The flags client has no flag "${key}".`)
+      if (result.subjectMissing)
         print(`unsplit ${key}`, () => `The percentage of "${key}" has no effect in a context without targetingKey.`)
-      return answer
+      return result
     },
 
     getVariation: (key: string, context?: EvaluationContext) => checked.evaluate(key, context).variation,

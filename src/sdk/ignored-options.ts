@@ -1,5 +1,5 @@
-import type { AnswerSource } from './answer-source.ts'
 import type { ClientOptions, FlagSelection, Overrides } from './options.ts'
+import type { ResultSource } from './result-source.ts'
 
 /** The type requires all names. */
 const known: Readonly<Record<keyof ClientOptions, 1>> = {
@@ -37,7 +37,7 @@ export function warnOfIgnored(options: ClientOptions, without: readonly string[]
 }
 
 /** Prints the overrides without an effect, such as those with a misspelled variation. See `warnOfIgnored`. */
-export function warnOfOverrides(overrides: Overrides = {}, source: AnswerSource): void {
+export function warnOfOverrides(overrides: Overrides = {}, source: ResultSource): void {
   if (!source.hasRuleset) return
   const ignored = Object.entries(overrides).filter(([key]) => !source.find(key)?.evaluate({}, 0).forced)
   if (ignored.length === 0) return

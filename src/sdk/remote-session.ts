@@ -1,30 +1,30 @@
 import { isObject } from '../base/is-object.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
-import type { AnswerSource } from './answer-source.ts'
-import { type Answering, answering } from './answering.ts'
 import { Connection } from './connection/connection.ts'
 import { type NodeApi, refusal, textOf } from './connection/node-api.ts'
 import { objectIn } from './connection/response-body.ts'
 import { FlagsClientError } from './errors.ts'
+import { type Evaluable, evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
+import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
 import { type Snapshot, snapshotFormat } from './snapshot-source.ts'
 
-/** The answer for one flag in OFREP. A failed evaluation has an `errorCode` and no reason. */
-interface RemoteAnswer extends Omit<Partial<Evaluation>, 'variation'> {
+/** The result for one flag in OFREP. A failed evaluation has an `errorCode` and no reason. */
+interface RemoteResult extends Omit<Partial<Evaluation>, 'variation'> {
   readonly key: string
   readonly variant?: string | undefined
   readonly metadata?: NonNullable<FlagDefinition['metadata']> & { readonly version?: string; readonly ruleId?: string }
 }
 
-interface RemoteAnswers {
-  readonly flags: readonly RemoteAnswer[]
+interface RemoteResults {
+  readonly flags: readonly RemoteResult[]
   readonly metadata: { readonly version?: string | undefined }
 }
 
-/** The answers before a node responds. */
-interface KnownAnswers extends RemoteAnswers {
+/** The results before a node responds. */
+interface KnownResults extends RemoteResults {
   /** Identifies the context and the flags. */
   readonly of?: number
   readonly at: string | number
@@ -35,8 +35,8 @@ interface Start {
   readonly bootstrap?: Snapshot | undefined
 }
 
-/** Keeps the answers for one user in sync with the nodes, which evaluate the flags. */
-export class RemoteSession extends Connection implements AnswerSource {
+/** Keeps the results for one user in sync with the nodes, which evaluate the flags. */
+export class RemoteSession extends Connection implements ResultSource {
   readonly namespace: string
   readonly environment: string
   hasRuleset = false
@@ -45,42 +45,42 @@ export class RemoteSession extends Connection implements AnswerSource {
   protected readonly streamed: Readonly<Record<string, string>>
   context: EvaluationContext
   #etag: string | null | undefined
-  #answers: ReadonlyMap<string, RemoteAnswer> = new Map()
-  readonly #bootstrap: KnownAnswers | undefined
-  /** The last answers from a node, also for another user. */
+  #results: ReadonlyMap<string, RemoteResult> = new Map()
+  readonly #bootstrap: KnownResults | undefined
+  /** The last results from a node, also for another user. */
   #saved: SavedContent | undefined
 
   /** Throws TypeError for an invalid snapshot. */
   constructor(settings: Settings, { context, bootstrap }: Start) {
     super(settings)
-    this.#bootstrap = bootstrap && answersIn(bootstrap)
+    this.#bootstrap = bootstrap && resultsIn(bootstrap)
     this.namespace = settings.namespace
     this.environment = settings.environment
     this.streamed = settings.selection
     this.context = context
   }
 
-  find(key: string): Answering | undefined {
-    const answer = this.#answers.get(key)
-    return answer && flagOf(answer)
+  find(key: string): Evaluable | undefined {
+    const result = this.#results.get(key)
+    return result && flagOf(result)
   }
 
   keys(): string[] {
-    return [...this.#answers.keys()].sort()
+    return [...this.#results.keys()].sort()
   }
 
   /** Known values apply immediately, and those of a node follow. */
   override async start(): Promise<void> {
     await this.restore((saved) => {
       this.#saved = saved
-      if (!this.#bootstrap) this.#takeKnown(saved as unknown as KnownAnswers)
+      if (!this.#bootstrap) this.#takeKnown(saved as unknown as KnownResults)
     })
     if (this.#bootstrap) this.#takeKnown(this.#bootstrap)
     const started = super.start()
     if (!this.hasRuleset) await started
   }
 
-  #takeKnown(known: KnownAnswers): void {
+  #takeKnown(known: KnownResults): void {
     if ((known.of ?? this.#identity()) !== this.#identity()) return
     this.#take(known)
     this.freshAtMs = +new Date(known.at)
@@ -108,12 +108,12 @@ export class RemoteSession extends Connection implements AnswerSource {
     return api.ask(node, request, async (response, patience) => {
       if (response.status !== 304) {
         if (!response.ok) throw await refusal(node, response)
-        const answers = parseAnswers(await textOf(response, patience), node)
+        const results = parseResults(await textOf(response, patience), node)
         // The user may have changed in the meantime.
         if (context === this.context) {
-          this.#take(answers, response.headers.get('etag'))
-          if (sent !== context) assignments?.store(sent, answers.flags)
-          this.#saved = { ...answers, of: this.#identity(), at: Date.now() }
+          this.#take(results, response.headers.get('etag'))
+          if (sent !== context) assignments?.store(sent, results.flags)
+          this.#saved = { ...results, of: this.#identity(), at: Date.now() }
           this.cache?.changed()
         }
       }
@@ -122,35 +122,35 @@ export class RemoteSession extends Connection implements AnswerSource {
     })
   }
 
-  #take({ flags, metadata }: RemoteAnswers, etag?: string | null): void {
+  #take({ flags, metadata }: RemoteResults, etag?: string | null): void {
     this.#etag = etag
-    const before = this.#answers
-    this.#answers = new Map(flags.map((answer) => [answer.key, answer]))
+    const before = this.#results
+    this.#results = new Map(flags.map((result) => [result.key, result]))
     this.root = metadata.version
     this.hasRuleset = true
-    const keys = new Set([...before.keys(), ...this.#answers.keys()])
-    const changed = [...keys].filter((key) => isChanged(before.get(key), this.#answers.get(key)))
+    const keys = new Set([...before.keys(), ...this.#results.keys()])
+    const changed = [...keys].filter((key) => isChanged(before.get(key), this.#results.get(key)))
     if (changed.length > 0) this.listeners.emit('change', changed)
   }
 }
 
 /** A snapshot has no metadata, so only the values can differ from it. */
-function isChanged(before: RemoteAnswer | undefined, after: RemoteAnswer | undefined): boolean {
+function isChanged(before: RemoteResult | undefined, after: RemoteResult | undefined): boolean {
   const hasMetadata = before?.metadata && after?.metadata
-  const compared = (answer: RemoteAnswer | undefined) =>
-    hasMetadata || !answer ? answer : [answer.variant, answer.value]
+  const compared = (result: RemoteResult | undefined) =>
+    hasMetadata || !result ? result : [result.variant, result.value]
   return JSON.stringify(compared(before)) !== JSON.stringify(compared(after))
 }
 
 /** Throws TypeError for an invalid snapshot. */
-function answersIn({ format, flags, root, takenAt }: Snapshot): KnownAnswers {
+function resultsIn({ format, flags, root, takenAt }: Snapshot): KnownResults {
   if (format !== snapshotFormat) throw new TypeError(`This is not a snapshot of format ${snapshotFormat}.`)
-  const answers = Object.entries(flags).map(([key, { variation, ...evaluation }]) => ({
+  const results = Object.entries(flags).map(([key, { variation, ...evaluation }]) => ({
     ...evaluation,
     key,
     variant: variation,
   }))
-  return { flags: answers, metadata: { version: root }, at: takenAt }
+  return { flags: results, metadata: { version: root }, at: takenAt }
 }
 
 /** OFREP omits the value of a variation that is null. */
@@ -161,15 +161,15 @@ function flagOf({
   errorCode,
   errorDetails,
   metadata = {},
-}: RemoteAnswer): Answering {
+}: RemoteResult): Evaluable {
   const { version, ruleId, ...others } = metadata
   const failure = errorCode && { errorCode, errorDetails }
-  return answering({ value, variation: variant, reason, ...(ruleId && { ruleId }), ...failure }, version, others)
+  return evaluable({ value, variation: variant, reason, ...(ruleId && { ruleId }), ...failure }, version, others)
 }
 
 /** Throws FlagsClientError for other content, such as a login page. */
-function parseAnswers(text: string, node: string): RemoteAnswers {
-  const answers = objectIn(text)
-  if (Array.isArray(answers.flags) && isObject(answers.metadata)) return answers as unknown as RemoteAnswers
+function parseResults(text: string, node: string): RemoteResults {
+  const results = objectIn(text)
+  if (Array.isArray(results.flags) && isObject(results.metadata)) return results as unknown as RemoteResults
   throw new FlagsClientError('MALFORMED', `${node} does not return evaluations.`)
 }

@@ -1,11 +1,11 @@
-import type { AnswerSource } from './answer-source.ts'
-import type { Answering } from './answering.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeApi, Scope } from './connection/node-api.ts'
 import { released } from './connection/release-process.ts'
 import { toClientError } from './errors.ts'
+import type { Evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
 import { UsageTally } from './reports/usage-tally.ts'
+import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
 import { loadLibraries, missingLibraries } from './ruleset/load-libraries.ts'
 import { loadRuleset } from './ruleset/load-ruleset.ts'
@@ -17,7 +17,7 @@ import { checkRuleset, type RulesetDocument } from './ruleset/ruleset-document.t
 const libraryRetryMs = 30_000
 
 /** Keeps a ruleset in sync with the nodes and answers from it. */
-export class Session extends Connection implements AnswerSource {
+export class Session extends Connection implements ResultSource {
   namespace = ''
   environment = ''
   hasRuleset = false
@@ -44,7 +44,7 @@ export class Session extends Connection implements AnswerSource {
     this.#ruleset.force(allowedOverrides({ ...this.#settings, environment }))
   }
 
-  find(key: string): Answering | undefined {
+  find(key: string): Evaluable | undefined {
     const flag = this.#ruleset.find(key)
     if (flag && this.#ruleset.isForced(key)) return forced(flag)
     return flag && this.assignments ? this.assignments.remember(flag, key) : flag

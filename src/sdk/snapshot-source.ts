@@ -1,10 +1,10 @@
 import { isObject } from '../base/is-object.ts'
 import type { Evaluation } from '../evaluation/model/model.ts'
-import type { AnswerSource } from './answer-source.ts'
-import { type Answering, answering } from './answering.ts'
 import { FlagsClientError } from './errors.ts'
+import { type Evaluable, evaluable } from './evaluable.ts'
 import { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'
+import type { ResultSource } from './result-source.ts'
 
 /** A server that renders pages creates a snapshot per request. */
 let hasWarned = false
@@ -28,14 +28,14 @@ export interface Snapshot {
 }
 
 /** Answers from a snapshot, regardless of the context. */
-export class SnapshotSource implements AnswerSource {
+export class SnapshotSource implements ResultSource {
   readonly listeners = new Listeners<ClientEvents>()
   readonly hasRuleset = true
   readonly namespace: string
   readonly environment: string
   readonly #snapshot: Snapshot
   #error: FlagsClientError | undefined
-  readonly #flags: ReadonlyMap<string, Answering>
+  readonly #flags: ReadonlyMap<string, Evaluable>
 
   /** Throws TypeError for an invalid snapshot. */
   constructor(snapshot: Snapshot) {
@@ -48,7 +48,7 @@ export class SnapshotSource implements AnswerSource {
     this.#snapshot = snapshot
     this.namespace = snapshot.namespace
     this.environment = snapshot.environment
-    this.#flags = new Map(Object.entries(snapshot.flags).map(([key, evaluation]) => [key, answering(evaluation)]))
+    this.#flags = new Map(Object.entries(snapshot.flags).map(([key, evaluation]) => [key, evaluable(evaluation)]))
   }
 
   get status(): ClientStatus {
@@ -56,7 +56,7 @@ export class SnapshotSource implements AnswerSource {
     return { state: 'ready', root, node: undefined, ageMs: Date.now() - Date.parse(takenAt), error: this.#error }
   }
 
-  find(key: string): Answering | undefined {
+  find(key: string): Evaluable | undefined {
     return this.#flags.get(key)
   }
 

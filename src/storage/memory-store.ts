@@ -22,11 +22,11 @@ export class MemoryStore implements RegisterStore {
   }
 
   append(_records: readonly RegisterRecord[], _notes: ReplicaNotes): Promise<void> {
-    return this.#answer()
+    return this.#respond()
   }
 
   remove(_keys: readonly string[]): Promise<void> {
-    return this.#answer()
+    return this.#respond()
   }
 
   failure(): string | null {
@@ -37,7 +37,7 @@ export class MemoryStore implements RegisterStore {
     this.#closed = true
   }
 
-  #answer(): Promise<void> {
+  #respond(): Promise<void> {
     if (!this.#closed) return Promise.resolve()
     return Promise.reject(new FlagsError('STORAGE_UNAVAILABLE', 'the store is closed'))
   }

@@ -81,17 +81,17 @@ test.each([
   ],
 ])('150 incomplete frames cause no load: %s', async (_what, env, bodyOf, status) => {
   const { node, cluster } = await startSmall(env)
-  let answers: readonly string[] = []
+  let responses: readonly string[] = []
   await expectHarmless(
     node,
     async () => {
       const flooded = flood(node, 150, bulkHead(frameBytes), bodyOf(cluster))
       await allEnd(flooded, 150)
-      answers = flooded.answers
+      responses = flooded.answers
     },
     100,
   )
-  expect(answers.some((line) => line.includes(` ${status} `))).toBe(true)
+  expect(responses.some((line) => line.includes(` ${status} `))).toBe(true)
 })
 
 test('a node accepts frames of its peers while strangers flood it', async () => {

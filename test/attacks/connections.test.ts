@@ -39,7 +39,7 @@ test('3,000 connections with 15 KB of headers that do not end are hung up on', a
   }, 250)
 })
 
-test('connections that send requests without end and read no answer are cut off', async () => {
+test('connections that send requests without end and read no response are cut off', async () => {
   await expectHarmless(async (node) => {
     const requests = 'GET /docs HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(1_000)
     open(node, 200, (socket) => {

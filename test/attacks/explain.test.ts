@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest'
-import { answerBytesMax } from '../../src/base/limits.ts'
+import { responseBytesMax } from '../../src/base/limits.ts'
 import { ask } from '../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { watchNode } from './watch-node.ts'
@@ -50,13 +50,13 @@ test('a batch whose response would be too large evaluates what fits and reports 
   const variations = { on: 'x'.repeat(60_000), off: '' }
   const flag = { key: 'large', type: 'string', variations, enabled: true, fallthrough: { variation: 'on' } }
   expect((await ask(node, 'POST', '/flags', flag))?.status).toBe(201)
-  const answer = await ask(node, 'POST', '/evaluate/batch', {
+  const response = await ask(node, 'POST', '/evaluate/batch', {
     requests: Array.from({ length: 1_000 }, () => ({ flagKey: 'large' })),
   })
-  const results = answer?.body.results as { value?: string; code?: string; detail?: string }[]
+  const results = response?.body.results as { value?: string; code?: string; detail?: string }[]
   const bytesAround = JSON.stringify({ ...results[0], value: '' }).length
   expect(results.filter(({ value }) => value !== undefined)).toHaveLength(
-    Math.floor(answerBytesMax / (60_000 + bytesAround)),
+    Math.floor(responseBytesMax / (60_000 + bytesAround)),
   )
   expect(results.at(-1)).toMatchObject({ code: 'LIMIT_EXCEEDED' })
 })

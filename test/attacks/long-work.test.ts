@@ -40,9 +40,9 @@ test('a batch beyond the budget evaluates what fits and reports an error for the
     flagKey: 'heavy',
     context: { targetingKey: `u${i}`, text },
   }))
-  const answer = await ask(node, 'POST', '/evaluate/batch', { requests })
-  const results = answer?.body.results as { value?: unknown; code?: string }[]
-  expect(answer?.status).toBe(200)
+  const response = await ask(node, 'POST', '/evaluate/batch', { requests })
+  const results = response?.body.results as { value?: unknown; code?: string }[]
+  expect(response?.status).toBe(200)
   expect(results[0]).toMatchObject({ value: false })
   expect(results.at(-1)).toMatchObject({ code: 'LIMIT_EXCEEDED' })
   await watch.stop()

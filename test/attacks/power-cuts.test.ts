@@ -97,9 +97,9 @@ test.runIf(library)(
     await until('the key has expired', async () => (Date.now() > Date.parse(expiresAt) ? true : null))
     const written: string[] = []
     const write = async (node: NodeProcess, key: string) => {
-      const answer = await ask(node, 'POST', '/flags', { key }, adminKey)
-      if (answer?.status === 201) written.push(key)
-      return answer?.status === 201 ? true : null
+      const response = await ask(node, 'POST', '/flags', { key }, adminKey)
+      if (response?.status === 201) written.push(key)
+      return response?.status === 201 ? true : null
     }
     for (const [i, node] of nodes.entries()) expect(await write(node, `first-${i}`)).toBe(true)
     await convergence(nodes, adminKey)
@@ -114,8 +114,8 @@ test.runIf(library)(
     }
     await convergence(nodes, adminKey)
     expect(written).toHaveLength(33)
-    const answer = await ask(nodes[2] as NodeProcess, 'GET', '/export', undefined, adminKey)
-    const { flags = [] } = (answer?.body ?? {}) as { flags?: { key: string }[] }
+    const response = await ask(nodes[2] as NodeProcess, 'GET', '/export', undefined, adminKey)
+    const { flags = [] } = (response?.body ?? {}) as { flags?: { key: string }[] }
     const held = new Set(flags.map(({ key }) => key))
     expect(written.filter((key) => !held.has(key))).toEqual([])
   },

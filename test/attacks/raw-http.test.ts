@@ -271,8 +271,8 @@ function startGuarded(): Promise<SmallNode> {
 }
 
 async function flagCount(node: NodeProcess): Promise<number> {
-  const answer = await fetch(`${node.url}/flags`, { headers: { 'x-api-key': adminKey } })
-  return ((await answer.json()) as { flags: unknown[] }).flags.length
+  const response = await fetch(`${node.url}/flags`, { headers: { 'x-api-key': adminKey } })
+  return ((await response.json()) as { flags: unknown[] }).flags.length
 }
 
 test('ambiguous requests are rejected without any effect', async () => {

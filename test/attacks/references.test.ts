@@ -19,8 +19,8 @@ test('segments that each name the next 900 times are decided once each: an evalu
   const watch = await watchNode(node)
   await ask(node, 'POST', '/segments', { key: 's0', if: { attribute: 'plan', op: 'eq', values: ['pro'] } })
   for (let i = 1; i <= 4; i++) {
-    const answer = await ask(node, 'POST', '/segments', { key: `s${i}`, if: { all: repeated(`s${i - 1}`, 900) } })
-    expect(answer?.status).toBe(201)
+    const response = await ask(node, 'POST', '/segments', { key: `s${i}`, if: { all: repeated(`s${i - 1}`, 900) } })
+    expect(response?.status).toBe(201)
   }
   expect((await ask(node, 'POST', '/flags', inSegment('f', 's4')))?.status).toBe(201)
   const evaluate = (plan: string) => ask(node, 'POST', '/evaluate', { flagKey: 'f', context: { plan } })
@@ -41,8 +41,8 @@ test('flags with four references each, twelve levels deep, are evaluated once ea
       expect((await ask(node, 'POST', '/flags', body))?.status).toBe(201)
     }
   }
-  const answer = await ask(node, 'POST', '/evaluate', { flagKey: 'f11-0', context: {} })
-  expect(answer?.body).toMatchObject({ value: true })
+  const response = await ask(node, 'POST', '/evaluate', { flagKey: 'f11-0', context: {} })
+  expect(response?.body).toMatchObject({ value: true })
   await watch.stop()
 })
 
@@ -53,16 +53,16 @@ test('a flag with too many steps, including its references, is rejected with the
     expect((await ask(node, 'POST', '/segments', { key: `s${i}`, if: condition }))?.status).toBe(201)
   }
   const rules = [0, 1, 2].map((i) => ({ if: { segment: `s${i}` }, serve: { variation: 'on' } }))
-  const answer = await ask(node, 'POST', '/flags', { key: 'f', rules })
-  expect(answer?.status).toBe(422)
-  expect(JSON.stringify(answer?.body)).toContain(`The limit is ${evaluationStepsMax}`)
+  const response = await ask(node, 'POST', '/flags', { key: 'f', rules })
+  expect(response?.status).toBe(422)
+  expect(JSON.stringify(response?.body)).toContain(`The limit is ${evaluationStepsMax}`)
 })
 
 test('a flag with thousands of environments is rejected immediately', async () => {
   const watch = await watchNode(node)
   const environments = Object.fromEntries(Array.from({ length: 3_000 }, (_, i) => [`e${i}`, {}]))
-  const answer = await ask(node, 'PUT', '/flags/f', { environments })
-  expect(answer?.status).toBe(400)
-  expect(JSON.stringify(answer?.body)).toContain(`must have at most ${environmentsMax}`)
+  const response = await ask(node, 'PUT', '/flags/f', { environments })
+  expect(response?.status).toBe(400)
+  expect(JSON.stringify(response?.body)).toContain(`must have at most ${environmentsMax}`)
   await watch.stop()
 })

@@ -17,8 +17,8 @@ async function startLarge(): Promise<SmallNode> {
       variations: { text: randomBytes(45_000).toString('base64') },
       fallthrough: { variation: 'text' },
     }))
-    const answer = await ask(node, 'POST', '/import', { flags })
-    expect(answer?.status, JSON.stringify(answer?.body)).toBe(200)
+    const response = await ask(node, 'POST', '/import', { flags })
+    expect(response?.status, JSON.stringify(response?.body)).toBe(200)
   }
   return node
 }

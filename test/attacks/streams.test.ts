@@ -77,9 +77,9 @@ test.skipIf(process.platform !== 'linux')(
     let [opened, refusal] = [0, '']
     for (let i = 0; refusal === '' && i < 60; i++) {
       // Opens 100 streams concurrently from many addresses, so that only the limit of the key applies.
-      const answers = await Promise.all(Array.from({ length: 100 }, () => open(greedy, `127.0.0.${2 + (i % 50)}`)))
-      opened += answers.filter((answer) => answer.startsWith('HTTP/1.1 200 ')).length
-      refusal = answers.find((answer) => answer.startsWith('HTTP/1.1 503 ')) ?? ''
+      const responses = await Promise.all(Array.from({ length: 100 }, () => open(greedy, `127.0.0.${2 + (i % 50)}`)))
+      opened += responses.filter((response) => response.startsWith('HTTP/1.1 200 ')).length
+      refusal = responses.find((response) => response.startsWith('HTTP/1.1 503 ')) ?? ''
     }
     expect(opened).toBe(5_000)
     expect(refusal).toContain('This key has 5000 open streams')

@@ -7,8 +7,8 @@ import { createNewTestbed, createTestbed, type Testbed } from '../http/testbed.t
 async function withRule(condition: object): Promise<Testbed> {
   const bed = await createTestbed()
   const flag = { key: 'f', enabled: true, rules: [{ if: condition, serve: { variation: 'on' } }] }
-  const answer = await bed.send('POST', '/flags', { ...flag, fallthrough: { variation: 'off' } })
-  expect(answer.status, answer.text).toBe(201)
+  const response = await bed.send('POST', '/flags', { ...flag, fallthrough: { variation: 'off' } })
+  expect(response.status, response.text).toBe(201)
   return bed
 }
 
@@ -56,7 +56,7 @@ test('G3: a negative operator does not open because a query has only texts', asy
   expect(await byGet(bed, 'level=4')).toBe(true)
 })
 
-test('G4: the audit explains the answer that the same values in a POST get', async () => {
+test('G4: the audit explains the response that the same values in a POST get', async () => {
   const bed = await withRule({ all: [comparison('premium', 'eq', true), comparison('age', 'notIn', 21)] })
   const audit = async (query: string) =>
     ((await bed.send('GET', `/flags/f/audit?${query}`)).json as { result: { value: unknown } }).result.value
@@ -245,7 +245,7 @@ test('an evaluation by GET without a user warns if the flag has a percentage', a
   expect(await warning('?user_id=7')).toBeUndefined()
 })
 
-test('the answers of POST /evaluate name a missing user if the flag has a percentage', async () => {
+test('the responses of POST /evaluate name a missing user if the flag has a percentage', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'f', rolloutPercentage: 50 })
   const [alone, known] = [{ flagKey: 'f' }, { flagKey: 'f', context: { targetingKey: '7' } }]

@@ -16,8 +16,8 @@ async function withFlag(flag: object, query = ''): Promise<Testbed> {
 }
 
 async function create({ send }: Pick<Testbed, 'send'>, flag: object, query = ''): Promise<void> {
-  const answer = await send('POST', `/flags${query}`, flag)
-  expect(answer.status, answer.text).toBe(201)
+  const response = await send('POST', `/flags${query}`, flag)
+  expect(response.status, response.text).toBe(201)
 }
 
 /** Sends these bytes to a listening node. Reads until the response is complete or the node closes the connection. */
@@ -25,21 +25,21 @@ async function sendRaw({ app }: Testbed, request: string): Promise<string> {
   const port = Number(new URL(await app.listen({ port: 0, host: '127.0.0.1' })).port)
   const socket = connect(port, '127.0.0.1')
   const signal = AbortSignal.timeout(60_000)
-  let answer = ''
+  let response = ''
   socket.setEncoding('latin1').on('data', (text: string) => {
-    answer += text
+    response += text
   })
   socket.write(request)
   await once(socket, 'close', { signal })
-  return answer
+  return response
 }
 
 test('a bulk evaluation may end in a slash', async () => {
   const { send } = await withFlag({ key: 'f', enabled: true })
   for (const prefix of prefixes) {
-    const answer = await send('POST', `${prefix}/ofrep/v1/evaluate/flags/`, { context: {} })
-    expect(answer.status).toBe(200)
-    expect(answer.json).toMatchObject({ flags: [{ key: 'f', value: true }] })
+    const response = await send('POST', `${prefix}/ofrep/v1/evaluate/flags/`, { context: {} })
+    expect(response.status).toBe(200)
+    expect(response.json).toMatchObject({ flags: [{ key: 'f', value: true }] })
   }
 })
 
@@ -66,9 +66,9 @@ test('P1: a key with a slash is served to clients that do not encode it', async 
 test('the error of other routes explains how to encode a slash', async () => {
   const { send } = await withFlag({ key: 'team/checkout', enabled: true })
   for (const method of ['GET', 'PUT', 'DELETE'] as const) {
-    const answer = await send(method, '/flags/team/checkout')
-    expect([method, answer.status, answer.json]).toMatchObject([method, 404, { code: 'NOT_FOUND' }])
-    expect(answer.text).toContain('%2F')
+    const response = await send(method, '/flags/team/checkout')
+    expect([method, response.status, response.json]).toMatchObject([method, 404, { code: 'NOT_FOUND' }])
+    expect(response.text).toContain('%2F')
   }
   expect((await send('GET', '/flags/team%2Fcheckout')).status).toBe(200)
 })
@@ -93,9 +93,9 @@ test('a key has the same rights for paths with unencoded slashes', async () => {
 test('P2: a path that is not well encoded is answered as OFREP has it', async () => {
   const { send } = await createTestbed()
   for (const path of [`${one}%ZZ`, `/api/v1${one}%ZZ`]) {
-    const answer = await send('POST', path, { context: {} })
-    expect(answer.status).toBe(400)
-    expect(answer.json).toEqual({ key: '%ZZ', errorCode: 'PARSE_ERROR', errorDetails: expect.any(String) })
+    const response = await send('POST', path, { context: {} })
+    expect(response.status).toBe(400)
+    expect(response.json).toEqual({ key: '%ZZ', errorCode: 'PARSE_ERROR', errorDetails: expect.any(String) })
   }
   const long = await send('POST', `${one}${'x'.repeat(1_000)}`, { context: {} })
   expect([long.status, long.json]).toMatchObject([400, { key: 'x'.repeat(1_000), errorCode: 'PARSE_ERROR' }])
@@ -107,9 +107,9 @@ test('P3: Flags-Min-Version is about the namespace that the header names', async
   const version = bed.catalog.flags.get('shop', 'x')?.version as string
   const headers = { 'flags-namespace': 'shop', 'flags-min-version': `x=${version}` }
   for (const path of [`${one}x`, one.slice(0, -1)]) {
-    const answer = await bed.send('POST', path, { context: {} }, headers)
-    expect(answer.status).toBe(200)
-    expect(answer.headers).not.toHaveProperty('flags-stale')
+    const response = await bed.send('POST', path, { context: {} }, headers)
+    expect(response.status).toBe(200)
+    expect(response.headers).not.toHaveProperty('flags-stale')
   }
   const elsewhere = await bed.send('POST', `${one}x?namespace=default`, { context: {} }, headers)
   expect(elsewhere.headers).toMatchObject({ 'flags-stale': 'true' })
@@ -134,9 +134,9 @@ function storedIn({ catalog }: Testbed, environment: string): unknown {
 
 test('P4: a PATCH with ?environment changes that environment and nothing else', async () => {
   const bed = await withFlag(split)
-  const answer = await bed.send('PATCH', '/flags/f?environment=prod', { enabled: true })
-  expect(answer.status, answer.text).toBe(200)
-  expect(answer.json).toMatchObject({ environment: 'prod', enabled: true, description: 'shared' })
+  const response = await bed.send('PATCH', '/flags/f?environment=prod', { enabled: true })
+  expect(response.status, response.text).toBe(200)
+  expect(response.json).toMatchObject({ environment: 'prod', enabled: true, description: 'shared' })
   expect(storedIn(bed, 'prod')).toEqual({ enabled: true })
   expect(storedIn(bed, 'qa')).toEqual({ enabled: true })
   expect(storedIn(bed, 'default')).toMatchObject({ enabled: false })
@@ -177,8 +177,8 @@ test('a change of one environment rejects settings of all environments, and name
   const bed = await withFlag(split)
   const before = bed.catalog.root()
   for (const method of ['PUT', 'PATCH'] as const) {
-    const answer = await bed.send(method, '/flags/f?environment=prod', { description: 'mine' })
-    expect([method, answer.status, answer.json]).toMatchObject([method, 400, { errors: [{ path: 'description' }] }])
+    const response = await bed.send(method, '/flags/f?environment=prod', { description: 'mine' })
+    expect([method, response.status, response.json]).toMatchObject([method, 400, { errors: [{ path: 'description' }] }])
     const strange = await bed.send(method, '/flags/f?environment=prod', { enabeld: true })
     expect([method, strange.status]).toEqual([method, 400])
     expect(strange.text).toContain('environments.prod.enabeld')
@@ -196,15 +196,17 @@ test.each([
   ['rolloutPercentage', '?environment=default'],
 ])('P5: a rollout takes %s%s', async (name, query) => {
   const bed = await withFlag({ key: 'f', enabled: true })
-  const answer = await bed.send('POST', `/flags/f/rollout${query}`, { [name]: 60 })
-  expect(answer.status, answer.text).toBe(200)
-  expect(answer.json).toMatchObject({ fallthrough: { rollout: { weights: [{ variation: 'on', weight: 6_000 }, {}] } } })
+  const response = await bed.send('POST', `/flags/f/rollout${query}`, { [name]: 60 })
+  expect(response.status, response.text).toBe(200)
+  expect(response.json).toMatchObject({
+    fallthrough: { rollout: { weights: [{ variation: 'on', weight: 6_000 }, {}] } },
+  })
 })
 
 test('a rollout without a percentage is rejected, and the query can name the environment', async () => {
   const bed = await withFlag({ key: 'f', enabled: true })
-  const answer = await bed.send('POST', '/flags/f/rollout', { variation: 'on' })
-  expect([answer.status, answer.json]).toMatchObject([400, { errors: [{ path: 'percentage' }] }])
+  const response = await bed.send('POST', '/flags/f/rollout', { variation: 'on' })
+  expect([response.status, response.json]).toMatchObject([400, { errors: [{ path: 'percentage' }] }])
   expect((await bed.send('POST', '/flags/f/rollout?environment=qa', { percentage: 5 })).status).toBe(200)
   expect(storedIn(bed, 'qa')).toMatchObject({ fallthrough: { rollout: {} } })
   expect(storedIn(bed, 'default')).toMatchObject({ fallthrough: { variation: 'on' } })
@@ -233,8 +235,8 @@ test('a key for one environment can PUT flags from a list', async () => {
     const list = (await bed.as(secret, 'GET', '/flags')).json as { flags: Record<string, unknown>[] }
     const [flag] = list.flags
     const before = bed.catalog.flags.get('default', 'f')
-    const answer = await bed.as(secret, 'PUT', '/flags/f', flag)
-    expect([environments, answer.status, answer.text]).toMatchObject([environments, 200, expect.any(String)])
+    const response = await bed.as(secret, 'PUT', '/flags/f', flag)
+    expect([environments, response.status, response.text]).toMatchObject([environments, 200, expect.any(String)])
     const { version: _v, updatedAt: _a, updatedBy: _b, environments: held, ...rest } = before ?? {}
     const added = environments[0] === 'prod' && environments.length === 1 ? { prod: {} } : {}
     expect(bed.catalog.flags.get('default', 'f')).toMatchObject({ ...rest, environments: { ...held, ...added } })
@@ -265,13 +267,13 @@ test.each([
   ['QUERY', '/api/v1/flags/a', 'DELETE, GET, HEAD, PATCH, PUT'],
   ['BREW', '/flags', 'GET, HEAD, POST, PUT, PATCH, DELETE'],
 ])('%s %s returns 405 with the allowed methods', async (method, path, allow) => {
-  const answer = await sendRaw(
+  const response = await sendRaw(
     await createTestbed(),
     `${method} ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}`,
   )
-  expect(answer.split('\r\n')[0]).toBe('HTTP/1.1 405 Method Not Allowed')
-  expect(/\r\nallow: (.*)\r\n/i.exec(answer)?.[1]).toBe(allow)
-  expect(answer).toContain('"code":"METHOD_NOT_ALLOWED"')
+  expect(response.split('\r\n')[0]).toBe('HTTP/1.1 405 Method Not Allowed')
+  expect(/\r\nallow: (.*)\r\n/i.exec(response)?.[1]).toBe(allow)
+  expect(response).toContain('"code":"METHOD_NOT_ALLOWED"')
 })
 
 test('an invalid method is rejected, and an unknown path returns 404 for every method', async () => {
@@ -291,8 +293,8 @@ test('P9: OPTIONS is answered by CORS where it is on, and is a method like any o
     ['/flags', 'GET, HEAD, PATCH, POST'],
     ['/features', 'GET, HEAD'],
   ] as const) {
-    const answer = await bed.send('OPTIONS', url, undefined, preflight)
-    expect([url, answer.status, answer.headers.allow]).toEqual([url, 405, allow])
+    const response = await bed.send('OPTIONS', url, undefined, preflight)
+    expect([url, response.status, response.headers.allow]).toEqual([url, 405, allow])
   }
   const closed = await createTestbed({ corsOrigins: [] })
   const refused = await closed.send('OPTIONS', `${one}f`, undefined, preflight)

@@ -113,9 +113,9 @@ test('flags that refer to a skipped flag are skipped too', async () => {
   const document = {
     flags: [{ key: 'a', fallthrough: { variation: 'none' } }, needs('b', 'a'), needs('c', 'b'), { key: 'd' }],
   }
-  const answer = await importDocument(document)
-  expect(answer).toMatchObject({ status: 200, json: { flags: { created: 1 } } })
-  const { skipped } = answer.json as { skipped: { path: string }[] }
+  const response = await importDocument(document)
+  expect(response).toMatchObject({ status: 200, json: { flags: { created: 1 } } })
+  const { skipped } = response.json as { skipped: { path: string }[] }
   expect(skipped.map(({ path }) => path)).toEqual([
     'flags[0].fallthrough.variation',
     'flags[1].prerequisites[0].flag',
@@ -175,8 +175,8 @@ test('fractional weights are rejected with the path of each', async () => {
     { name: 'a', weight: 1.5 },
     { name: 'b', weight: 1.5 },
   ]
-  const { json: answer } = await importDocument({ features: [feature({ variants })] })
-  const paths = (answer as { errors: { path: string }[] }).errors.map(({ path }) => path)
+  const { json: response } = await importDocument({ features: [feature({ variants })] })
+  const paths = (response as { errors: { path: string }[] }).errors.map(({ path }) => path)
   expect(paths).toEqual(['features[0].variants[0].weight', 'features[0].variants[1].weight'])
 })
 
@@ -209,10 +209,10 @@ test('a dry run writes nothing and returns the changes', async () => {
   await send('POST', '/flags', { key: 'kept', enabled: false })
   await send('POST', '/flags', { key: 'gone' })
   const root = (await send('GET', '/health')).json as { root: string }
-  const answer = await importDocument({ flags: [{ key: 'kept', enabled: true }, { key: 'new' }] })
-  expect(answer).toMatchObject({ status: 200, json: { dryRun: true, flags: { created: 1, updated: 1, deleted: 1 } } })
+  const response = await importDocument({ flags: [{ key: 'kept', enabled: true }, { key: 'new' }] })
+  expect(response).toMatchObject({ status: 200, json: { dryRun: true, flags: { created: 1, updated: 1, deleted: 1 } } })
   const definition = (fields: object) => expect.objectContaining({ type: 'boolean', ...fields })
-  expect((answer.json as { changes: unknown }).changes).toEqual([
+  expect((response.json as { changes: unknown }).changes).toEqual([
     { kind: 'flag', namespace: 'default', key: 'gone', change: 'deleted', before: definition({ key: 'gone' }) },
     {
       kind: 'flag',
@@ -231,11 +231,11 @@ test('a dry run writes nothing and returns the changes', async () => {
 test('a response to ten thousand errors contains the first hundred and the total', async () => {
   const { importDocument, send } = await importing()
   const flags = Array.from({ length: 10_000 }, (_, i) => ({ key: `f${i}`, fallthrough: { variation: 'none' } }))
-  const answer = await importDocument({ flags })
-  expect(answer).toMatchObject({
+  const response = await importDocument({ flags })
+  expect(response).toMatchObject({
     status: 422,
     json: { detail: expect.stringContaining('lists the first 100 of 10000 errors') },
   })
-  expect((answer.json as { errors: unknown[] }).errors).toHaveLength(100)
+  expect((response.json as { errors: unknown[] }).errors).toHaveLength(100)
   expect((await send('GET', '/flags')).json).toEqual({ flags: [] })
 })

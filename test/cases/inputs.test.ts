@@ -332,8 +332,8 @@ test.each(['Zu\u0308rich', 'Acme\u00a0Inc.', 'DE\u200b'])(
 test('a YAML body without its media type is rejected with the name of the type', async () => {
   const { send } = await createTestbed()
   const form = { 'content-type': 'application/x-www-form-urlencoded' }
-  const answer = await send('POST', '/import', readFileSync(join(inputs, 'merge.yaml')), form)
-  expect(answer).toMatchObject({ status: 415, json: { detail: expect.stringContaining('application/yaml') } })
+  const response = await send('POST', '/import', readFileSync(join(inputs, 'merge.yaml')), form)
+  expect(response).toMatchObject({ status: 415, json: { detail: expect.stringContaining('application/yaml') } })
 })
 
 test('settings of env files may have quotes, other letter case and a comma at the end', () => {
@@ -382,6 +382,6 @@ test('a time zone in a query string keeps its plus sign', async () => {
   const { send } = await createTestbed()
   const rule = { if: { attribute: 'at', op: 'after', values: ['2026-01-31'] }, serve: { variation: 'on' } }
   await send('POST', '/flags', { key: 'f', enabled: true, rules: [rule], fallthrough: { variation: 'off' } })
-  const answer = await send('GET', '/flags/f/evaluate?at=2026-02-01T00:00:00+02:00')
-  expect(answer.json).toMatchObject({ value: true })
+  const response = await send('GET', '/flags/f/evaluate?at=2026-02-01T00:00:00+02:00')
+  expect(response.json).toMatchObject({ value: true })
 })

@@ -84,7 +84,7 @@ function registersOf({ flags, segments }: { flags: readonly object[]; segments: 
   ].map(({ key, value }) => ({ key, value }))
 }
 
-function answers({ ruleset }: Node, asked: EvaluationContext) {
+function responses({ ruleset }: Node, asked: EvaluationContext) {
   return environmentNames.flatMap((environment) =>
     ruleset.all('default', environment).map((flag) => [flag.key, flag.fault, flag.evaluate(asked, now.wallMs)]),
   )
@@ -99,11 +99,11 @@ test('nodes that received flags by gossip evaluate alike, for every order of the
       author.rules.write(now, registersOf(one))
       rival.rules.write(now, registersOf(other))
       heap.deliver(order)
-      const expected = answers(author, asked)
+      const expected = responses(author, asked)
       expect(expected.length).toBeGreaterThan(0)
       expect([rival, reader].map((node) => node.rules.root())).toEqual(Array(2).fill(author.rules.root()))
-      expect(answers(rival, asked)).toEqual(expected)
-      expect(answers(reader, asked)).toEqual(expected)
+      expect(responses(rival, asked)).toEqual(expected)
+      expect(responses(reader, asked)).toEqual(expected)
     }),
     { numRuns },
   )

@@ -85,7 +85,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 const pick = <T>(from: readonly T[], choice: number): T => from[choice % from.length] as T
 
 /** Returns all answers of a flag. */
-function answersOf(find: (environment: string) => CompiledFlag | undefined, nowMs: number): unknown {
+function responsesOf(find: (environment: string) => CompiledFlag | undefined, nowMs: number): unknown {
   return environments.map((environment) =>
     contexts.map((context) => {
       const flag = find(environment)
@@ -95,8 +95,8 @@ function answersOf(find: (environment: string) => CompiledFlag | undefined, nowM
   )
 }
 
-const answers = (ruleset: Ruleset, nowMs: number) =>
-  keys.map((key) => answersOf((environment) => ruleset.find(ns, environment, key), nowMs))
+const responses = (ruleset: Ruleset, nowMs: number) =>
+  keys.map((key) => responsesOf((environment) => ruleset.find(ns, environment, key), nowMs))
 
 /** Undoes a change of a flag. Checks that only the parts of that change are different. */
 async function undo({ catalog, ...node }: TestNode, key: string, choice: number): Promise<void> {
@@ -111,13 +111,13 @@ async function undo({ catalog, ...node }: TestNode, key: string, choice: number)
   expect(changed.filter((path) => !mayChange.has(path))).toEqual([])
 }
 
-/** Writes, and compares the answers with those of the draft. */
+/** Writes, and compares the responses with those of the draft. */
 async function previewed(node: TestNode, key: string, change: DraftedChange, write: () => Promise<unknown>) {
   const { flags, ruleset } = node.catalog
   const { definition: draft } = flags.draft(ns, change)
-  const foretold = answersOf((environment) => ruleset.draft(draft, environment), Date.now())
+  const foretold = responsesOf((environment) => ruleset.draft(draft, environment), Date.now())
   await write()
-  const found = answersOf((environment) => ruleset.find(ns, environment, key), Date.now())
+  const found = responsesOf((environment) => ruleset.find(ns, environment, key), Date.now())
   // A draft has no version.
   expect(found).toMatchObject(JSON.parse(JSON.stringify(foretold)))
 }
@@ -186,14 +186,14 @@ async function run(mesh: TestMesh, steps: readonly Step[], from: Repertoire): Pr
     if (isApart) mesh.heal()
     await mesh.converged()
     for (const { catalog } of mesh.nodes)
-      expect(answers(catalog.ruleset, nowMs)).toEqual(answers(first.catalog.ruleset, nowMs))
-    recorded.push({ atMs: nowMs, answers: answers(first.catalog.ruleset, nowMs) })
+      expect(responses(catalog.ruleset, nowMs)).toEqual(responses(first.catalog.ruleset, nowMs))
+    recorded.push({ atMs: nowMs, answers: responses(first.catalog.ruleset, nowMs) })
   }
   for (const { catalog } of mesh.nodes) {
     for (const { atMs, answers } of recorded) {
       for (const [index, key] of keys.entries()) {
         const past = await catalog.rulesetAt({ namespace: ns, key, atMs })
-        expect([atMs, key, answersOf((environment) => past.find(ns, environment, key), atMs)]).toEqual([
+        expect([atMs, key, responsesOf((environment) => past.find(ns, environment, key), atMs)]).toEqual([
           atMs,
           key,
           answers[index],

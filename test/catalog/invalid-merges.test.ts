@@ -41,15 +41,15 @@ function withoutServed() {
 test('a flag that two valid edits made invalid can be switched off, described and repaired', async () => {
   const { first } = await withoutServed()
   const { catalog } = first
-  const answer = () => catalog.ruleset.find(ns, 'default', 'plan')?.evaluate({}, 0)
-  expect(answer()).toMatchObject({ errorCode: 'PARSE_ERROR' })
+  const respond = () => catalog.ruleset.find(ns, 'default', 'plan')?.evaluate({}, 0)
+  expect(respond()).toMatchObject({ errorCode: 'PARSE_ERROR' })
   await catalog.flags.patch(ns, 'plan', { enabled: false }, first)
-  expect(answer()).toMatchObject({ value: 'a', reason: 'DISABLED' })
+  expect(respond()).toMatchObject({ value: 'a', reason: 'DISABLED' })
   await catalog.flags.patch(ns, 'plan', { description: 'broken' }, first)
   const { version: _, ...held } = catalog.flags.get(ns, 'plan')!
   await catalog.flags.put(ns, 'plan', { ...held, enabled: true }, first)
   await catalog.flags.patch(ns, 'plan', { fallthrough: { variation: 'a' } }, first)
-  expect(answer()).toMatchObject({ value: 'a', reason: 'STATIC' })
+  expect(respond()).toMatchObject({ value: 'a', reason: 'STATIC' })
 })
 
 test('an edit of an invalid flag is rejected only for new errors', async () => {

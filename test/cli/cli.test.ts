@@ -154,12 +154,12 @@ test('export writes to standard output, or to a file', async () => {
 })
 
 test('eval evaluates a context and shows the result', async () => {
-  const answer = { key: 'a', value: { size: 3 }, variation: 'big', reason: 'SPLIT', version: '1' }
-  const node = await startFakeNode(200, answer)
+  const response = { key: 'a', value: { size: 3 }, variation: 'big', reason: 'SPLIT', version: '1' }
+  const node = await startFakeNode(200, response)
   const env = { FLAGS_URL: node.url }
   const argv = ['eval', 'a', '--context', '{"targetingKey":"u"}', '--environment', 'qa']
   expect((await run(argv, env)).out).toMatch(/^value +\{"size":3\}$/m)
-  expect(JSON.parse((await run([...argv, '--json'], env)).out)).toEqual(answer)
+  expect(JSON.parse((await run([...argv, '--json'], env)).out)).toEqual(response)
   expect(node.heard[0]?.url).toBe('/api/v1/evaluate?environment=qa')
   expect(JSON.parse(node.heard[0]?.body ?? '')).toEqual({ flagKey: 'a', context: { targetingKey: 'u' } })
 })

@@ -18,13 +18,13 @@ export interface FakeNode {
 }
 
 /** Starts a server that returns the same response to every request and records the requests. It ends with the test. */
-export function startFakeNode(status: number, answer: unknown): Promise<FakeNode> {
-  return startFakeServer(() => [status, answer])
+export function startFakeNode(status: number, response: unknown): Promise<FakeNode> {
+  return startFakeServer(() => [status, response])
 }
 
 /** Like `startFakeNode`, with a status and a body for each request. */
 export async function startFakeServer(
-  answerTo: (asked: Heard) => readonly [status: number, body: unknown, headers?: Record<string, string>],
+  responseTo: (asked: Heard) => readonly [status: number, body: unknown, headers?: Record<string, string>],
 ): Promise<FakeNode> {
   const heard: Heard[] = []
   const server = createServer(async (request: IncomingMessage, response) => {
@@ -32,10 +32,10 @@ export async function startFakeServer(
     const { authorization } = headers
     const asked = { method, url, apiKey: headers['x-api-key'], authorization, headers, body: await text(request) }
     heard.push(asked)
-    const [status, answer, more] = answerTo(asked)
+    const [status, result, more] = responseTo(asked)
     const type = status < 400 ? 'application/json' : 'application/problem+json'
     response.writeHead(status, { 'content-type': type, ...more })
-    response.end(typeof answer === 'string' ? answer : JSON.stringify(answer))
+    response.end(typeof result === 'string' ? result : JSON.stringify(result))
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {

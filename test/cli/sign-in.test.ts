@@ -13,27 +13,27 @@ const device = {
 const session = { token: 'a-token', expiresInSeconds: 3_600 }
 const terminal = { err: () => undefined, watched: false }
 
-/** Returns each answer once, in order. */
-function answering(answers: unknown[]) {
+/** Returns each response once, in order. */
+function responding(responses: unknown[]) {
   return {
     async request() {
-      const answer = answers.shift()
-      if (answer instanceof Error) throw answer
-      return answer
+      const response = responses.shift()
+      if (response instanceof Error) throw response
+      return response
     },
   }
 }
 
 test('login asks less often each time that the provider wants it, and continues after a node was overloaded', async () => {
   const busy = new RefusedError(503, 'The identity provider cannot be used.', [])
-  const answers = [device, { pending: true }, { pending: true, slowDown: true }, busy, { pending: true }, session]
+  const responses = [device, { pending: true }, { pending: true, slowDown: true }, busy, { pending: true }, session]
   const waitedMs: number[] = []
-  const signedIn = await signIn(answering(answers), terminal, async (ms) => void waitedMs.push(ms))
+  const signedIn = await signIn(responding(responses), terminal, async (ms) => void waitedMs.push(ms))
   expect(signedIn).toEqual({ apiKey: 'a-token' })
   expect(waitedMs).toEqual([0, 0, 1, 2, 2].map((times) => (3 + times * slowDownSeconds) * 1_000))
 })
 
 test('login ends with the reason when the provider refuses', async () => {
   const refused = new RefusedError(401, 'The identity provider refused: access denied. Sign in again.', [])
-  await expect(signIn(answering([device, refused]), terminal, async () => undefined)).rejects.toBe(refused)
+  await expect(signIn(responding([device, refused]), terminal, async () => undefined)).rejects.toBe(refused)
 })

@@ -19,7 +19,7 @@ export type SchemaName =
  * accepts every value. `DEFAULT` is a valid reason. FLAG_NOT_FOUND is a valid error in a bulk response. Returns a
  * description of the errors, or ''.
  */
-export function createOfrepValidator(): (name: SchemaName, answer: unknown) => string {
+export function createOfrepValidator(): (name: SchemaName, response: unknown) => string {
   const document = parse(readFileSync(new URL('ofrep/openapi.yaml', import.meta.url), 'utf8')) as OpenApi
   const { evaluationSuccess, evaluationFailure } = document.components.schemas
   const [properties, values] = evaluationSuccess.allOf
@@ -29,10 +29,10 @@ export function createOfrepValidator(): (name: SchemaName, answer: unknown) => s
   const ajv = new Ajv2020({ strict: false, allErrors: true })
   addFormats.default(ajv)
   ajv.addSchema(document, 'ofrep')
-  return (name, answer) => {
+  return (name, response) => {
     const validate = ajv.getSchema(`ofrep#/components/schemas/${name}`)
     if (!validate) throw new Error(`openapi.yaml has no schema ${name}`)
-    return validate(answer) ? '' : ajv.errorsText(validate.errors)
+    return validate(response) ? '' : ajv.errorsText(validate.errors)
   }
 }
 

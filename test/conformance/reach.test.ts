@@ -2,7 +2,7 @@ import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { expect, onTestFinished, test } from 'vitest'
 import { connectSdk, type Mode } from '../../scripts/unleash/sdk.ts'
-import type { Answer } from '../../src/schemas/answers.ts'
+import type { ApiResponse } from '../../src/schemas/responses.ts'
 import { connectServerSdk } from './launchdarkly/server-sdk.ts'
 import { type RealNode, startRealNode } from './real-node.ts'
 
@@ -20,8 +20,8 @@ async function startWithFlag(): Promise<RealNode> {
 
 const turnOff = (node: RealNode) => node.call('PATCH', '/flags/text', { enabled: false })
 
-async function clientsOf(node: RealNode): Promise<Answer<'reach'>['clients']> {
-  return ((await node.call('GET', '/flags/text/reach')) as Answer<'reach'>).clients
+async function clientsOf(node: RealNode): Promise<ApiResponse<'reach'>['clients']> {
+  return ((await node.call('GET', '/flags/text/reach')) as ApiResponse<'reach'>).clients
 }
 
 const confirmed = { total: 1, confirmed: 1, expected: 0, unknown: 0 }

@@ -33,9 +33,9 @@ test('?ack=one waits for a single peer even if another one hangs, and a single n
     const ended: string[] = []
     const [one, all] = await Promise.all(
       ['ack=one&timeoutMs=30000', 'ack=all&timeoutMs=5000'].map(async (query) => {
-        const answer = await request(0, 'POST', `/flags?${query}`, { key: query.slice(4, 7) })
+        const response = await request(0, 'POST', `/flags?${query}`, { key: query.slice(4, 7) })
         ended.push(query.slice(4, 7))
-        return [answer.status, answer.headers.get('flags-replicated')]
+        return [response.status, response.headers.get('flags-replicated')]
       }),
     )
     expect(one).toEqual([201, '2/3'])
@@ -55,7 +55,7 @@ test('?ack=one waits for a single peer even if another one hangs, and a single n
 })
 
 test('a client that writes on one node reads and changes the result on any other, or gets a stale marker', async () => {
-  const versionOf = (answer: Response) => answer.headers.get('etag')?.replaceAll('"', '') ?? ''
+  const versionOf = (response: Response) => response.headers.get('etag')?.replaceAll('"', '') ?? ''
   // The previous test suspended node 2, so the others can hold it dead for a moment.
   await convergence(nodes)
   const created = await request(0, 'POST', '/flags?ack=all&timeoutMs=10000', { key: 'mine', description: '0' })

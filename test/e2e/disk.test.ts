@@ -24,8 +24,11 @@ function startTwo(cluster: string, dataDir: string): Promise<[NodeProcess, NodeP
 }
 
 async function create(node: NodeProcess, keys: readonly string[]): Promise<void> {
-  const answer = await ask(node, 'POST', '/import', { flags: keys.map((key) => ({ key, description })), segments: [] })
-  expect(answer?.status).toBe(200)
+  const response = await ask(node, 'POST', '/import', {
+    flags: keys.map((key) => ({ key, description })),
+    segments: [],
+  })
+  expect(response?.status).toBe(200)
 }
 
 function keys(prefix: string, count: number): string[] {
@@ -164,9 +167,9 @@ test.runIf(isRoot)(
       'a write is refused',
       async () => {
         const key = acknowledged.length === 0 ? 'first' : `flag-${acknowledged.length}`
-        const answer = await ask(full, 'POST', '/flags', { key, description: description.repeat(4) })
-        if (answer?.status === 201) acknowledged.push(key)
-        return answer?.status === 201 ? null : answer
+        const response = await ask(full, 'POST', '/flags', { key, description: description.repeat(4) })
+        if (response?.status === 201) acknowledged.push(key)
+        return response?.status === 201 ? null : response
       },
       60_000,
     )
@@ -182,8 +185,8 @@ test.runIf(isRoot)(
 
     execFileSync('mount', ['-o', 'remount,size=32m', dataDir])
     await until('there is room again', async () => {
-      const answer = await ask(full, 'PUT', '/flags/after', { key: 'after' })
-      return answer?.status === 503 ? null : true
+      const response = await ask(full, 'PUT', '/flags/after', { key: 'after' })
+      return response?.status === 503 ? null : true
     })
     acknowledged.push('after')
     await until('the peer has it all', async () => {

@@ -39,10 +39,10 @@ function agreement(peer: RawPeer): Promise<true> {
 }
 
 async function evaluations(key: string): Promise<unknown[]> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     nodes.map((one) => ask(one, 'POST', '/evaluate', { flagKey: key, default: 'none' })),
   )
-  return answers.map((answer) => answer?.body)
+  return responses.map((response) => response?.body)
 }
 
 function flagCounts(): Promise<number[]> {
@@ -101,13 +101,14 @@ test('an invalid register affects only its flag, equally on every node', async (
     for (const other of others) expect(other).toEqual(first)
   }
   for (const one of nodes) expect(await metric(one, 'flags_ruleset_faults')).toBeGreaterThanOrEqual(5)
-  for (const answer of await evaluations('sound')) expect(answer).toMatchObject({ value: true, reason: 'STATIC' })
+  for (const response of await evaluations('sound')) expect(response).toMatchObject({ value: true, reason: 'STATIC' })
   expect((await load.stop()).failures).toEqual([])
   // The owner of the flag can repair it.
   const mended = await ask(node(1), 'PUT', '/flags/wrong-shape', { key: 'wrong-shape', enabled: true })
   expect([200, 201]).toContain(mended?.status)
   await agreement(peer)
-  for (const answer of await evaluations('wrong-shape')) expect(answer).toMatchObject({ value: true, reason: 'STATIC' })
+  for (const response of await evaluations('wrong-shape'))
+    expect(response).toMatchObject({ value: true, reason: 'STATIC' })
 })
 
 test('a register of a newer schema is passed on as it is, and nodes answer from the last form that they understood', async () => {
@@ -116,7 +117,8 @@ test('a register of a newer schema is passed on as it is, and nodes answer from 
   const newer = Buffer.from(envelope({ type: 'quantum', superpositions: [] }, 99))
   peer.write([{ key: 'flag|default|upgraded|definition', value: newer }])
   await agreement(peer)
-  for (const answer of await evaluations('upgraded')) expect(answer).toMatchObject({ value: true, reason: 'STATIC' })
+  for (const response of await evaluations('upgraded'))
+    expect(response).toMatchObject({ value: true, reason: 'STATIC' })
   // A peer that joins later gets the exact bytes from nodes that cannot read them.
   await peer.stop()
   const late = await startRawPeer(cluster)
@@ -130,10 +132,10 @@ test('flags of 64 KiB reach all nodes while evaluations continue', async () => {
   const [before = 0] = await flagCounts()
   const load = startEvaluations(nodes, 'sound')
   const large = { key: 'large', variations: { on: 'x'.repeat(flagBytesMax - 1_000), off: '' }, type: 'string' }
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from({ length: 30 }, (_, i) => ask(node(i % 3), 'POST', '/flags', { ...large, key: `large-${i}` })),
   )
-  expect(answers.map((answer) => answer?.status)).toEqual(Array.from({ length: 30 }, () => 201))
+  expect(responses.map((response) => response?.status)).toEqual(Array.from({ length: 30 }, () => 201))
   expect((await ask(node(0), 'POST', '/flags', { ...large, owner: 'x'.repeat(2_000) }))?.status).toBe(400)
   await convergence(nodes)
   expect(await flagCounts()).toEqual(nodes.map(() => before + 30))
@@ -173,7 +175,7 @@ test('1,000 changes of a flag per second fail no evaluations and use memory only
   await agreement(peer)
   expect((await load.stop()).failures).toEqual([])
   const hot = await evaluations('hot')
-  expect(new Set(hot.map((answer) => JSON.stringify(answer))).size).toBe(1)
+  expect(new Set(hot.map((response) => JSON.stringify(response))).size).toBe(1)
   // Newer values replace older ones in the outbox, so there are far fewer packets than changes times peers.
   const packets = await Promise.all(nodes.map((one) => metric(one, 'flags_replica_packets_sent_total')))
   for (const [i, sent] of packets.entries()) expect(sent - (packetsBefore[i] ?? 0)).toBeLessThan(written)

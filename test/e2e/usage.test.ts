@@ -25,8 +25,8 @@ test('a client report that is repeated, on other nodes or on all concurrently, c
   const nodes = await Promise.all([start(), start(), start('--workers', '2')])
   const post = async ({ url }: NodeProcess, path: string, body: object) => {
     const headers = { 'content-type': 'application/json' }
-    const answer = await fetch(url + path, { method: 'POST', headers, body: JSON.stringify(body) })
-    return (await answer.json()) as { counted?: boolean; taken?: number }
+    const response = await fetch(url + path, { method: 'POST', headers, body: JSON.stringify(body) })
+    return (await response.json()) as { counted?: boolean; taken?: number }
   }
   const liveAt = async ({ url }: NodeProcess) => {
     const { members } = (await (await fetch(`${url}/mesh`)).json()) as { members: { state: string }[] }

@@ -33,11 +33,11 @@ function ask({ url }: NodeProcess, path: string, { method, body, headers }: Aske
       headers: { ...own, ...headers },
       agent: new Agent(),
     })
-    asked.once('error', reject).once('response', async (answer) => {
-      const answered = await text(answer)
+    asked.once('error', reject).once('response', async (response) => {
+      const answered = await text(response)
       resolve({
-        status: answer.statusCode,
-        headers: answer.headers,
+        status: response.statusCode,
+        headers: response.headers,
         json: answered === '' ? undefined : JSON.parse(answered),
       })
     })
@@ -52,8 +52,8 @@ test('every worker sees a write as soon as it is answered, and the log has the a
   for (const i of times(20)) {
     const enabled = i % 2 === 0
     await ask(node, '/flags/switched', { method: 'PATCH', body: { enabled } })
-    const answers = await Promise.all(times(6).map(() => ask(node, '/flags/switched/evaluate?user_id=u')))
-    expect(answers.map(({ json }) => (json as { enabled: boolean }).enabled)).toEqual(times(6).map(() => enabled))
+    const responses = await Promise.all(times(6).map(() => ask(node, '/flags/switched/evaluate?user_id=u')))
+    expect(responses.map(({ json }) => (json as { enabled: boolean }).enabled)).toEqual(times(6).map(() => enabled))
   }
   const { json } = await ask(node, '/audit?limit=1')
   expect(JSON.stringify(json)).toContain('"from":"127.0.0.1"')

@@ -38,8 +38,8 @@ test('the examples of the documentation return the documented results', () => {
 
 test('the first flag of the documentation answers the contexts in its table', () => {
   expect(rows).toHaveLength(4)
-  const answers = rows.map(([context]) => evaluate(evaluations[0]?.flag ?? {}, context as EvaluationContext))
-  expect(answers.map(({ variation, reason }) => [variation, reason])).toEqual(rows.map(([, ...answer]) => answer))
+  const results = rows.map(([context]) => evaluate(evaluations[0]?.flag ?? {}, context as EvaluationContext))
+  expect(results.map(({ variation, reason }) => [variation, reason])).toEqual(rows.map(([, ...result]) => result))
 })
 
 test('the documentation names every operator of our own', () => {

@@ -247,7 +247,7 @@ test('a context that throws causes an error result, not an exception', () => {
   })
 })
 
-test('the explanation of an answer is that answer, with every decision on the way to it in order', () => {
+test('the explanation of a result is that answer, with every decision on the way to it in order', () => {
   const flag = {
     key: 'a',
     enabled: true,

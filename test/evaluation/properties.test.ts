@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { FlagsError } from '../../src/base/errors.ts'
-import { BulkTable, unknownAnswer } from '../../src/evaluation/compile/bulk-table.ts'
+import { BulkTable, unknownResult } from '../../src/evaluation/compile/bulk-table.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
 import { Decisions } from '../../src/evaluation/compile/deciding.ts'
 import { explanationOf } from '../../src/evaluation/compile/explain/explanation.ts'
@@ -34,7 +34,7 @@ function rulesetFrom(registers: readonly RegisterValue[]): Ruleset {
   return ruleset
 }
 
-function answers(ruleset: Ruleset, asked: EvaluationContext) {
+function results(ruleset: Ruleset, asked: EvaluationContext) {
   return environmentNames.map((environment) =>
     ruleset
       .all('default', environment)
@@ -58,7 +58,7 @@ test('evaluation never throws, is repeatable, gives the same result in a batch, 
   )
 })
 
-test('an answer sheet contains the results of the single evaluations', () => {
+test('a result sheet contains the results of the single evaluations', () => {
   let found = 0
   fc.assert(
     fc.property(documents, fc.array(context, { minLength: 1, maxLength: 3 }), (parts, contexts) => {
@@ -68,7 +68,7 @@ test('an answer sheet contains the results of the single evaluations', () => {
         const sheet = new BulkTable(flags)
         for (const asked of contexts) {
           for (const [i, number] of sheet.find(asked, nowMs, new Decisions()).entries()) {
-            if (number === unknownAnswer) continue
+            if (number === unknownResult) continue
             found++
             expect(sheet.answers[number]).toEqual({ flag: flags[i], evaluation: flags[i]?.evaluate(asked, nowMs) })
           }
@@ -88,7 +88,7 @@ test('what is exported and imported again answers the same', () => {
         JSON.stringify({ flags: ruleset.flags('default'), segments: ruleset.segments('default') }),
       )
       const imported = rulesetFrom(registersOf(exported))
-      expect(answers(imported, asked)).toEqual(answers(ruleset, asked))
+      expect(results(imported, asked)).toEqual(results(ruleset, asked))
       expect(imported.flags('default')).toEqual(ruleset.flags('default'))
     }),
     { numRuns },
@@ -150,9 +150,9 @@ test('registers give the same results for every order and batch size, with and w
         const ruleset = rulesetFrom(registersOf(before))
         for (let i = 0; i < shuffled.length; i += batch) {
           ruleset.apply(shuffled.slice(i, i + batch).map(({ register }) => register))
-          answers(ruleset, asked)
+          results(ruleset, asked)
         }
-        expect(answers(ruleset, asked)).toEqual(answers(rulesetFrom([...winners.values()]), asked))
+        expect(results(ruleset, asked)).toEqual(results(rulesetFrom([...winners.values()]), asked))
       },
     ),
     { numRuns: Math.ceil(numRuns / 2) },
@@ -187,7 +187,7 @@ test('with arbitrary registers of a peer, every flag evaluates, and unaffected o
         const apart = created(parseFlag('default', { key: 'apart', enabled: true }))
         const ruleset = rulesetFrom([...registersOf(parts), ...apart])
         ruleset.apply(bad.map(([name, bytes]) => ({ key: `flag|default|f0|${name}`, stamp: stamp(9), value: bytes })))
-        expect(answers(ruleset, asked)).toEqual(answers(ruleset, asked))
+        expect(results(ruleset, asked)).toEqual(results(ruleset, asked))
         expect(ruleset.find('default', 'default', 'apart')?.evaluate(asked, nowMs).value).toBe(true)
         expect(() => JSON.stringify(ruleset.flags('default'))).not.toThrow()
       },

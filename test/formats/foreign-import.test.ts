@@ -6,7 +6,7 @@ import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { combineDocuments } from '../../src/formats/combine-documents.ts'
 import { type ForeignFormat, foreignToDocument } from '../../src/formats/foreign-import.ts'
 import { states, unleashContexts } from '../conformance/unleash/arbitraries.ts'
-import { contextOf, importUnleash } from '../conformance/unleash/unleash-answers.ts'
+import { contextOf, importUnleash } from '../conformance/unleash/unleash-results.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
 import { expressions, flagdContext, variants } from '../features/flagd/model/flagd-arbitraries.ts'
 import { importFlagd } from '../features/flagd/model/flagd-twin.ts'
@@ -153,8 +153,8 @@ test('what was imported from flagd is exported and imported again as it was', ()
       const first = importFlagd({ flags: { f: { state: 'ENABLED', variants, targeting, metadata } } })
       const second = again(first)
       expect(second.flags('default').map(withoutInstants)).toEqual(first.flags('default').map(withoutInstants))
-      const answers = [first, second].map((rules) => rules.find('default', 'default', 'f')?.evaluate(context, 0))
-      expect(answers[1]).toEqual(answers[0])
+      const responses = [first, second].map((rules) => rules.find('default', 'default', 'f')?.evaluate(context, 0))
+      expect(responses[1]).toEqual(responses[0])
     }),
     { numRuns },
   )
@@ -167,10 +167,10 @@ test('what was imported from Unleash is exported and imported again as it was', 
       const second = again(first)
       expect(second.flags('default').map(withoutInstants)).toEqual(first.flags('default').map(withoutInstants))
       for (const { name } of state.features) {
-        const answers = [first, second].map((rules) =>
+        const responses = [first, second].map((rules) =>
           rules.find('default', 'default', name)?.evaluate(contextOf(context), 0),
         )
-        expect(answers[1]).toEqual(answers[0])
+        expect(responses[1]).toEqual(responses[0])
       }
     }),
     { numRuns },

@@ -1,6 +1,6 @@
 import type { NewApiKey } from '../../src/catalog/access/api-keys.ts'
 import type { HttpSettings } from '../../src/http/transport/limits.ts'
-import { type Answer, createTestbed, type ListeningTestbed, startTestbed, type Testbed } from './testbed.ts'
+import { createTestbed, type ListeningTestbed, type ReceivedResponse, startTestbed, type Testbed } from './testbed.ts'
 
 export const adminKey = 'an-admin-key-for-tests'
 
@@ -8,7 +8,7 @@ export interface GuardedTestbed extends Testbed {
   /** Creates an API key and returns its secret. */
   makeKey(key: Partial<NewApiKey>): Promise<string>
   /** Sends a request with an API key, by default the admin key. */
-  as(secret: string, ...request: Parameters<Testbed['send']>): Promise<Answer>
+  as(secret: string, ...request: Parameters<Testbed['send']>): Promise<ReceivedResponse>
 }
 
 /** Creates the HTTP API with API keys enabled. */

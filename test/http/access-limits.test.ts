@@ -51,9 +51,9 @@ test('the node disconnects slow clients and continues to evaluate for others', a
   let hungUp = 0
   for (const { end } of slow) void end.then(() => hungUp++)
   while (hungUp < slow.length) {
-    const answer = await evaluate()
-    expect(answer.status).toBe(200)
-    await answer.arrayBuffer()
+    const response = await evaluate()
+    expect(response.status).toBe(200)
+    await response.arrayBuffer()
     served++
     await delay(10)
   }

@@ -63,14 +63,14 @@ test('evaluations in another environment than that of the key are rejected on ev
   expect((await as(secret, 'POST', '/evaluate?environment=production', { flagKey: 'f' })).status).toBe(403)
 })
 
-test('no answer shows the settings of an environment that the key is not for', async () => {
+test('no response shows the settings of an environment that the key is not for', async () => {
   const { as, makeKey } = await createTwoTeams()
   const secret = await makeKey({ role: 'write', environments: ['qa', 'staging'] })
   for (const url of ['/flags', '/flags/f', '/export', '/flags/f/audit?environment=qa']) {
-    const answer = await as(secret, 'GET', url)
-    expect([url, answer.status]).toEqual([url, 200])
-    expect(answer.text).toContain('"qa"')
-    expect(answer.text).not.toContain('production')
+    const response = await as(secret, 'GET', url)
+    expect([url, response.status]).toEqual([url, 200])
+    expect(response.text).toContain('"qa"')
+    expect(response.text).not.toContain('production')
   }
   const patched = await as(secret, 'PATCH', '/flags/f', { environments: { qa: { enabled: true } } })
   expect(patched.json).toMatchObject({ environments: { qa: { enabled: true } } })
@@ -97,8 +97,8 @@ test('a key confined to an environment changes that environment and nothing else
     ['POST', '/import', { flags: [{ key: 'g' }] }],
   ] as const
   for (const [method, url, body] of refused) {
-    const answer = await as(secret, method, url, body)
-    expect([method, url, body, answer.status]).toEqual([method, url, body, 403])
+    const response = await as(secret, method, url, body)
+    expect([method, url, body, response.status]).toEqual([method, url, body, 403])
   }
   expect((await as(adminKey, 'GET', '/flags/f')).json).toEqual(before)
   expect((await as(secret, 'POST', '/flags/f/rollout', { percentage: 10, environment: 'qa' })).status).toBe(200)
@@ -155,8 +155,8 @@ test('a header opens no stream that the query would not', async () => {
   const stop = new AbortController()
   onTestFinished(() => stop.abort())
   const headers = { 'x-api-key': secret, 'flags-namespace': 'a' }
-  const answer = await fetch(`http://127.0.0.1:${port}/ofrep/v1/stream`, { headers, signal: stop.signal })
-  const reader = answer.body?.pipeThrough(new TextDecoderStream()).getReader() as ReadableStreamDefaultReader<string>
+  const response = await fetch(`http://127.0.0.1:${port}/ofrep/v1/stream`, { headers, signal: stop.signal })
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader() as ReadableStreamDefaultReader<string>
   const change = (namespace: string) =>
     app.inject({
       method: 'POST',
@@ -182,9 +182,9 @@ test('the bulk ETag is of what the key may see: keys that see the same share it,
   const { as, makeKey } = await createTwoTeams()
   const etagFor = async (secret: string) => {
     const body = { context: { targetingKey: 'u' } }
-    const answer = await as(secret, 'POST', '/ofrep/v1/evaluate/flags?namespace=a&environment=qa', body)
-    expect(answer.status).toBe(200)
-    return answer.headers.etag
+    const response = await as(secret, 'POST', '/ofrep/v1/evaluate/flags?namespace=a&environment=qa', body)
+    expect(response.status).toBe(200)
+    return response.headers.etag
   }
   const views = [{}, { namespaces: ['a'] }, { environments: ['qa'] }, { namespaces: ['a'], environments: ['qa'] }]
   // Creates all keys before the first evaluation, because a new key changes the root, which is a part of the tag.

@@ -85,11 +85,12 @@ test('without a key, every protected route returns 401, for any body', async () 
     const { url, headers, body } = requestOf(row)
     for (const prefix of ['', '/api/v1']) {
       const sent = row.access.role === 'open' ? body : body && '{not even JSON'
-      const answer = await send(row.method, prefix + url, sent, headers)
-      if (row.access.role === 'open') expect([row.name, [401, 403].includes(answer.status)]).toEqual([row.name, false])
+      const response = await send(row.method, prefix + url, sent, headers)
+      if (row.access.role === 'open')
+        expect([row.name, [401, 403].includes(response.status)]).toEqual([row.name, false])
       else {
-        expect([row.name, answer.status, answer.headers['www-authenticate']]).toEqual([row.name, 401, 'Bearer'])
-        expect(answer.json).toMatchObject({ code: 'UNAUTHENTICATED' })
+        expect([row.name, response.status, response.headers['www-authenticate']]).toEqual([row.name, 401, 'Bearer'])
+        expect(response.json).toMatchObject({ code: 'UNAUTHENTICATED' })
       }
     }
   }
@@ -145,8 +146,8 @@ test('a key opens only streams of its own namespace', async () => {
     for (const query of ['', '?namespace=a']) {
       const stop = new AbortController()
       const url = `http://127.0.0.1:${port}${path}${query}`
-      const answer = await fetch(url, { headers: { 'x-api-key': secret }, signal: stop.signal })
-      expect(answer.status).toBe(200)
+      const response = await fetch(url, { headers: { 'x-api-key': secret }, signal: stop.signal })
+      expect(response.status).toBe(200)
       stop.abort()
     }
   }
@@ -158,8 +159,8 @@ test('a stream ends when its key is revoked, and others continue', async () => {
   await app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = app.server.address() as { port: number }
   const open = async (secret: string) => {
-    const answer = await fetch(`http://127.0.0.1:${port}/stream`, { headers: { 'x-api-key': secret } })
-    return answer.body?.pipeThrough(new TextDecoderStream()).getReader() as ReadableStreamDefaultReader<string>
+    const response = await fetch(`http://127.0.0.1:${port}/stream`, { headers: { 'x-api-key': secret } })
+    return response.body?.pipeThrough(new TextDecoderStream()).getReader() as ReadableStreamDefaultReader<string>
   }
   const [ending, lasting] = [await open(revoked), await open(kept)]
   const { id } = catalog.keys.list().find(({ name }) => name === 'revoked') ?? { id: '' }

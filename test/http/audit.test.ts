@@ -81,10 +81,10 @@ test('a confined key sees the audit and the reports of its own namespaces and en
   }
   const secret = await makeKey({ role: 'read', namespaces: ['a', 'b'], environments: ['qa', 'staging'] })
   for (const url of ['/audit', '/reports/changes?since=2020-01-01T00:00:00Z']) {
-    const answer = await as(secret, 'GET', url)
-    expect(answer.status).toBe(200)
-    expect(answer.text).toContain('"namespace":"b"')
-    for (const hidden of ['"namespace":"c"', '"kind":"key"', 'production']) expect(answer.text).not.toContain(hidden)
+    const response = await as(secret, 'GET', url)
+    expect(response.status).toBe(200)
+    expect(response.text).toContain('"namespace":"b"')
+    for (const hidden of ['"namespace":"c"', '"kind":"key"', 'production']) expect(response.text).not.toContain(hidden)
   }
   expect((await as(secret, 'GET', '/audit?namespace=c')).status).toBe(403)
   expect((await as(secret, 'GET', '/audit/verify')).status).toBe(403)

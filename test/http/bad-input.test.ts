@@ -116,10 +116,10 @@ async function expectRefused([, method, url, body, status, path]: Row): Promise<
   const { send, catalog } = await createTestbed()
   await send('POST', '/flags', { key: 'here' })
   const root = catalog.root()
-  const answer = await send(method, url, body)
-  const problem = answer.json as Problem
-  expect(answer.status, answer.text).toBe(status)
-  expect(answer.headers['content-type']).toBe('application/problem+json; charset=utf-8')
+  const response = await send(method, url, body)
+  const problem = response.json as Problem
+  expect(response.status, response.text).toBe(status)
+  expect(response.headers['content-type']).toBe('application/problem+json; charset=utf-8')
   const text = expect.any(String)
   expect(problem).toMatchObject({ status, title: text, detail: text, code: text })
   if (path !== undefined) expect(problem.errors?.[0]?.path).toBe(path)
@@ -170,9 +170,9 @@ test('a request with unusual attribute names does not change the names in the ne
 test('a body that is not JSON by its type gets 415', async () => {
   const { send } = await createTestbed()
   for (const type of ['text/plain', 'application/x-www-form-urlencoded', 'application/jsonp', 'nonsense']) {
-    const answer = await send('POST', '/flags', 'key=a', { 'content-type': type })
-    expect(answer.status).toBe(415)
-    expect(answer.json).toMatchObject({ code: 'UNSUPPORTED_MEDIA_TYPE' })
+    const response = await send('POST', '/flags', 'key=a', { 'content-type': type })
+    expect(response.status).toBe(415)
+    expect(response.json).toMatchObject({ code: 'UNSUPPORTED_MEDIA_TYPE' })
   }
 })
 
@@ -191,9 +191,9 @@ test('a body that is compressed or not UTF-8 gets 415 with an explanation', asyn
     [{ 'content-encoding': 'identity' }, 409],
   ]
   for (const [headers, status, detail] of rows) {
-    const answer = await send('POST', '/flags', body, headers)
-    expect([headers, answer.status]).toEqual([headers, status])
-    if (detail) expect((answer.json as Problem).detail).toContain(detail)
+    const response = await send('POST', '/flags', body, headers)
+    expect([headers, response.status]).toEqual([headers, status])
+    if (detail) expect((response.json as Problem).detail).toContain(detail)
   }
   for (const path of ['/flags', '/ofrep/v1/evaluate/flags/a']) {
     const { status, text } = await send('POST', path, gzipSync(body), { 'content-encoding': 'gzip' })

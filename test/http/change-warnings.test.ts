@@ -17,8 +17,8 @@ const mistaken = {
 }
 const mistakes = ['NEVER_HOLDS', 'SDK_UNSUPPORTED']
 
-const codesOf = (answer: unknown) =>
-  ((answer as { readonly warnings?: readonly { readonly code: string }[] }).warnings ?? []).map(({ code }) => code)
+const codesOf = (response: unknown) =>
+  ((response as { readonly warnings?: readonly { readonly code: string }[] }).warnings ?? []).map(({ code }) => code)
 
 /** Starts a node at which an SDK of Unleash has fetched the flags. */
 async function startShop(): Promise<Testbed['send']> {
@@ -40,8 +40,8 @@ test.each([
   ['POST', '/import?mode=replace', { flags: [{ ...plain, ...mistaken }] }],
 ] as const)('%s %s warns of each mistake, once', async (method, url, body) => {
   const send = await startShop()
-  const answer = await send(method, url, body)
-  expect(codesOf(answer.json).toSorted(), answer.text).toEqual(mistakes)
+  const response = await send(method, url, body)
+  expect(codesOf(response.json).toSorted(), response.text).toEqual(mistakes)
   if (url.includes('dryRun') || url === '/whatif') return
   const key = 'key' in body ? body.key : 'checkout'
   const again = await send('PATCH', '/flags', { [key]: { description: 'Another text' } })
@@ -136,8 +136,8 @@ test('the warnings of a large import name each kind, and count what they leave o
 
 test('a schedule in the past is named once, because a mistyped year changes the flag immediately', async () => {
   const { send } = await createTestbed()
-  const codes = (answer: { readonly json: unknown }) =>
-    (answer.json as { warnings?: { code: string; path: string }[] }).warnings?.map(
+  const codes = (response: { readonly json: unknown }) =>
+    (response.json as { warnings?: { code: string; path: string }[] }).warnings?.map(
       ({ code, path }) => `${code} ${path}`,
     )
   const weights = (on: number) => [

@@ -13,11 +13,11 @@ const checkout = {
 test('GET evaluates with user_id as the targeting key and every other parameter as an attribute', async () => {
   const { send, catalog } = await createTestbed()
   await send('POST', '/flags', checkout)
-  const answer = await send('GET', '/api/v1/flags/checkout/evaluate?user_id=u%221&country=DE')
-  expect(answer.status).toBe(200)
-  expect(answer.headers['content-type']).toContain('application/json')
-  expect(answer.headers['flags-version']).toBe(catalog.root())
-  expect(answer.json).toEqual({
+  const response = await send('GET', '/api/v1/flags/checkout/evaluate?user_id=u%221&country=DE')
+  expect(response.status).toBe(200)
+  expect(response.headers['content-type']).toContain('application/json')
+  expect(response.headers['flags-version']).toBe(catalog.root())
+  expect(response.json).toEqual({
     flag_id: 'checkout',
     enabled: true,
     variation: 'on',
@@ -105,7 +105,7 @@ test('user_id is the subject of a rollout, as a number too', async () => {
   }
 })
 
-test('POST /evaluate answers with the default where there is no flag or no value', async () => {
+test('POST /evaluate responds with the default where there is no flag or no value', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'none', variations: { x: 1 }, type: 'number', fallthrough: { variation: 'x' } })
   expect((await send('POST', '/evaluate', { flagKey: 'nope' })).status).toBe(404)
@@ -119,7 +119,7 @@ test('POST /evaluate answers with the default where there is no flag or no value
   expect((await send('POST', '/evaluate', { flagKey: 'none' })).json).toMatchObject({ value: null, reason: 'DISABLED' })
 })
 
-test('each request of a batch has its own answer or its own error', async () => {
+test('each request of a batch has its own response or its own error', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', checkout)
   const requests = [

@@ -37,8 +37,8 @@ test('POST /evaluate explains where it is asked to, and answers the same', async
   const body = { flagKey: 'checkout', context: { country: 'DE' } }
   const plain = await send('POST', '/evaluate', body)
   const explained = await send('POST', '/evaluate?explain=true', body)
-  const { steps, ...answer } = explained.json as { steps: object[] }
-  expect(answer).toEqual(plain.json)
+  const { steps, ...response } = explained.json as { steps: object[] }
+  expect(response).toEqual(plain.json)
   expect(steps.length).toBeGreaterThan(1)
   expect((await send('POST', '/evaluate?explain=1', body)).status).toBe(400)
 })
@@ -61,17 +61,17 @@ test.each([
 ])('%s as %s is %s', async (_value, as, expected) => {
   const { send } = await createTestbed()
   await send('POST', '/flags', checkout)
-  const answer = await send('POST', '/evaluate', { flagKey: 'checkout', context: { country: 'DE' }, as })
-  expect(answer.json).toMatchObject({ value: expected, reason: 'TARGETING_MATCH' })
+  const response = await send('POST', '/evaluate', { flagKey: 'checkout', context: { country: 'DE' }, as })
+  expect(response.json).toMatchObject({ value: expected, reason: 'TARGETING_MATCH' })
 })
 
 test('what cannot be cast gives the default and TYPE_MISMATCH', async () => {
   const { send } = await createTestbed()
   const flag = { key: 'a', enabled: true, type: 'string', variations: { x: 'seven' }, fallthrough: { variation: 'x' } }
   await send('POST', '/flags', flag)
-  const answer = await send('POST', '/evaluate', { flagKey: 'a', as: 'number', default: 7 })
-  expect(answer.status).toBe(200)
-  expect(answer.json).toMatchObject({ value: 7, reason: 'ERROR', errorCode: 'TYPE_MISMATCH' })
+  const response = await send('POST', '/evaluate', { flagKey: 'a', as: 'number', default: 7 })
+  expect(response.status).toBe(200)
+  expect(response.json).toMatchObject({ value: 7, reason: 'ERROR', errorCode: 'TYPE_MISMATCH' })
 })
 
 test('what-if lists the users who would get another value from a draft, and stores nothing', async () => {
@@ -81,8 +81,8 @@ test('what-if lists the users who would get another value from a draft, and stor
   const contexts = [{ country: 'DE' }, { country: 'FR' }, { country: 'AT' }]
   const values = ['DE', 'AT']
   const flag = { ...checkout, rules: [{ ...rules[0], if: { attribute: 'country', op: 'in', values } }] }
-  const answer = await send('POST', '/whatif', { flag, contexts })
-  expect(answer.json).toMatchObject({
+  const response = await send('POST', '/whatif', { flag, contexts })
+  expect(response.json).toMatchObject({
     key: 'checkout',
     changed: 1,
     results: [

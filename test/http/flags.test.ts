@@ -18,7 +18,7 @@ test('a flag that only has a key is created, with Location, ETag and how many no
   expect(read.headers.etag).toBe(`"${(read.json as { version: string }).version}"`)
 })
 
-test('every route answers with the prefix and without it', async () => {
+test('every route responds with the prefix and without it', async () => {
   const { send } = await createTestbed()
   expect((await send('POST', '/flags', { key: 'a' })).headers.location).toBe('/flags/a')
   expect((await send('GET', '/api/v1/flags/a')).status).toBe(200)

@@ -50,7 +50,7 @@ test('the percentage of a rollout from Unleash can be increased, and all include
   const before = await included()
   expect((await send('POST', '/api/v1/flags/checkout/rollout', { percentage: 60 })).status).toBe(200)
   const after = await included()
-  const share = (answers: readonly boolean[]) => answers.filter(Boolean).length / 300
+  const share = (responses: readonly boolean[]) => responses.filter(Boolean).length / 300
   expect(share(before)).toBeGreaterThan(0.1)
   expect(share(after)).toBeGreaterThan(share(before))
   expect(before.every((was, i) => !was || after[i])).toBe(true)
@@ -112,9 +112,9 @@ test.each([
 ])('with skipInvalid, a flag of $format with the wrong shape is left out alone', async ({ format, document, path }) => {
   const { send } = await createTestbed()
   expect((await send('POST', `/import?format=${format}`, document)).status).toBe(400)
-  const answer = await send('POST', `/import?format=${format}&skipInvalid=true`, document)
-  expect([answer.status, answer.json]).toMatchObject([200, { flags: { created: 1 } }])
-  const { skipped } = answer.json as { skipped: { path: string }[] }
+  const response = await send('POST', `/import?format=${format}&skipInvalid=true`, document)
+  expect([response.status, response.json]).toMatchObject([200, { flags: { created: 1 } }])
+  const { skipped } = response.json as { skipped: { path: string }[] }
   expect(skipped.length).toBeGreaterThan(0)
   for (const fault of skipped) expect(fault.path).toMatch(path)
   expect((await send('GET', '/flags/a')).status).toBe(200)

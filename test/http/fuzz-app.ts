@@ -13,7 +13,7 @@ export interface AppFuzz {
   /** Sent with each request, in addition to the headers that the fuzzer generates. */
   readonly headers?: Record<string, string>
   /** Describes the error in a response. Returns '' for a correct response. */
-  wrongIn(answer: LightMyRequestResponse, operation: DocumentedOperation, api: OpenApi): string
+  wrongIn(response: LightMyRequestResponse, operation: DocumentedOperation, api: OpenApi): string
 }
 
 /** Sends requests generated from the document and checks every response. Returns the number of responses by status. */
@@ -28,10 +28,10 @@ export async function fuzzApp(
     const { operation, url, headers: made, body } = requests.next().value
     if (operation.path.endsWith('/stream')) continue
     const headers = { ...made, ...fuzz.headers }
-    const answer = await app.inject({ method: operation.method, url, headers, payload: body })
-    const { statusCode: status } = answer
-    const wrong = fuzz.wrongIn(answer, operation, api)
-    const text = wrong === '' ? '' : answer.body
+    const response = await app.inject({ method: operation.method, url, headers, payload: body })
+    const { statusCode: status } = response
+    const wrong = fuzz.wrongIn(response, operation, api)
+    const text = wrong === '' ? '' : response.body
     const what = {
       replay: `FUZZ_SEED=${randomSeed} npx vitest run --project nodes ${fuzz.file}`,
       i,

@@ -105,10 +105,10 @@ test('no request causes an internal error, and every rejection is a problem docu
     fc.asyncProperty(request, async ({ method, url, payload, type }) => {
       const hasBody = method !== 'GET'
       const headers = hasBody ? { 'content-type': type } : {}
-      const answer = await app.inject({ method, url, headers, payload: hasBody ? payload : undefined })
-      expect(answer.statusCode, answer.body).toBeLessThan(500)
-      if (answer.statusCode < 400) return
-      const refusal = answer.json() as { code?: string; errorCode?: string }
+      const response = await app.inject({ method, url, headers, payload: hasBody ? payload : undefined })
+      expect(response.statusCode, response.body).toBeLessThan(500)
+      if (response.statusCode < 400) return
+      const refusal = response.json() as { code?: string; errorCode?: string }
       expect(refusal.code ?? refusal.errorCode).toMatch(/^[A-Z_]+$/)
     }),
     { numRuns: 500 },

@@ -21,9 +21,9 @@ test('a node without an admin key warns about keys, and uses their environment',
   const ask = async (path: string, headers: Record<string, string> = {}, body?: object) => {
     const json = { 'content-type': 'application/json' }
     const sent = body && { method: 'POST', body: JSON.stringify(body) }
-    const answer = await fetch(url + path, { ...sent, headers: { ...headers, ...(body && json) } })
-    const { value } = (await answer.json()) as { readonly value: unknown }
-    return { value, warning: answer.headers.get('flags-warning') }
+    const response = await fetch(url + path, { ...sent, headers: { ...headers, ...(body && json) } })
+    const { value } = (await response.json()) as { readonly value: unknown }
+    return { value, warning: response.headers.get('flags-warning') }
   }
   const key = { 'x-api-key': apiKey }
   expect(await ask('/flags/new-checkout/evaluate')).toEqual({ value: true, warning: null })

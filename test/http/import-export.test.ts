@@ -74,15 +74,15 @@ test('an import may be larger than other bodies', async () => {
     type: 'string',
     variations: { x: 'y'.repeat(20_000) },
   }))
-  const answer = await send('POST', '/import', { flags })
-  expect(answer.json).toMatchObject({ flags: { created: 100 } })
+  const response = await send('POST', '/import', { flags })
+  expect(response.json).toMatchObject({ flags: { created: 100 } })
 })
 
 test('an import of more than 64 MiB is rejected before it is read, and the error states the limit', async () => {
   const { send } = await createTestbed()
-  const answer = await send('POST', '/import', '{}', { 'content-length': String(importBytesMax + 1) })
-  expect(answer.status).toBe(413)
-  expect(answer.json).toMatchObject({ detail: expect.stringContaining(`limit of ${importBytesMax} bytes`) })
+  const response = await send('POST', '/import', '{}', { 'content-length': String(importBytesMax + 1) })
+  expect(response.status).toBe(413)
+  expect(response.json).toMatchObject({ detail: expect.stringContaining(`limit of ${importBytesMax} bytes`) })
 })
 
 test('an export can be confined to a namespace', async () => {

@@ -3,7 +3,7 @@ import { createTestbed } from './testbed.ts'
 
 const bySegment = (segment: string) => [{ if: { segment }, serve: { variation: 'on' } }]
 
-test('a segment that is in use is not deleted, and the answer names its users', async () => {
+test('a segment that is in use is not deleted, and the response names its users', async () => {
   const { send } = await createTestbed()
   await send('POST', '/segments', { key: 'staff', included: ['u1'] })
   await send('POST', '/segments', { key: 'insiders', if: { any: [{ segment: 'staff' }] } })

@@ -22,8 +22,8 @@ test('a node that may be isolated marks every evaluation, and returns the same r
   node.isolated = true
   const during = await ask()
   node.isolated = false
-  for (const answer of [...before, ...(await ask())]) expect(answer.headers).not.toHaveProperty('flags-stale')
-  for (const answer of during) expect(answer).toMatchObject({ status: 200, headers: { 'flags-stale': 'true' } })
+  for (const response of [...before, ...(await ask())]) expect(response.headers).not.toHaveProperty('flags-stale')
+  for (const response of during) expect(response).toMatchObject({ status: 200, headers: { 'flags-stale': 'true' } })
   expect(during[1]?.json).toEqual(before[1]?.json)
 })
 

@@ -71,10 +71,10 @@ test('a secret is nowhere: not in logs, errors, exports, metrics, nor in what is
   const { secret, id } = (await as(adminKey, 'POST', '/keys', { name: 'ci', role: 'write' })).json as MadeKey
   await as(secret, 'POST', '/flags', { key: 'f' })
   const refusal = await as(`${secret}x`, 'GET', '/flags')
-  const answers = [refusal, await as(adminKey, 'GET', '/export'), await as(adminKey, 'GET', '/metrics')]
+  const responses = [refusal, await as(adminKey, 'GET', '/export'), await as(adminKey, 'GET', '/metrics')]
   const stored = [...replica.records()].map(({ key, value }) => key + new TextDecoder().decode(value ?? undefined))
   const random = secret.slice(`flags_${id}_`.length)
-  const everything = [...answers.map((answer) => answer.text), JSON.stringify(log), ...stored].join('\n')
+  const everything = [...responses.map((response) => response.text), JSON.stringify(log), ...stored].join('\n')
   expect(everything).toContain(id)
   for (const hidden of [random, adminKey]) expect(everything).not.toContain(hidden)
 })
@@ -182,16 +182,16 @@ test('a key that makes no sense is refused with the path of each fault', async (
     [{ name: 'x', role: 'read', extra: 1 }, 'extra'],
   ] as const
   for (const [body, path] of bad) {
-    const answer = await as(adminKey, 'POST', '/keys', body)
-    expect([path, answer.status]).toEqual([path, 400])
-    expect(answer.json).toMatchObject({ errors: [{ path }] })
+    const response = await as(adminKey, 'POST', '/keys', body)
+    expect([path, response.status]).toEqual([path, 400])
+    expect(response.json).toMatchObject({ errors: [{ path }] })
   }
 })
 
 test('a key that would have expired already is not made', async () => {
   const { as, catalog } = await createGuardedTestbed()
-  const answer = await as(adminKey, 'POST', '/keys', { name: 'x', role: 'read', expiresAt: '2020-01-01T00:00:00Z' })
-  expect(answer.json).toMatchObject({ status: 422, errors: [{ path: 'expiresAt' }] })
+  const response = await as(adminKey, 'POST', '/keys', { name: 'x', role: 'read', expiresAt: '2020-01-01T00:00:00Z' })
+  expect(response.json).toMatchObject({ status: 422, errors: [{ path: 'expiresAt' }] })
   expect(catalog.keys.list()).toEqual([])
 })
 

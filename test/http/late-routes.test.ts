@@ -14,13 +14,13 @@ test('the first requests of a node for late routes arrive together, and each is 
     headers: { origin: 'https://shop.test', 'access-control-request-method': 'POST' },
   })
   const wrongMethod = fetch(`${node.url}/health`, { method: 'POST' })
-  expect((await Promise.all(writes)).map((answer) => answer?.status)).toEqual(writes.map(() => 201))
+  expect((await Promise.all(writes)).map((response) => response?.status)).toEqual(writes.map(() => 201))
   expect((await preflight).headers.get('access-control-allow-origin')).toBe('*')
   expect((await wrongMethod).headers.get('allow')).toBe('GET, HEAD')
   expect(await node.end('SIGTERM')).toBe(0)
 })
 
-test('a repeated batch of events gets its first answer, also if the complete API exists meanwhile', async () => {
+test('a repeated batch of events gets its first response, also if the complete API exists meanwhile', async () => {
   const node = await start()
   const batch = { batch: 'b-1', events: [{ event: 'purchase', context: { targetingKey: 'ann' } }] }
   const first = await ask(node, 'POST', '/track', batch)

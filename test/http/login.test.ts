@@ -39,10 +39,10 @@ test('a login has the rights of its key, and ends with it', async () => {
 
 test('sessions of people and nodes without keys get no cookie', async () => {
   const node = await createPeopleTestbed()
-  const answers = [
+  const responses = [
     await node.as(node.session('ada'), 'POST', '/login'),
     await (await createTestbed()).send('POST', '/login'),
   ]
-  expect(answers.map(({ json }) => json)).toMatchObject([{ code: 'INVALID' }, { code: 'NOT_FOUND' }])
-  expect(answers.map(({ headers }) => headers['set-cookie'])).toEqual([undefined, undefined])
+  expect(responses.map(({ json }) => json)).toMatchObject([{ code: 'INVALID' }, { code: 'NOT_FOUND' }])
+  expect(responses.map(({ headers }) => headers['set-cookie'])).toEqual([undefined, undefined])
 })

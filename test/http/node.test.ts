@@ -9,10 +9,10 @@ test('a node that is not ready says why, and lives', async () => {
   expect((await send('GET', '/health/ready')).json).toEqual({ status: 'ok' })
   node.ready = 'Discovery has not had its chance yet.'
   for (const url of ['/health/ready', '/health', '/api/v1/health']) {
-    const answer = await send('GET', url)
-    expect(answer.status).toBe(503)
-    expect(answer.headers['retry-after']).toBe('1')
-    expect(answer.json).toMatchObject({ code: 'NOT_READY', detail: node.ready })
+    const response = await send('GET', url)
+    expect(response.status).toBe(503)
+    expect(response.headers['retry-after']).toBe('1')
+    expect(response.json).toMatchObject({ code: 'NOT_READY', detail: node.ready })
   }
   expect((await send('GET', '/health/live')).status).toBe(200)
 })
@@ -87,10 +87,10 @@ test('an unexpected error is a 500 without its message, logged with stack and re
       }),
     },
   )
-  const answer = await send('GET', '/health')
-  expect(answer.status).toBe(500)
-  expect(answer.text).not.toContain('secret')
-  const { requestId } = answer.json as { requestId: string }
+  const response = await send('GET', '/health')
+  expect(response.status).toBe(500)
+  expect(response.text).not.toContain('secret')
+  const { requestId } = response.json as { requestId: string }
   expect(log).toContainEqual(
     expect.objectContaining({
       level: 50,
@@ -112,15 +112,15 @@ test('an operating error from below keeps its code and its faults', async () => 
       }),
     },
   )
-  const answer = await send('GET', '/health')
-  expect(answer.headers['retry-after']).toBe('1')
-  expect(answer.json).toMatchObject({ status: 503, code: 'OVERLOADED', detail: 'Too much.', errors: faults })
+  const response = await send('GET', '/health')
+  expect(response.headers['retry-after']).toBe('1')
+  expect(response.json).toMatchObject({ status: 503, code: 'OVERLOADED', detail: 'Too much.', errors: faults })
 })
 
 test('editors get a schema for files of flags', async () => {
   const { send } = await createTestbed()
-  const answer = await send('GET', '/schema/flag.json')
-  const isValid = new Ajv2020({ strict: false }).compile(JSON.parse(answer.text))
+  const response = await send('GET', '/schema/flag.json')
+  const isValid = new Ajv2020({ strict: false }).compile(JSON.parse(response.text))
   const flag = { key: 'a', enabled: true, rules: [{ if: { segment: 'beta' }, serve: { variation: 'on' } }] }
   const segment = { key: 'beta', included: ['ann'] }
   for (const file of [flag, segment, [flag], { flags: [flag], segments: [segment] }]) expect(isValid(file)).toBe(true)

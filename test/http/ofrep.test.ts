@@ -10,11 +10,17 @@ test('a flag is evaluated, its key one percent-encoded segment of the path', asy
   const { send, catalog } = await createTestbed()
   const created = await send('POST', '/flags', checkout)
   const { version } = created.json as { version: string }
-  const answer = await send('POST', `${one}/shop%2Fcheckout`, { context: { targetingKey: 'u', country: 'DE' } })
-  expect(answer.status).toBe(200)
-  expect(answer.headers['flags-version']).toBe(catalog.root())
+  const response = await send('POST', `${one}/shop%2Fcheckout`, { context: { targetingKey: 'u', country: 'DE' } })
+  expect(response.status).toBe(200)
+  expect(response.headers['flags-version']).toBe(catalog.root())
   const metadata = { version, ruleId: 'de' }
-  expect(answer.json).toEqual({ key: 'shop/checkout', value: true, variant: 'on', reason: 'TARGETING_MATCH', metadata })
+  expect(response.json).toEqual({
+    key: 'shop/checkout',
+    value: true,
+    variant: 'on',
+    reason: 'TARGETING_MATCH',
+    metadata,
+  })
 })
 
 test('an empty context and an empty body are served when no flag needs a subject', async () => {
@@ -50,9 +56,9 @@ test('a rollout without a subject is TARGETING_KEY_MISSING, alone with 400, in b
 test('where there is no value to give, value is left out', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'a', type: 'number', variations: { x: 1 }, fallthrough: { variation: 'x' } })
-  const answer = await send('POST', `${one}/a`, { context: {} })
-  expect(answer.status).toBe(200)
-  expect(answer.json).toEqual({ key: 'a', reason: 'DISABLED', metadata: expect.any(Object) })
+  const response = await send('POST', `${one}/a`, { context: {} })
+  expect(response.status).toBe(200)
+  expect(response.json).toEqual({ key: 'a', reason: 'DISABLED', metadata: expect.any(Object) })
 })
 
 test.each([
@@ -82,9 +88,9 @@ test.each([
 
 test('what OFREP leaves to HTTP is a problem as everywhere else', async () => {
   const { send } = await createTestbed({ adminKey: 'k' })
-  const answer = await send('POST', one, { context: {} })
-  expect(answer.status).toBe(401)
-  expect(answer.json).toMatchObject({ code: 'UNAUTHENTICATED' })
+  const response = await send('POST', one, { context: {} })
+  expect(response.status).toBe(401)
+  expect(response.json).toMatchObject({ code: 'UNAUTHENTICATED' })
 })
 
 test('namespace and environment come from the query, else from headers', async () => {
@@ -158,9 +164,9 @@ test('an unknown flagConfigEtag makes the node query its peers for at most 100 m
 test('browsers of any origin may evaluate, and nothing else', async () => {
   const { send } = await createTestbed()
   const origin = { origin: 'https://shop.example' }
-  const answer = await send('POST', one, {}, origin)
-  expect(answer.headers['access-control-allow-origin']).toBe('*')
-  expect(answer.headers['access-control-expose-headers']).toBe(
+  const response = await send('POST', one, {}, origin)
+  expect(response.headers['access-control-allow-origin']).toBe('*')
+  expect(response.headers['access-control-expose-headers']).toBe(
     'Date, ETag, Retry-After, Flags-Version, Flags-Stale, Flags-Warning, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset',
   )
   const preflight = { ...origin, 'access-control-request-method': 'POST' }

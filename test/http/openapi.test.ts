@@ -5,7 +5,7 @@ import { type DocumentedOperation, readOpenApi } from '../../scripts/fuzz-http/o
 import { open } from '../../src/http/access/access.ts'
 import { collectRoutes } from '../../src/http/openapi/route-collector.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
-import { type Answer, createTestbed } from './testbed.ts'
+import { createTestbed, type ReceivedResponse } from './testbed.ts'
 
 interface Call {
   readonly query?: string
@@ -213,20 +213,20 @@ test('every route answers as the document says, and the document describes every
   for (const [name, ...sent] of calls.toSpliced(deletions, 0, ...others)) {
     const operation = byName.get(name) as DocumentedOperation
     for (const call of sent) {
-      const answer = await perform(operation, call)
-      const type = String(answer.headers['content-type'] ?? '')
+      const response = await perform(operation, call)
+      const type = String(response.headers['content-type'] ?? '')
       const wanted = (status: number) => (call.status === undefined ? status < 300 : status === call.status)
-      expect([name, call, wanted(answer.status) || `${answer.status} ${answer.text}`]).toEqual([name, call, true])
-      expect([name, call, api.faultOf(operation, answer.status, type, answer.text)]).toEqual([name, call, ''])
+      expect([name, call, wanted(response.status) || `${response.status} ${response.text}`]).toEqual([name, call, true])
+      expect([name, call, api.faultOf(operation, response.status, type, response.text)]).toEqual([name, call, ''])
     }
   }
 
-  async function perform({ method, path }: DocumentedOperation, call: Call): Promise<Answer> {
+  async function perform({ method, path }: DocumentedOperation, call: Call): Promise<ReceivedResponse> {
     const { key = 'f', body, headers, query = '' } = call
     const section = path.startsWith('/segments') ? 'segments' : 'flags'
     const history = async () => {
-      const answer = await as(adminKey, 'GET', `/${section}/${key}/history`)
-      return (answer.json as { versions: { version: string }[] }).versions.at(-1)?.version as string
+      const response = await as(adminKey, 'GET', `/${section}/${key}/history`)
+      return (response.json as { versions: { version: string }[] }).versions.at(-1)?.version as string
     }
     const keyId = async () =>
       ((await as(adminKey, 'GET', '/keys')).json as { keys: { id: string }[] }).keys[0]?.id as string

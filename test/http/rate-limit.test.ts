@@ -20,9 +20,9 @@ test('a key can send as many requests per minute as its limit, which the headers
   stopTheClock()
   const { as, makeKey } = await createGuardedTestbed({ rateLimitPerMinute: 1_000 })
   const secret = await makeKey({ rateLimit: 2 })
-  const answers = [await as(secret, 'GET', '/flags'), await as(secret, 'GET', '/flags/none')]
-  expect(answers.map(({ status }) => status)).toEqual([200, 404])
-  expect(answers[0]?.headers).toMatchObject({
+  const responses = [await as(secret, 'GET', '/flags'), await as(secret, 'GET', '/flags/none')]
+  expect(responses.map(({ status }) => status)).toEqual([200, 404])
+  expect(responses[0]?.headers).toMatchObject({
     'ratelimit-limit': '2',
     'ratelimit-remaining': '1',
     'ratelimit-reset': '60',
@@ -42,9 +42,9 @@ test('a limit is for one key: others, and the admin, go on', async () => {
   const [one, two] = [await makeKey({}), await makeKey({ rateLimit: 0 })]
   for (const expected of [200, 200, 200, 429]) expect((await as(one, 'GET', '/flags')).status).toBe(expected)
   for (let i = 0; i < 5; i++) {
-    const answer = await as(two, 'GET', '/flags')
-    expect(answer.status).toBe(200)
-    expect(answer.headers).not.toHaveProperty('ratelimit-limit')
+    const response = await as(two, 'GET', '/flags')
+    expect(response.status).toBe(200)
+    expect(response.headers).not.toHaveProperty('ratelimit-limit')
   }
   expect((await as(adminKey, 'GET', '/flags')).status).toBe(200)
 })
@@ -53,14 +53,14 @@ test('an evaluation key has no rate limit by default', async () => {
   stopTheClock()
   const { as, makeKey } = await createGuardedTestbed({ rateLimitPerMinute: 1 })
   await as(adminKey, 'PUT', '/flags/a', { enabled: true })
-  const answersOf = async (secret: string) => {
-    const answers = [await as(secret, 'GET', '/flags/a/evaluate'), await as(secret, 'GET', '/flags/a/evaluate')]
-    return answers.map(({ status }) => status)
+  const responsesOf = async (secret: string) => {
+    const responses = [await as(secret, 'GET', '/flags/a/evaluate'), await as(secret, 'GET', '/flags/a/evaluate')]
+    return responses.map(({ status }) => status)
   }
-  expect(await answersOf(await makeKey({ role: 'evaluate' }))).toEqual([200, 200])
-  expect(await answersOf(await makeKey({ role: 'evaluate', browser: true }))).toEqual([200, 200])
-  expect(await answersOf(await makeKey({ role: 'evaluate', rateLimit: 1 }))).toEqual([200, 429])
-  expect(await answersOf(await makeKey({ role: 'read' }))).toEqual([200, 429])
+  expect(await responsesOf(await makeKey({ role: 'evaluate' }))).toEqual([200, 200])
+  expect(await responsesOf(await makeKey({ role: 'evaluate', browser: true }))).toEqual([200, 200])
+  expect(await responsesOf(await makeKey({ role: 'evaluate', rateLimit: 1 }))).toEqual([200, 429])
+  expect(await responsesOf(await makeKey({ role: 'read' }))).toEqual([200, 429])
 })
 
 test('what a key has used is kept when another key changes', async () => {

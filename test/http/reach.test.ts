@@ -5,12 +5,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { confirmationIn } from '../../src/http/fast-path/confirmations.ts'
 import type { MeshMember } from '../../src/http/ports.ts'
 import type { AppParts } from '../../src/http/shared-parts.ts'
-import type { Answer } from '../../src/schemas/answers.ts'
+import type { ApiResponse } from '../../src/schemas/responses.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { connect, type ListeningTestbed, startTestbed } from '../sdk/testbed.ts'
 import { livePeer } from '../support/in-memory/node-view.ts'
 
-type Reach = Answer<'reach'>
+type Reach = ApiResponse<'reach'>
 
 async function reachOf({ send }: ListeningTestbed, query = ''): Promise<Reach> {
   const { status, json } = await send('GET', `/flags/checkout/reach${query}`)
@@ -96,7 +96,7 @@ function addPeer(bed: ListeningTestbed, more: Partial<MeshMember>): void {
   bed.node.members.push(livePeer({ id, address: `10.0.0.${bed.node.members.length}:7946`, ...more }))
 }
 
-test('the answer covers the clients of other nodes, and names nodes that do not answer', async () => {
+test('the response covers the clients of other nodes, and names nodes that do not answer', async () => {
   const other = await startWithFlag()
   await connect({ urls: [other.url] })
   const bed = await startWithFlag({

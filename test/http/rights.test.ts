@@ -7,7 +7,7 @@ import { contextBody, fixed, type Named, pathOf, type Sent } from './example-req
 import { type Content, contents, hidden, type Kind, kinds, rights, rightsAsMarkdown } from './rights.ts'
 import { createTestbed } from './testbed.ts'
 
-/** Texts that the flags, keys and webhooks of the test contain. An answer with such a text shows that content. */
+/** Texts that the flags, keys and webhooks of the test contain. A response with such a text shows that content. */
 const marks: Readonly<Record<Content, string>> = {
   'user ids': 'grace',
   descriptions: 'why-we-have-it',
@@ -126,15 +126,15 @@ async function firstEvent(
   change: () => Promise<void>,
   request: Pick<InjectOptions, 'method' | 'url' | 'headers' | 'body'>,
 ) {
-  const answer = await app.inject({ ...request, payloadAsStream: true })
-  const stream = answer.stream()
+  const response = await app.inject({ ...request, payloadAsStream: true })
+  const stream = response.stream()
   let text = ''
-  if (answer.statusCode === 200) await change()
+  if (response.statusCode === 200) await change()
   for await (const part of stream) {
     text += part
-    if (answer.statusCode === 200 && /vip|refetchEvaluation|event: ping/.test(text)) break
+    if (response.statusCode === 200 && /vip|refetchEvaluation|event: ping/.test(text)) break
   }
-  return { status: answer.statusCode, headers: answer.headers, text }
+  return { status: response.statusCode, headers: response.headers, text }
 }
 
 type Credential = Kind | 'expired key' | 'revoked key'
@@ -174,16 +174,16 @@ test.each<Credential>([...kinds, 'expired key', 'revoked key'])(
       const url = `${pathOf(request, planted)}?${[query, allowed !== kinds && token].filter(Boolean).join('&')}`
       const method = request.split(' ')[0] as 'GET'
       const type: Record<string, string> = Buffer.isBuffer(body) ? { 'content-type': 'application/octet-stream' } : {}
-      const answer = /stream(ing)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/.test(request)
+      const response = /stream(ing)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/.test(request)
         ? await firstEvent(bed, planted.change, { method, url, headers, ...(method !== 'GET' && { body: {} }) })
         : await bed.send(method, url, body ?? (method === 'GET' || method === 'DELETE' ? undefined : {}), {
             ...headers,
             ...type,
           })
-      const said = `${answer.text} ${JSON.stringify(answer.headers)}`
+      const said = `${response.text} ${JSON.stringify(response.headers)}`
       const seen = contents.filter((content) => said.includes(marks[content]))
-      const isRefused = answer.status === 401 || answer.status === 403
-      const outcome = isRefused || answer.status >= 500 ? answer.status : 'answered'
+      const isRefused = response.status === 401 || response.status === 403
+      const outcome = isRefused || response.status >= 500 ? response.status : 'answered'
       // SDKs of LaunchDarkly retry only after 503, and the node cannot know whether a key is revoked or new.
       const isUnknown = secret !== undefined && kind === 'no key'
       const isRetried =

@@ -1,6 +1,6 @@
 /**
- * What each kind of API key may request, and what the answers show. `rights.test.ts` compares the API with this table,
- * and the table in `docs/security.md` is made from it.
+ * What each kind of API key may request, and what the responses show. `rights.test.ts` compares the API with this
+ * table, and the table in `docs/security.md` is made from it.
  */
 
 /** Keys by rising rights. The restricted ones have the role `admin`. */
@@ -17,7 +17,7 @@ export const kinds = [
 ] as const
 export type Kind = (typeof kinds)[number]
 
-/** What an answer can show. */
+/** What a response can show. */
 export const contents = [
   'user ids',
   'descriptions',
@@ -51,7 +51,7 @@ export interface Right {
   readonly what: string
   /** Who may send these requests. All others get 401 without a valid key, and 403 with one. */
   readonly allowed: readonly Kind[]
-  /** Request -> what its answer shows to a key that sees everything. */
+  /** Request -> what its response shows to a key that sees everything. */
   readonly requests: Readonly<Record<string, readonly Content[]>>
 }
 

@@ -174,8 +174,8 @@ test.each([
 test('rollouts at the same time all come through, one after the other', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'a' })
-  const answers = await Promise.all([1, 2, 3].map((percentage) => send('POST', '/flags/a/rollout', { percentage })))
-  expect(answers.map((answer) => answer.status)).toEqual([200, 200, 200])
+  const responses = await Promise.all([1, 2, 3].map((percentage) => send('POST', '/flags/a/rollout', { percentage })))
+  expect(responses.map((response) => response.status)).toEqual([200, 200, 200])
 })
 
 const halves = ['on', 'off'].map((variation) => ({ variation, weight: 5_000 }))

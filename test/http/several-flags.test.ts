@@ -1,18 +1,19 @@
 import { expect, test, vi } from 'vitest'
 import { createTestbed } from './testbed.ts'
 
-const keysIn = (answer: { json: unknown }) => (answer.json as { flags: { key: string }[] }).flags.map(({ key }) => key)
+const keysIn = (response: { json: unknown }) =>
+  (response.json as { flags: { key: string }[] }).flags.map(({ key }) => key)
 
 test('several flags change and disappear in one write, which the history shows as one', async () => {
   const { send } = await createTestbed()
   for (const key of ['a', 'b', 'c']) await send('POST', '/flags', { key, owner: 'web' })
-  const answer = await send('PATCH', '/flags?reason=launch', {
+  const response = await send('PATCH', '/flags?reason=launch', {
     a: { enabled: true },
     b: { enabled: false, owner: 'web' },
     c: null,
   })
-  expect(answer.json).toMatchObject({ created: 0, updated: 1, unchanged: 1, deleted: 1 })
-  const version = answer.headers['flags-write']
+  expect(response.json).toMatchObject({ created: 0, updated: 1, unchanged: 1, deleted: 1 })
+  const version = response.headers['flags-write']
   const { entries } = (await send('GET', '/audit')).json as { entries: Record<string, unknown>[] }
   const own = entries.filter((entry) => entry.version === version)
   expect(own.map(({ key, change, reason }) => [key, change, reason]).sort()).toEqual([

@@ -40,7 +40,7 @@ export interface Testbed {
   /** All routes of the API with their metadata. */
   readonly routes: readonly CollectedRoute[]
   /** Sends a request. A string or Buffer is sent as it is, any other `body` as JSON. */
-  send(method: Method, url: string, body?: unknown, headers?: Record<string, string>): Promise<Answer>
+  send(method: Method, url: string, body?: unknown, headers?: Record<string, string>): Promise<ReceivedResponse>
 }
 
 /** Replaces parts of the node. */
@@ -48,7 +48,7 @@ type TestbedParts = Partial<AppParts> & { readonly usage?: MemoryUsage }
 
 type Method = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS'
 
-export interface Answer {
+export interface ReceivedResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, unknown>>
   readonly text: string

@@ -8,12 +8,12 @@ import { until } from '../support/cluster/until.ts'
 
 const adminKey = 'an-admin-key-for-tests'
 
-interface Answer {
+interface ReceivedResponse {
   readonly status: number | undefined
   readonly body: string
 }
 
-function ask(node: NodeProcess, method: string, path: string, key: string, body?: object): Promise<Answer> {
+function ask(node: NodeProcess, method: string, path: string, key: string, body?: object): Promise<ReceivedResponse> {
   return new Promise((resolve, reject) => {
     const headers = { 'x-api-key': key, ...(body && { 'content-type': 'application/json' }) }
     const asked = request(node.url + path, { method, headers, rejectUnauthorized: false })
@@ -48,8 +48,8 @@ test('nodes with self-signed certificates replicate flags, keys and revocations 
   const { secret, id } = JSON.parse((await ask(first, 'POST', '/keys', adminKey, { name: 'ci', role: 'read' })).body)
   for (const node of nodes) {
     await until('the node has the key and the flag', async () => {
-      const answer = await ask(node, 'GET', '/flags/large', secret)
-      return answer.status === 200 && answer.body.includes(large.description) ? true : null
+      const response = await ask(node, 'GET', '/flags/large', secret)
+      return response.status === 200 && response.body.includes(large.description) ? true : null
     })
   }
   expect((await ask(last, 'DELETE', `/keys/${id}`, adminKey)).status).toBe(204)

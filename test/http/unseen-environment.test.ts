@@ -4,7 +4,7 @@ import { documents } from '../evaluation/arbitraries.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 import { fixed, pathOf } from './example-requests.ts'
 import { rights } from './rights.ts'
-import type { Answer } from './testbed.ts'
+import type { ReceivedResponse } from './testbed.ts'
 
 /** Enough for different documents, and fast enough for each run of the tests. */
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 3)
@@ -37,7 +37,7 @@ function withSecrets(flag: Document): Document {
   return { ...flag, environments: { ...flag.environments, production } }
 }
 
-/** Uses `production` in all ways that the answers of a node could show. */
+/** Uses `production` in all ways that the responses of a node could show. */
 async function useProduction(bed: GuardedTestbed, flags: readonly Document[]): Promise<void> {
   const author = await bed.makeKey({ name: secret, role: 'admin', environments: ['production'] })
   await bed.makeKey({ name: secret, role: 'read', environments: ['production'] })
@@ -60,7 +60,7 @@ async function useProduction(bed: GuardedTestbed, flags: readonly Document[]): P
 }
 
 /** Returns what the key learns: everything except for versions, entity tags, times and the ids of requests. */
-function learned({ status, text, headers }: Pick<Answer, 'status' | 'text' | 'headers'>): readonly unknown[] {
+function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 'text' | 'headers'>): readonly unknown[] {
   const ignored =
     /^(etag|date|content-length|x-request-id|retry-after|ratelimit|last-modified|flags-(version|write|on-disk))/
   const shown = Object.entries(headers).filter(([name]) => !ignored.test(name))
@@ -91,13 +91,13 @@ const requests = rights
   .flatMap(({ requests }) => Object.keys(requests))
   .filter((request) => !request.includes('/mcp') && !request.startsWith('POST /mesh'))
 
-type Answers = Map<string, readonly unknown[]>
+type Responses = Map<string, readonly unknown[]>
 
-/** Sends all requests of a restricted key, and returns the answers by request. */
-async function answersOf(bed: GuardedTestbed, flag: Document): Promise<Answers> {
+/** Sends all requests of a restricted key, and returns the responses by request. */
+async function responsesOf(bed: GuardedTestbed, flag: Document): Promise<Responses> {
   const key = await bed.makeKey({ role: 'admin', environments: ['qa'], rateLimit: 0 })
   const isHidden = bed.catalog.ruleset.others('default').environments.has('production')
-  const found: Answers = new Map()
+  const found: Responses = new Map()
   const send = async (request: string, url: string, body: unknown) => {
     const method = request.split(' ')[0] as 'GET'
     found.set(`${request} ${JSON.stringify(body)}`, learned(await bed.as(key, method, url, body)))
@@ -145,7 +145,7 @@ async function answersOf(bed: GuardedTestbed, flag: Document): Promise<Answers> 
 interface Asking {
   readonly key: string
   readonly flag: Document
-  readonly found: Answers
+  readonly found: Responses
 }
 
 interface StreamOptions {
@@ -167,10 +167,10 @@ async function askTools(bed: GuardedTestbed, { key, flag, found }: Asking): Prom
   for (const [name, input] of Object.entries(tools)) {
     const call = { jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name, arguments: input } }
     const headers = { accept: 'application/json, text/event-stream' }
-    const answer = await bed.as(key, 'POST', '/mcp', call, headers)
-    expect([name, answer.status]).toEqual([name, 200])
-    const [, event = ''] = /^data: (.*)$/m.exec(answer.text) ?? []
-    found.set(`tool ${name}`, learned({ ...answer, text: JSON.parse(event).result.content[0].text }))
+    const response = await bed.as(key, 'POST', '/mcp', call, headers)
+    expect([name, response.status]).toEqual([name, 200])
+    const [, event = ''] = /^data: (.*)$/m.exec(response.text) ?? []
+    found.set(`tool ${name}`, learned({ ...response, text: JSON.parse(event).result.content[0].text }))
   }
 }
 
@@ -189,11 +189,11 @@ async function readStreams(
         ...(method !== 'GET' && { body: { key: 'ada' } }),
         payloadAsStream: true,
       })
-      .then((answer) => ({
-        ...answer,
-        headers: answer.headers,
-        statusCode: answer.statusCode,
-        stream: answer.stream(),
+      .then((response) => ({
+        ...response,
+        headers: response.headers,
+        statusCode: response.statusCode,
+        stream: response.stream(),
       }))
     let text = ''
     if (statusCode === 200) {
@@ -216,7 +216,7 @@ async function readStreams(
   }
 }
 
-test('a key for one environment gets the same answers as from a node without the other environments', async () => {
+test('a key for one environment gets the same results as from a node without the other environments', async () => {
   await fc.assert(
     fc.asyncProperty(documents, async ({ flags, segments }) => {
       const known = (flags as Document[]).map(({ environments: { production: _, ...others } = {}, ...flag }) => {
@@ -233,7 +233,7 @@ test('a key for one environment gets the same answers as from a node without the
       const imported = known.filter(({ key }) => names[0]?.includes(key))
       await useProduction(beds[1], imported)
       const flag = imported[0] as Document
-      const [without, within] = [await answersOf(beds[0], flag), await answersOf(beds[1], flag)]
+      const [without, within] = [await responsesOf(beds[0], flag), await responsesOf(beds[1], flag)]
       expect(within).toEqual(without)
     }),
     // Shrinking takes minutes.

@@ -10,8 +10,8 @@ test('a draft answers in an environment that no stored flag names as it does onc
   const preview = await send('POST', '/whatif?environment=qa', { flag: draft, contexts })
   expect(preview.json).toMatchObject({ results: [{ before: null, after: { variation: 'off', reason: 'DISABLED' } }] })
   await send('PUT', '/flags/f', draft)
-  const answer = await send('POST', '/evaluate?environment=qa', { flagKey: 'f', context: contexts[0] })
-  expect(answer.json).toMatchObject({ variation: 'off', reason: 'DISABLED' })
+  const response = await send('POST', '/evaluate?environment=qa', { flagKey: 'f', context: contexts[0] })
+  expect(response.json).toMatchObject({ variation: 'off', reason: 'DISABLED' })
 })
 
 test('a patch is judged by all that it does, such as ending the schedule of a switch', async () => {

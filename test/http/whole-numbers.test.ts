@@ -16,8 +16,8 @@ test.each([
   ],
 ])('a flag with a number at %s that JSON readers round is refused', async (path, body) => {
   const { send } = await createTestbed()
-  const answer = await send('POST', '/flags', body)
-  expect([answer.status, answer.json]).toMatchObject([
+  const response = await send('POST', '/flags', body)
+  expect([response.status, response.json]).toMatchObject([
     422,
     { errors: [{ path, message: expect.stringContaining('use a string') }] },
   ])

@@ -4,7 +4,7 @@ import { evaluationStepsMax } from '../../src/base/limits.ts'
 import { FlagsClient } from '../../src/sdk/index.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed, startGuardedTestbed } from './access-keys.ts'
-import type { Answer, Testbed } from './testbed.ts'
+import type { ReceivedResponse, Testbed } from './testbed.ts'
 
 type Send = Testbed['send']
 type Request = readonly [method: Parameters<Send>[0], url: string, body: unknown]
@@ -39,7 +39,7 @@ interface Report {
 }
 
 /** Returns the error code of a response, `fault`, or else its warnings. */
-function verdictOf({ status, json }: Answer): string {
+function verdictOf({ status, json }: ReceivedResponse): string {
   const { code = '', fault, warnings = [], approvals } = json as Report
   if (status >= 400) return code
   if (fault) return 'fault'
@@ -139,10 +139,10 @@ test.each(cases)('all ways name the same reason for $name', async ({ others = []
   const verdicts: Record<string, string> = {}
   for (const [way, requestOf] of Object.entries(ways)) {
     const root = bed.catalog.root()
-    const answer = await send(...(requestOf(given.patch) as Request))
-    verdicts[way] = verdictOf(answer)
-    expect(answer.text, way).toContain(given.reason)
-    if (answer.status === 200 && (way === 'batch' || way === 'import')) await reset()
+    const response = await send(...(requestOf(given.patch) as Request))
+    verdicts[way] = verdictOf(response)
+    expect(response.text, way).toContain(given.reason)
+    if (response.status === 200 && (way === 'batch' || way === 'import')) await reset()
     else expect(bed.catalog.root(), way).toBe(root)
   }
   expect(verdicts).toEqual(expected)
@@ -180,9 +180,9 @@ test('all ways of creating a flag name the pattern for keys', async () => {
     [['POST', '/undo', { version, dryRun: true }], 'WRITE_REJECTED'],
   ]
   for (const [request, verdict] of requests) {
-    const answer = await send(...request)
-    expect([request, verdictOf(answer)]).toEqual([request, verdict])
-    expect(answer.text).toContain('must match ^[a-z]+$')
+    const response = await send(...request)
+    expect([request, verdictOf(response)]).toEqual([request, verdict])
+    expect(response.text).toContain('must match ^[a-z]+$')
   }
 })
 

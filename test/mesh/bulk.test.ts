@@ -19,7 +19,7 @@ interface Peer {
   readonly connections: Set<Socket>
 }
 
-/** A started node whose HTTP route does what the server's does; `hold` delays its answer. */
+/** A started node whose HTTP route does what the server's does; `hold` delays its response. */
 async function peer(
   context: TestContext,
   net: LoopbackNetwork,
@@ -27,14 +27,14 @@ async function peer(
 ): Promise<Peer> {
   const node = await net.open()
   const made: Peer = { mesh: node.mesh, frames: [], bodies: [], statuses: [], connections: new Set() }
-  const answer = async (request: IncomingMessage): Promise<number> => {
+  const respond = async (request: IncomingMessage): Promise<number> => {
     const body = await buffer(request)
     made.bodies.push(body)
     await hold()
     return request.url === '/mesh/bulk' && node.mesh.receiveBulk(body) ? 204 : 400
   }
   const server = createServer((request, response) => {
-    answer(request).then(
+    respond(request).then(
       (status) => {
         made.statuses.push(status)
         response.writeHead(status).end()
@@ -77,7 +77,7 @@ test('frames arrive whole, in order and from the advertised address, the largest
   expect(b.frames.map(({ frame }) => frame.equals(frames.shift()!))).toEqual(Array.from({ length: 50 }, () => true))
   expect(new Set(b.frames.map(({ from }) => from))).toEqual(new Set([a.mesh.address]))
   expect(b.bodies.some((body) => body.includes(Buffer.alloc(100, 1)))).toBe(false)
-  // The answer to the last one may still be on its way.
+  // The response to the last one may still be on its way.
   await untilTrue('all frames are answered', () => a.mesh.counters().bulkSent === 50)
   expect(a.mesh.counters()).toMatchObject({ bulkFailed: 0, bulkDropped: 0 })
 })

@@ -7,10 +7,11 @@ test('a member answers a question, also if datagrams are lost', async (context) 
   b!.mesh.questions.answerer = async (question) => ({ heard: question })
   net.lossRatio = 0.2
   const questions = Array.from({ length: 20 }, (_, number) => ({ number }))
-  const answers = await Promise.all(questions.map((question) => a!.mesh.questions.ask(b!.mesh.address, question)))
+  const responses = await Promise.all(questions.map((question) => a!.mesh.questions.ask(b!.mesh.address, question)))
   expect(net.lost).toBeGreaterThan(0)
-  expect(answers.filter((answer) => answer !== undefined).length).toBeGreaterThan(15)
-  for (const [i, answer] of answers.entries()) expect([undefined, { heard: { number: i } }]).toContainEqual(answer)
+  expect(responses.filter((response) => response !== undefined).length).toBeGreaterThan(15)
+  for (const [i, response] of responses.entries())
+    expect([undefined, { heard: { number: i } }]).toContainEqual(response)
 })
 
 test('a member that does not know the question is silent, like one behind a partition', async (context) => {

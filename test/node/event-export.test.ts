@@ -29,10 +29,10 @@ const plain = (attributes: readonly Attribute[]) =>
 
 /** Creates the API of a node that exports its events to a collector with these responses. */
 async function exporting(
-  answer: (count: number) => [status: number, headers?: Record<string, string>],
+  response: (count: number) => [status: number, headers?: Record<string, string>],
   { percent = 100, env = {} }: { readonly percent?: number; readonly env?: NodeJS.ProcessEnv } = {},
 ) {
-  const { received, url } = await receive(answer)
+  const { received, url } = await receive(response)
   vi.stubEnv('OTEL_EXPORTER_OTLP_ENDPOINT', url)
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
   const log: Record<string, unknown>[] = []

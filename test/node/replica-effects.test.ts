@@ -10,7 +10,7 @@ const notes = noNotes
 test('the collection receives the results of its appends in order, those of a commit together, and continues after a failed one', async () => {
   const store = new MemoryStore()
   const heard: unknown[] = []
-  const onAppended = (...answer: unknown[]) => void heard.push(answer.slice(1))
+  const onAppended = (...response: unknown[]) => void heard.push(response.slice(1))
   const effects = collectionEffects({
     store: () => store,
     now,

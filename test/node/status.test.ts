@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { nodeTime } from '../../src/base/node-time.ts'
 import { describeNode, lossSentence } from '../../src/node/status.ts'
 import { meterStore } from '../../src/node/telemetry/store-meter.ts'
-import { mesh as meshAnswer } from '../../src/schemas/node.ts'
+import { mesh as meshResponse } from '../../src/schemas/node.ts'
 import { MemoryStore } from '../../src/storage/memory-store.ts'
 import { LoopbackNetwork } from '../support/cluster/loopback-network.ts'
 import { createMemoryReplica } from '../support/in-memory/replica.ts'
@@ -51,7 +51,7 @@ test('the status lists the node first, then its peers with their replication sta
   const [first, ...others] = node.members()
   expect(first).toMatchObject({ address: self.mesh.address, state: 'alive', root: rules.root(), behindMs: 0 })
   expect(first).toMatchObject({ version: '0.2.0', load, clockOffsetMs: 0 })
-  const documented = meshAnswer.shape.members.element.strict()
+  const documented = meshResponse.shape.members.element.strict()
   expect(documented.array().safeParse(node.members()).error).toBeUndefined()
   const byAddress = new Map(others.map((member) => [member.address, member]))
   expect(byAddress.get(peer.mesh.address)).toMatchObject({ root: rules.root(), behindMs: 0 })

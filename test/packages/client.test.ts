@@ -134,7 +134,7 @@ test.for([
     console.log(flags.getValue('greeting'))`,
   },
 ])(
-  'a page with the answers of $source needs at most $most KB of the packed client',
+  'a page with the responses of $source needs at most $most KB of the packed client',
   async ({ most, program }, context) => {
     const folder = emptyProject()
     await install(context, folder, client, 'esbuild@0.28.2')

@@ -37,11 +37,11 @@ test.skipIf(process.getuid?.() !== 0)('three nodes form a mesh on a machine with
   const created = await run(root, 'chroot', root, '/flags-mesh', 'create', 'new-checkout', '--on', '--url', first.url)
   expect(created.code, created.err).toBe(0)
   for (const { url } of others) {
-    const answer = await until('the flag is at all nodes', async () => {
+    const response = await until('the flag is at all nodes', async () => {
       const response = await fetch(`${url}/flags/new-checkout/evaluate?user_id=user-1`)
       return response.ok ? response.json() : null
     })
-    expect(answer).toMatchObject({ enabled: true, variation: 'on' })
+    expect(response).toMatchObject({ enabled: true, variation: 'on' })
   }
   expect(performance.now() - began).toBeLessThan(30_000)
   for (const node of [first, ...others]) expect(await node.end('SIGTERM')).toBe(0)

@@ -91,7 +91,7 @@ test('the newest SDK of OpenFeature tells once that a provider is ready', async 
   expect(await run(folder, process.execPath, 'program.mjs')).toEqual({ code: 0, out: '1\n', err: '' })
 })
 
-test('Next.js renders server and client components with the same answers', async (context) => {
+test('Next.js renders server and client components with the same results', async (context) => {
   const folder = emptyProject()
   await install(context, folder, client, 'next@16.5.2', 'react@19.3.1', 'react-dom@19.3.1')
   mkdirSync(join(folder, 'app'))

@@ -20,8 +20,8 @@ test('the packed server starts in an empty project, keeps flags on its disk, and
     body: 'flags:\n  - key: new-checkout\n    enabled: true\n    fallthrough: { variation: on }\n',
   })
   expect(imported.status).toBe(200)
-  const answer = await fetch(`${node.url}/flags/new-checkout/evaluate?user_id=user-1`)
-  expect(await answer.json()).toMatchObject({ enabled: true, variation: 'on' })
+  const response = await fetch(`${node.url}/flags/new-checkout/evaluate?user_id=user-1`)
+  expect(await response.json()).toMatchObject({ enabled: true, variation: 'on' })
   for (const path of ['/docs', '/openapi.json', '/schema/flag.json', '/metrics'])
     expect((await fetch(node.url + path)).status, path).toBe(200)
   // Tools send requests within the process, which no other feature does.

@@ -1,7 +1,7 @@
 /*
  * Loaded before a node (NODE_OPTIONS=--import), in each of its threads: moves the clock by PROMISES_CLOCK_MS. A
  * recorded history is then as old as
- * it was when the answers were recorded.
+ * it was when the responses were recorded.
  */
 const offsetMs = Number(process.env.PROMISES_CLOCK_MS ?? 0)
 const systemNow = Date.now

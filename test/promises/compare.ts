@@ -1,6 +1,6 @@
-import type { Answer, Answers } from './questions.ts'
+import type { ReceivedResponse, Responses } from './questions.ts'
 
-/** Differences reported for one answer. */
+/** Differences reported for one response. */
 const reportedMax = 5
 const valueCharactersMax = 200
 
@@ -8,7 +8,7 @@ const valueCharactersMax = 200
  * Describes where answers differ from the recorded ones, one text for each difference. A response may have additional
  * fields.
  */
-export function changedAnswers(recorded: Answers, current: Answers): string[] {
+export function changedResponses(recorded: Responses, current: Responses): string[] {
   return Object.entries(recorded).flatMap(([question, was]) => {
     const is = current[question]
     if (!is) return [`${question}: not answered`]
@@ -40,7 +40,7 @@ function shorten(value: unknown): string {
  * Replaces the squeezed results of a batch (see questions.ts) by a result for each context, so that a difference names
  * the context.
  */
-function expand({ status, body }: Answer): Answer {
+function expand({ status, body }: ReceivedResponse): ReceivedResponse {
   if (!isContainer(body) || !Array.isArray(body.kinds) || !body.of) return { status, body }
   const { kinds, of } = body as { readonly kinds: string[]; readonly of: string | number[] }
   const indexes = typeof of === 'string' ? [...of].map((digit) => Number.parseInt(digit, 36)) : of

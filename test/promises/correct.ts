@@ -3,13 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { changedAnswers } from './compare.ts'
+import { changedResponses } from './compare.ts'
 import { askAll } from './questions.ts'
-import { answersOf, correctionsOf, recordingOf, releases, releasesFolder, withNode } from './recordings.ts'
+import { correctionsOf, recordingOf, releases, releasesFolder, responsesOf, withNode } from './recordings.ts'
 
 /*
  * `npm run promises:correct -- QUESTION...`: adds the current answers to `corrected.json.gz` of each release that
- * answers differently. Only for wrong answers of earlier releases; the commit explains each.
+ * answers differently. Only for wrong results of earlier releases; the commit explains each.
  */
 
 const questions = process.argv.slice(2)
@@ -24,8 +24,8 @@ for (const release of releases) {
   const place = { dataDir, admin: recording.admin, atMs: Date.parse(recording.openedAt) }
   const current = await withNode(place, ({ url }) => askAll(url, recording))
   rmSync(dataDir, { recursive: true })
-  const recorded = Object.entries(answersOf(release)).filter(([question]) => questions.includes(question))
-  const changed = recorded.filter((one) => changedAnswers(Object.fromEntries([one]), current).length > 0)
+  const recorded = Object.entries(responsesOf(release)).filter(([question]) => questions.includes(question))
+  const changed = recorded.filter((one) => changedResponses(Object.fromEntries([one]), current).length > 0)
   if (changed.length === 0) continue
   const all = { ...correctionsOf(release), ...Object.fromEntries(changed.map(([name]) => [name, current[name]])) }
   writeFileSync(join(releasesFolder, release, 'corrected.json.gz'), gzipSync(JSON.stringify(all)))

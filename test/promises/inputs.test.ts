@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { runCli } from '../../src/cli/cli.ts'
 import { createMeshToAsk } from '../cli/mesh-to-ask.ts'
-import { answerInputs, brokenInputs } from './inputs.ts'
+import { brokenInputs, responseInputs } from './inputs.ts'
 import { readRecorded, releases, signIn } from './recordings.ts'
 
 const promise =
@@ -14,7 +14,7 @@ test('input of earlier releases is accepted with the same result', async () => {
   const { env, urls } = await createMeshToAsk(0, { rateLimitPerMinute: 1_000, signIn: provider })
   const [url = ''] = urls
   const node = { runCli, url, admin: String(env.FLAGS_API_KEY), home: String(env.XDG_CONFIG_HOME) }
-  const current = await answerInputs(node)
+  const current = await responseInputs(node)
   for (const release of releases) {
     const recorded = JSON.parse(readRecorded(release, 'inputs.json.gz'))
     expect(Object.keys(recorded).length).toBeGreaterThan(100)

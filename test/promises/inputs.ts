@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { isObject } from '../../src/base/is-object.ts'
 import type { runCli } from '../../src/cli/cli.ts'
 import { recordingTerminal } from '../cli/recording-terminal.ts'
-import { changedAnswers } from './compare.ts'
+import { changedResponses } from './compare.ts'
 import { correctedInputs } from './corrected-inputs.ts'
-import { type Answers, withoutIgnored } from './questions.ts'
+import { type Responses, withoutIgnored } from './questions.ts'
 
 /*
  * Input that users of earlier releases have written: commands, requests, documents and settings, also unusual ones.
@@ -17,7 +17,7 @@ const folder = join(import.meta.dirname, 'inputs')
 const documents = join(folder, 'files')
 
 /** A program that answers input: its command line, and a node with an admin key. */
-export interface Answering {
+export interface RespondingSocket {
   readonly runCli: typeof runCli
   readonly url: string
   readonly admin: string
@@ -32,18 +32,18 @@ interface Outcome {
 }
 
 /** Returns the outcomes of all input. Names are the lines, so that a difference can be repeated. */
-export async function answerInputs(answering: Answering): Promise<Answers> {
-  const { send, reset } = clientOf(answering)
-  const answers: Record<string, Answers[string]> = {}
-  const note = async (name: string, lines: readonly string[], answer: (line: string) => Promise<Outcome>) => {
+export async function responseInputs(responding: RespondingSocket): Promise<Responses> {
+  const { send, reset } = clientOf(responding)
+  const responses: Record<string, Responses[string]> = {}
+  const note = async (name: string, lines: readonly string[], respond: (line: string) => Promise<Outcome>) => {
     await reset()
     const outcomes: Outcome[] = []
-    for (const line of lines) outcomes.push(await answer(line))
+    for (const line of lines) outcomes.push(await respond(line))
     const { result: stored } = await send('GET', '/export')
-    answers[name] = { status: 200, body: { outcomes, stored } }
+    responses[name] = { status: 200, body: { outcomes, stored } }
   }
   for (const lines of scenariosIn('commands.txt'))
-    await note(`flags-mesh ${lines.join('; ')}`, lines, (line) => runLine(line, answering))
+    await note(`flags-mesh ${lines.join('; ')}`, lines, (line) => runLine(line, responding))
   for (const lines of scenariosIn('requests.txt'))
     await note(lines.join('; '), lines, (line) => {
       const [, method = '', path = '', body] = /^(\S+) (\S+)(?: (.*))?$/.exec(line) ?? []
@@ -55,8 +55,9 @@ export async function answerInputs(answering: Answering): Promise<Answers> {
     await note(`import of ${file}`, ['first', 'second'], () => send('POST', '/import', text, `application/${type}`))
   }
   for (const lines of scenariosIn('settings.txt'))
-    for (const line of lines) answers[`settings ${line}`] = { status: 200, body: await readSettings(line, answering) }
-  return answers
+    for (const line of lines)
+      responses[`settings ${line}`] = { status: 200, body: await readSettings(line, responding) }
+  return responses
 }
 
 function scenariosIn(file: string): readonly (readonly string[])[] {
@@ -64,7 +65,7 @@ function scenariosIn(file: string): readonly (readonly string[])[] {
   return text.split(/\n{2,}/).map((scenario) => scenario.split('\n'))
 }
 
-function clientOf({ url, admin }: Answering) {
+function clientOf({ url, admin }: RespondingSocket) {
   async function send(method: string, path: string, body?: string, type = 'application/json'): Promise<Outcome> {
     const response = await fetch(url + path, {
       method,
@@ -81,7 +82,7 @@ function clientOf({ url, admin }: Answering) {
   return { send, reset }
 }
 
-async function runLine(line: string, { runCli, url, admin, home }: Answering): Promise<Outcome> {
+async function runLine(line: string, { runCli, url, admin, home }: RespondingSocket): Promise<Outcome> {
   const { terminal, output } = recordingTerminal()
   const env = { FLAGS_URL: url, FLAGS_API_KEY: admin, XDG_CONFIG_HOME: home, HOME: home }
   const code = await runCli(wordsOf(line), env, async () => undefined, terminal)
@@ -93,7 +94,10 @@ async function runLine(line: string, { runCli, url, admin, home }: Answering): P
 /** Settings with the same meaning in all releases. */
 const compared = ['host', 'port', 'meshPort', 'cluster', 'dataDir', 'adminKey', 'name', 'logLevel', 'serverNamespaces']
 
-async function readSettings(line: string, { runCli }: Answering): Promise<{ readonly outcomes: readonly Outcome[] }> {
+async function readSettings(
+  line: string,
+  { runCli }: RespondingSocket,
+): Promise<{ readonly outcomes: readonly Outcome[] }> {
   const words = wordsOf(line)
   const variables = words.filter((word) => /^[A-Z_]+=/.test(word))
   const env = Object.fromEntries(variables.map((word) => [word.split('=', 1)[0], word.slice(word.indexOf('=') + 1)]))
@@ -147,9 +151,9 @@ function stable(value: unknown): unknown {
  * Describes accepted input that is now rejected or has another result, except for corrections. What was rejected can be
  * accepted. The rest of its scenario is then not compared, because it has other data.
  */
-export function brokenInputs(recorded: Answers, current: Answers): string[] {
-  return Object.entries(recorded).flatMap(([name, answer]) => {
-    const [was, is] = [bodyOf(answer), bodyOf(current[name])]
+export function brokenInputs(recorded: Responses, current: Responses): string[] {
+  return Object.entries(recorded).flatMap(([name, response]) => {
+    const [was, is] = [bodyOf(response), bodyOf(current[name])]
     const rejected = (index: number) => was.outcomes[index]?.accepted === false
     const end = is.outcomes.findIndex(({ accepted }, index) => accepted && rejected(index))
     const outcomes = was.outcomes.slice(0, end === -1 ? undefined : end)
@@ -157,11 +161,11 @@ export function brokenInputs(recorded: Answers, current: Answers): string[] {
     const promised = { status: 200, body: { outcomes, ...(stored !== undefined && { stored }) } }
     const now = { status: 200, body: { ...is, outcomes: is.outcomes.slice(0, outcomes.length) } }
     const corrected = correctedInputs.filter(({ input }) => name.includes(input))
-    const changes = changedAnswers({ [name]: promised }, { [name]: now })
+    const changes = changedResponses({ [name]: promised }, { [name]: now })
     return changes.filter((change) => !corrected.some(({ field }) => change.slice(name.length).includes(field)))
   })
 }
 
-function bodyOf(answer: Answers[string] | undefined) {
-  return (answer?.body ?? { outcomes: [] }) as { readonly outcomes: readonly Outcome[]; readonly stored?: unknown }
+function bodyOf(response: Responses[string] | undefined) {
+  return (response?.body ?? { outcomes: [] }) as { readonly outcomes: readonly Outcome[]; readonly stored?: unknown }
 }

@@ -153,9 +153,9 @@ test('a script of 2e21b59 manages flags on the command line', async () => {
     [['delete', 'cli', '-n', 'shop', '--yes']],
     [['keygen', 'mesh', '--json'], { key: expect.stringMatching(/^.{44}$/) }],
   ]
-  for (const [command, answer] of script) {
+  for (const [command, response] of script) {
     const { code, out, err } = await run(...command)
     expect({ command, code, err: code === 0 ? '' : err }).toEqual({ command, code: 0, err: '' })
-    if (answer) expect(JSON.parse(out)).toMatchObject(answer)
+    if (response) expect(JSON.parse(out)).toMatchObject(response)
   }
 })

@@ -9,19 +9,19 @@ export interface Recording {
   readonly alerts?: Readonly<Record<string, string>>
   /** A time at which the flag "storied" had an earlier version. */
   readonly at: string
-  /** When the answers were recorded. */
+  /** When the responses were recorded. */
   readonly openedAt: string
   /** True for the release of November 2026, which lacks some routes. */
   readonly first: boolean
 }
 
-export interface Answer {
+export interface ReceivedResponse {
   readonly status: number
   readonly body: unknown
 }
 
-/** The question, which is usually a request, and its answer. */
-export type Answers = Record<string, Answer>
+/** The question, which is usually a request, and its response. */
+export type Responses = Record<string, ReceivedResponse>
 
 interface Request {
   readonly method: 'GET' | 'POST' | 'PATCH'
@@ -62,7 +62,7 @@ const ignoredFields = new Set([
 const encode = encodeURIComponent
 
 /** Sends a node every question about the data set of fill.ts. Add new questions before those that write. */
-export async function askAll(url: string, recording: Recording): Promise<Answers> {
+export async function askAll(url: string, recording: Recording): Promise<Responses> {
   const questioner = new Questioner(url, recording)
   if (!recording.first) await questioner.askUsage()
   const flags = await questioner.askStored()
@@ -79,14 +79,14 @@ export async function askAll(url: string, recording: Recording): Promise<Answers
 }
 
 /** Sends a node only the questions about stored data, which does not depend on the time. */
-export async function askStored(url: string, recording: Recording): Promise<Answers> {
+export async function askStored(url: string, recording: Recording): Promise<Responses> {
   const questioner = new Questioner(url, recording)
   await questioner.askStored()
   return questioner.answers
 }
 
 class Questioner {
-  readonly answers: Answers = {}
+  readonly answers: Responses = {}
   readonly #url: string
   readonly #recording: Recording
 

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib'
 import { runCli } from '../../src/cli/cli.ts'
 import { commandsOf, helpOf } from './command-line.ts'
 import { fill } from './fill.ts'
-import { answerInputs } from './inputs.ts'
+import { responseInputs } from './inputs.ts'
 import { askAll, type Recording } from './questions.ts'
 import { releasesFolder, withNode } from './recordings.ts'
 
@@ -52,7 +52,7 @@ await withNode({ ...place, atMs: Date.parse(recording.openedAt) }, async ({ url 
 })
 const inputs = { dataDir: join(work, 'inputs'), admin }
 await withNode(inputs, async ({ url }) =>
-  write('inputs.json.gz', JSON.stringify(await answerInputs({ runCli, url, admin, home: work }))),
+  write('inputs.json.gz', JSON.stringify(await responseInputs({ runCli, url, admin, home: work }))),
 )
 const pages: string[] = []
 for (const command of await commandsOf()) pages.push(`=== ${command}\n${(await helpOf(command)).trimEnd()}\n`)

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { buildServer } from '../../scripts/runtime.ts'
 import { type NodeProcess, spawnMain, whenReady } from '../support/cluster/launch.ts'
-import type { Answers, Recording } from './questions.ts'
+import type { Recording, Responses } from './questions.ts'
 
 export const releasesFolder = join(import.meta.dirname, 'releases')
 
@@ -21,14 +21,14 @@ export function recordingOf(release: string): Recording {
   return JSON.parse(readRecorded(release, 'made.json'))
 }
 
-/** Returns the answers of a release that a later one has corrected. */
-export function correctionsOf(release: string): Answers {
+/** Returns the responses of a release that a later one has corrected. */
+export function correctionsOf(release: string): Responses {
   const exists = existsSync(join(releasesFolder, release, 'corrected.json.gz'))
   return exists ? JSON.parse(readRecorded(release, 'corrected.json.gz')) : {}
 }
 
-/** Returns the answers of a release, including the corrected ones. */
-export function answersOf(release: string): Answers {
+/** Returns the responses of a release, including the corrected ones. */
+export function responsesOf(release: string): Responses {
   return { ...JSON.parse(readRecorded(release, 'answers.json.gz')), ...correctionsOf(release) }
 }
 

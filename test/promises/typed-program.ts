@@ -76,10 +76,10 @@ const context: EvaluationContext = {
 
 export async function evaluate(): Promise<unknown[]> {
   const flags: FlagsClient<Flags> = await NodeClient.connect<Flags>({ ...options, cache: diskCache('/tmp/x') })
-  const answer: FlagEvaluation<boolean, 'on' | 'off'> = flags.evaluate('new-checkout', context)
-  const value: boolean | undefined = answer.value
-  const reason: string = answer.reason
-  const optional: (string | undefined)[] = [answer.ruleId, answer.errorCode]
+  const response: FlagEvaluation<boolean, 'on' | 'off'> = flags.evaluate('new-checkout', context)
+  const value: boolean | undefined = response.value
+  const reason: string = response.reason
+  const optional: (string | undefined)[] = [response.ruleId, response.errorCode]
   const on: boolean = flags.isEnabled('new-checkout')
   const variation: 'low' | 'high' | undefined = flags.getVariation('limit', context)
   const limit: number = flags.getValue('limit', context, 10)

@@ -73,10 +73,10 @@ test('a newcomer who meets an absent node shares its past', () => {
 test('an absent node returns to who is present, or left a whole retention later, and merges with all others', () => {
   const absences = returningAfter(2 * retentionMs)
   const graceMs = retentionMs - 2 * hourMs
-  const answers = [present, newcomer, left, left + graceMs, left + graceMs + 1].map((since) =>
+  const responses = [present, newcomer, left, left + graceMs, left + graceMs + 1].map((since) =>
     absences.mustReturnTo(since),
   )
-  expect(answers).toEqual([true, false, false, false, true])
+  expect(responses).toEqual([true, false, false, false, true])
   absences.onSynced(at(left), left + graceMs)
   expect(absences.absentSinceWallMs).toBe(left)
   absences.onSynced(at(left + 9), present)

@@ -26,7 +26,7 @@ test('a writer who asks hears once from every peer that has the write on its dis
   expect(by.get(stamp)?.sort()).toEqual(others.sort())
 })
 
-test('a writer who does not ask costs nobody an answer', () => {
+test('a writer who does not ask costs nobody a response', () => {
   const simulation = new Simulation({ seed: 2, nodes: 8 })
   const by = acknowledgers(simulation)
   simulation.run(2_000)

@@ -64,7 +64,7 @@ test('a kept flag that is gone and a beat that went back are lost writes, each c
   expect(acknowledgedWrites.newlyLost(lacking)).toEqual([])
 })
 
-test('an answer is as far behind as the oldest acknowledged write that it does not show', () => {
+test('a response is as far behind as the oldest acknowledged write that it does not show', () => {
   const acknowledgedWrites = new AcknowledgedWrites()
   acknowledgedWrites.beat('beat-0', 1, 100)
   acknowledgedWrites.beat('beat-0', 3, 200)

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { FlagsClient } from '../../src/sdk/index.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 
-const answer = { format: 1, takenAt: '2026-12-24T12:00:00Z', namespace: 'default', environment: 'default', flags: {} }
+const result = { format: 1, takenAt: '2026-12-24T12:00:00Z', namespace: 'default', environment: 'default', flags: {} }
 const urls = ['http://node']
 const fetch = async () => new Response('{}', { status: 503 })
 
@@ -25,7 +25,7 @@ test.for([
 })
 
 test('a client whose flags a node evaluates names the options that it lacks', async () => {
-  const options = { urls, fetch, context: {}, bootstrap: answer, overrides: { a: 'on' }, private: true }
+  const options = { urls, fetch, context: {}, bootstrap: result, overrides: { a: 'on' }, private: true }
   expect(await printed(() => RemoteFlagsClient.connect(options))).toEqual([
     'The flags client ignores unknown options: overrides, private.',
   ])
@@ -106,7 +106,7 @@ test('a client names a Set, a Map and seconds that a rule reads as milliseconds,
 
 test('a client whose flags a node evaluates names them in the context of its user', async () => {
   const connect = async () => {
-    const bootstrap = { ...answer, flags: { a: { value: true, variation: 'on', reason: 'STATIC' as const } } }
+    const bootstrap = { ...result, flags: { a: { value: true, variation: 'on', reason: 'STATIC' as const } } }
     const client = await RemoteFlagsClient.connect({ urls, fetch, context: unusual, bootstrap })
     client.isEnabled('a')
     return client
@@ -129,7 +129,7 @@ test('a client names the overrides without an effect', async () => {
 test('a client whose flags a node evaluates names a call for another user', async () => {
   const connect = async () => {
     const context = { targetingKey: '7' }
-    const client = await RemoteFlagsClient.connect({ urls, fetch, context, bootstrap: answer })
+    const client = await RemoteFlagsClient.connect({ urls, fetch, context, bootstrap: result })
     for (const asked of [undefined, {}, context, { targetingKey: 7 as never }]) client.evaluate('a', asked)
     void client.setContext({ targetingKey: '8' }).catch(() => undefined)
     for (const targetingKey of ['8', '9', '10']) client.isEnabled('a', { targetingKey })

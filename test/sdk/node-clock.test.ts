@@ -43,7 +43,7 @@ test('schedules follow the clock of the node, not of the device', async () => {
   expect(client.isEnabled('sale')).toBe(false)
 })
 
-test('an evaluation reads the clock once, so that its answer and its reports agree', async () => {
+test('an evaluation reads the clock once, so that its result and its reports agree', async () => {
   vi.useRealTimers()
   const bed = await startTestbed()
   await bed.send('PUT', '/flags/sale', { enabled: true })

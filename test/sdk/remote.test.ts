@@ -189,10 +189,10 @@ test('a remote client continues at another node when its node stops', async () =
   expect(client.status).toMatchObject({ state: 'ready', node: second.url })
 })
 
-test('a remote client changes its user, and ignores late answers for the former one', async () => {
+test('a remote client changes its user, and ignores late results for the former one', async () => {
   const { url } = await startNode()
   const held: (() => void)[] = []
-  /** Delays the answers for French users until the test releases them. */
+  /** Delays the results for French users until the test releases them. */
   const holding: typeof fetch = async (...asked) => {
     const response = await fetch(...asked)
     if (String(asked[1]?.body).includes('FR')) await new Promise<void>((resolve) => held.push(resolve))
@@ -227,7 +227,7 @@ test('a remote client reports the events of its user, and the node records the v
   expect(events[0]!.variations.reduce((sum, { outcomes }) => sum + outcomes, 0)).toBe(1)
 })
 
-test('a login page instead of the answers is an error, and the fallbacks apply', async () => {
+test('a login page instead of the results is an error, and the fallbacks apply', async () => {
   const fetching = async () => new Response('<title>Login</title>')
   const client = await connectRemote({ urls: ['http://node'], fetch: fetching, timeoutMs: 50 })
   await until(() => client.status.error)

@@ -21,9 +21,9 @@ export function scriptedNode({ ruleset, stream = [] }: Script): {
     async fetch(url, request) {
       const path = new URL(String(url)).pathname
       asked.push({ path, atMs: Date.now() })
-      const answers = path === '/ruleset' || path === '/stream' ? left[path] : []
-      const answer = answers.length > 1 ? answers.shift() : answers[0]
-      const response = answer?.() ?? new Response('', { status: 404 })
+      const results = path === '/ruleset' || path === '/stream' ? left[path] : []
+      const evaluate = results.length > 1 ? results.shift() : results[0]
+      const response = evaluate?.() ?? new Response('', { status: 404 })
       request?.signal?.throwIfAborted()
       return endedBy(response, request?.signal)
     },

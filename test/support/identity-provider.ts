@@ -62,10 +62,10 @@ export async function startIdentityProvider(options: Options): Promise<IdentityP
     },
     ...more,
   })
-  const answer = provider.callback()
+  const respond = provider.callback()
   listener = (request, response) => {
     if (request.url === '/token' && self.behindMs > 0) turnBack(self.behindMs, response)
-    if (!request.url?.startsWith('/interaction/')) return answer(request as never, response as never)
+    if (!request.url?.startsWith('/interaction/')) return respond(request as never, response as never)
     const result = { login: { accountId: self.user } }
     void provider.interactionFinished(request as never, response as never, result)
   }

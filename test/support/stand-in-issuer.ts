@@ -2,7 +2,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 
-interface Answer {
+interface ReceivedResponse {
   readonly status?: number
   readonly headers?: Readonly<Record<string, string>>
   /** Sent as JSON, or as HTML if it is a text. */
@@ -13,8 +13,8 @@ interface Answer {
 export interface StandInIssuer {
   /** Contains `path`. */
   readonly issuer: string
-  /** Replace the answers of endpoints, by path. */
-  readonly answers: Map<string, Answer>
+  /** Replace the responses of endpoints, by path. */
+  readonly answers: Map<string, ReceivedResponse>
   tokenWith(claims: object): Promise<string>
   stop(): void
 }
@@ -23,7 +23,7 @@ export interface StandInIssuer {
 export async function startStandInIssuer(path = ''): Promise<StandInIssuer> {
   const { privateKey, publicKey } = await generateKeyPair('RS256')
   const jwk = { ...(await exportJWK(publicKey)), kid: 'one', alg: 'RS256', use: 'sig' }
-  const answers = new Map<string, Answer>()
+  const answers = new Map<string, ReceivedResponse>()
   const server = createServer((request, response) => {
     const { status = 200, headers = {}, body } = answers.get(request.url ?? '') ?? { status: 404, body: {} }
     response.writeHead(status, {

@@ -61,7 +61,7 @@ export class RegisterTable<Row, Content extends object> {
 
   /**
    * Replaces a row, or deletes it for null. `after` is the definition for the audit log. Throws VERSION_MISMATCH. Its
-   * version is in no answer, so clients can require only that the row exists or is new.
+   * version is in no response, so clients can require only that the row exists or is new.
    */
   async write(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<Origin> {
     const { collection, writes, log } = this.#parts

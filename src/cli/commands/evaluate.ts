@@ -20,7 +20,7 @@ interface SeveralOptions extends EvaluateOptions {
   readonly tag?: string
 }
 
-type Answer = Readonly<Record<string, unknown>> & { readonly steps?: readonly Step[] }
+type Result = Readonly<Record<string, unknown>> & { readonly steps?: readonly Step[] }
 
 /** `eval` and `why`. */
 export function addEvaluateCommands(program: Command, start: Start): void {
@@ -44,10 +44,10 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const context = contextOf(options)
         const body = JSON.stringify({ flagKey: key, context })
         const query = { namespace, environment, at }
-        const answer = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Answer
-        if (answer.reason === 'DEFAULT' && !('targetingKey' in context))
+        const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
+        if (response.reason === 'DEFAULT' && !('targetingKey' in context))
           warn('without --user, percentages and rules for single users do not apply')
-        await print(answer, () => formatTable(rowsOf(answer)))
+        await print(response, () => formatTable(rowsOf(response)))
       }),
     )
 
@@ -64,10 +64,10 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         ) => {
           const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
           const query = { namespace, environment, at: options.at, explain: 'true' }
-          const answer = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Answer
-          const { steps = [], ...result } = answer
+          const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
+          const { steps = [], ...result } = response
           await print(
-            answer,
+            response,
             () =>
               `${formatTable((options.all ? steps : decisiveSteps(steps)).map(stepRow))}\n${formatTable(rowsOf(result))}`,
           )
@@ -76,7 +76,7 @@ export function addEvaluateCommands(program: Command, start: Start): void {
     )
 }
 
-interface BulkAnswer {
+interface BulkResponse {
   readonly flags: readonly {
     readonly key: string
     readonly value?: unknown
@@ -95,8 +95,8 @@ async function evaluateSeveral(
   if (at !== undefined) throw new UsageError('--at works with one flag. Name one.')
   const body = JSON.stringify({ context: contextOf(options) })
   const query = { namespace, environment, prefix, tag, keys: keys.length > 0 ? keys.join() : undefined }
-  const answer = await api.request({ method: 'POST', path: '/ofrep/v1/evaluate/flags', query, body })
-  const { flags } = answer as BulkAnswer
+  const response = await api.request({ method: 'POST', path: '/ofrep/v1/evaluate/flags', query, body })
+  const { flags } = response as BulkResponse
   const rows = flags.map(({ key, value, variant, reason, errorCode }) => [
     key,
     value === undefined ? '' : textOf(value),
@@ -119,8 +119,8 @@ function contextOf({ context: text, user }: EvaluateOptions): object {
   throw new UsageError(`--context must be a JSON object like {"targetingKey":"user-1"}, not ${text}.`)
 }
 
-function rowsOf(answer: object): string[][] {
-  return Object.entries(answer).map(([name, value]) => [name, textOf(value)])
+function rowsOf(response: object): string[][] {
+  return Object.entries(response).map(([name, value]) => [name, textOf(value)])
 }
 
 /** Formats a step as position, result and comparison: `rules[0].if  no  country "FR" in ["DE","AT"]`. */

@@ -91,8 +91,8 @@ function named(kind: 'flag' | 'segment', versions: Change['flags']) {
 async function newest({ api, namespace }: Session, kind: string, key: string): Promise<Version | undefined> {
   const path = pathOf(`${kind}s`, key, 'history')
   try {
-    const answer = await api.request({ method: 'GET', path, query: { namespace, limit: '1' } })
-    return (answer as { versions: readonly Version[] }).versions[0]
+    const response = await api.request({ method: 'GET', path, query: { namespace, limit: '1' } })
+    return (response as { versions: readonly Version[] }).versions[0]
   } catch {
     return undefined
   }

@@ -108,7 +108,7 @@ export function createApiClient(access: Access): ApiClient {
     open,
     async request(asked) {
       const response = await open(asked)
-      return parseAnswer(await response.text(), client.url)
+      return parseResponse(await response.text(), client.url)
     },
   }
   return client
@@ -215,7 +215,7 @@ function causeOf(error: unknown): { readonly code: string; readonly message: str
   return { code: (cause as NodeJS.ErrnoException).code ?? '', message: cause.message }
 }
 
-function parseAnswer(text: string, url: string): unknown {
+function parseResponse(text: string, url: string): unknown {
   if (text === '') return null
   try {
     return parseJson(text)

@@ -1,6 +1,6 @@
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import type { Answer } from '../../schemas/answers.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
 import { RefusedError } from '../command-error.ts'
 import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'
@@ -10,10 +10,13 @@ export async function environmentNames(session: Session): Promise<readonly strin
   return (await readEnvironments(session)).map(({ name }) => name)
 }
 
-export async function readEnvironments({ api, namespace }: Session): Promise<Answer<'environments'>['environments']> {
+export async function readEnvironments({
+  api,
+  namespace,
+}: Session): Promise<ApiResponse<'environments'>['environments']> {
   try {
-    const answer = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
-    return (answer as Answer<'environments'>).environments
+    const response = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
+    return (response as ApiResponse<'environments'>).environments
   } catch (error) {
     if (!(error instanceof RefusedError && error.status === 404)) throw error
     // Nodes of 0.3.0 and earlier have no such route. Their environments exist only in the settings of flags.

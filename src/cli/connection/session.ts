@@ -29,7 +29,7 @@ export interface Session {
   /** Reports a probable mistake on standard error. The command continues. */
   warn(message: string): void
   /** Writes the response as JSON or YAML if requested, otherwise as text. */
-  print(answer: unknown, text: () => string): Promise<void>
+  print(response: unknown, text: () => string): Promise<void>
   /** Returns a client for another node of the mesh. */
   at(url: string): ApiClient
 }
@@ -115,9 +115,9 @@ export async function openSession(
     environment: options.environment ?? select(env.FLAGS_ENVIRONMENT, profile?.environment),
     credentials: credentialsOf(access),
     at: (url) => createApiClient({ ...access, urls: url }),
-    async print(answer, text) {
-      if (output === 'json') terminal.out(`${JSON.stringify(answer)}\n`)
-      else if (output === 'yaml') terminal.out(await yamlOf(answer))
+    async print(response, text) {
+      if (output === 'json') terminal.out(`${JSON.stringify(response)}\n`)
+      else if (output === 'yaml') terminal.out(await yamlOf(response))
       else terminal.out(text())
     },
   }

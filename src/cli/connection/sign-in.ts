@@ -6,13 +6,13 @@ import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient } from './api-client.ts'
 import { type Profile, profilesFile, readProfile, readProfiles, writeProfiles } from './profiles.ts'
 
-interface SessionAnswer {
+interface SessionResponse {
   readonly token: string
   readonly expiresInSeconds: number
   readonly renewal?: string
 }
 
-interface DeviceAnswer {
+interface DeviceResponse {
   readonly userCode: string
   readonly url: string
   readonly completeUrl?: string
@@ -52,7 +52,7 @@ export async function signIn(
   terminal: Pick<Terminal, 'err' | 'watched'>,
   wait: (ms: number) => Promise<void> = delay,
 ): Promise<Pick<Profile, 'apiKey' | 'session'>> {
-  const device = (await api.request({ method: 'POST', path: '/sign-in/device' })) as DeviceAnswer
+  const device = (await api.request({ method: 'POST', path: '/sign-in/device' })) as DeviceResponse
   const url = device.completeUrl ?? device.url
   terminal.err(`Open ${url} and confirm the code ${device.userCode}.\n`)
   if (terminal.watched) openBrowser(url)
@@ -60,9 +60,9 @@ export async function signIn(
   let { intervalSeconds } = device
   for (let waited = 0; waited < device.expiresInSeconds; waited += intervalSeconds) {
     await wait(intervalSeconds * 1_000)
-    const answer = await api.request({ method: 'POST', path: '/sign-in/device/finish', body }).catch(laterIfBusy)
-    if ('token' in (answer as object)) return sessionIn(answer as SessionAnswer)
-    if ((answer as { readonly slowDown?: true }).slowDown) intervalSeconds += slowDownSeconds
+    const response = await api.request({ method: 'POST', path: '/sign-in/device/finish', body }).catch(laterIfBusy)
+    if ('token' in (response as object)) return sessionIn(response as SessionResponse)
+    if ((response as { readonly slowDown?: true }).slowDown) intervalSeconds += slowDownSeconds
   }
   throw new CommandError('The code has expired. Run flags-mesh login again.')
 }
@@ -76,7 +76,7 @@ function laterIfBusy(error: unknown): { readonly slowDown: true } {
   throw error
 }
 
-function sessionIn({ token, renewal, expiresInSeconds }: SessionAnswer): Pick<Profile, 'apiKey' | 'session'> {
+function sessionIn({ token, renewal, expiresInSeconds }: SessionResponse): Pick<Profile, 'apiKey' | 'session'> {
   // Long before the end, so that a command does not lose its session halfway.
   const renewAt = new Date(Date.now() + expiresInSeconds * 500).toISOString()
   return { apiKey: token, ...(renewal && { session: { renewal, renewAt } }) }
@@ -105,7 +105,7 @@ async function renew({ url, session }: Profile): Promise<Pick<Profile, 'apiKey' 
   const body = JSON.stringify({ renewal: session?.renewal })
   try {
     const api = createApiClient({ urls: url })
-    return sessionIn((await api.request({ method: 'POST', path: '/sign-in/renew', body })) as SessionAnswer)
+    return sessionIn((await api.request({ method: 'POST', path: '/sign-in/renew', body })) as SessionResponse)
   } catch (error) {
     if (!(error instanceof RefusedError) || error.status >= 500) throw error
     throw new CommandError(`Your session has ended. Run flags-mesh login ${url}.`)

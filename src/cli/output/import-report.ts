@@ -15,7 +15,7 @@ interface Change {
   readonly kind: string
   readonly key: string
   readonly change: 'created' | 'updated' | 'deleted'
-  /** The definitions. Absent if the answer of the node would be too long. */
+  /** The definitions. Absent if the response of the node would be too long. */
   readonly before?: object | undefined
   readonly after?: object | undefined
   /** A summary of the differences. */
@@ -30,7 +30,7 @@ export interface ImportReport {
   /** Set for a dry run. Sent as `If-Match`, it ensures that nothing has changed since. */
   readonly plan?: string
   readonly changes?: readonly Change[]
-  /** Number of changes that the answer leaves out. */
+  /** Number of changes that the response leaves out. */
   readonly changesLeftOut?: number
   readonly skipped?: readonly { readonly path: string; readonly message: string }[]
   readonly warnings?: readonly { readonly path: string; readonly message: string }[]

@@ -5,8 +5,8 @@ import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 const placesNamed = 3
 
 /** Formats the warnings of a write. With an environment, leaves out that another one exists only in this flag. */
-export function warningsOf(answer: unknown, environment?: string): string {
-  const { warnings = [] } = answer as { readonly warnings?: readonly Warning[] }
+export function warningsOf(response: unknown, environment?: string): string {
+  const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isOther = ({ code, path }: Warning) =>
     environment !== undefined && code === 'ENVIRONMENT_NAMED_ALONE' && path !== joinPath('environments', environment)
   return warningLines(warnings.filter((warning) => !isOther(warning)))

@@ -81,9 +81,9 @@ export function noteLoad(what: Shared, error?: unknown): void {
 }
 
 /** Milliseconds to wait for a response. A slower node on the same network is not usable. */
-const answerMsMax = 1_000
+const responseMsMax = 1_000
 
-export interface Answer<T> {
+export interface NodeResponse<T> {
   readonly status: number
   readonly body: T
   readonly headers: Headers
@@ -124,21 +124,21 @@ export const writeWarnings = signal<readonly Fault[]>([])
  * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError
  * without a response.
  */
-export async function ask<T>(path: string, options: AskOptions = {}): Promise<Answer<T>> {
+export async function ask<T>(path: string, options: AskOptions = {}): Promise<NodeResponse<T>> {
   const response = await send(path, options)
   const text = await response.text()
   const body = (text === '' ? undefined : parseJson(text)) as T
-  const answer = { status: response.status, body, headers: response.headers }
+  const result = { status: response.status, body, headers: response.headers }
   // 202 is a proposal, whose message includes the warnings.
-  if (options.warnings === 'toast' && answer.status !== 202) {
+  if (options.warnings === 'toast' && result.status !== 202) {
     const known = new Set(options.reviewed?.map(({ message }) => message))
-    writeWarnings.value = warningsOf(answer).filter(({ message }) => !known.has(message))
+    writeWarnings.value = warningsOf(result).filter(({ message }) => !known.has(message))
   }
-  return answer
+  return result
 }
 
 /** Returns the warnings in the body and in the header of a response. */
-export function warningsOf({ body, headers }: Answer<unknown>): readonly Fault[] {
+export function warningsOf({ body, headers }: NodeResponse<unknown>): readonly Fault[] {
   const { warnings = [] } = (body ?? {}) as { readonly warnings?: readonly Fault[] }
   const message = headers.get('flags-warning')
   return message === null ? warnings : [...warnings, { path: '', message }]
@@ -180,8 +180,8 @@ export async function send(path: string, options: AskOptions): Promise<Response>
 }
 
 /** Returns whether a node responds, without sending it the API key. '' is the node that served the page. */
-export async function answers(url: string): Promise<boolean> {
-  const signal = AbortSignal.timeout(answerMsMax)
+export async function responses(url: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(responseMsMax)
   return fetch(`${url || root}/api/v1/health/ready`, { credentials: 'omit', signal }).then(
     ({ ok }) => ok,
     () => false,

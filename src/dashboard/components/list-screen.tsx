@@ -2,7 +2,7 @@ import type { ComponentType, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask } from '../api/client.ts'
 import { show, showProblem } from '../state/toast.ts'
-import { useAnswer } from '../state/use-answer.ts'
+import { useResponse } from '../state/use-response.ts'
 import { Button } from './button.tsx'
 import { Screen } from './layout.tsx'
 import { ReasonDialog } from './reason-dialog.tsx'
@@ -33,7 +33,7 @@ export function ListScreen<Item extends { readonly id: string }>(props: ListScre
   const { heading, create, path, name, empty, Table, New, removal } = props
   const [isCreating, setCreating] = useState(false)
   const [removing, setRemoving] = useState<Item>()
-  const { body, problem, again } = useAnswer<Readonly<Record<string, readonly Item[]>>>(path)
+  const { body, problem, again } = useResponse<Readonly<Record<string, readonly Item[]>>>(path)
   const items = body?.[name]
   async function remove(item: Item, reason: string): Promise<void> {
     const { done, hasNoReason } = removal(item)

@@ -29,7 +29,7 @@ export function Banner() {
   )
 }
 
-/** Warns that the page can be outdated, because the node answers with errors. */
+/** Warns that the page can be outdated, because the node responds with errors. */
 export function FailedRequests() {
   return (
     <>

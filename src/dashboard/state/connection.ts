@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { isHidden, onVisibility } from '../../base/hidden-tab.ts'
-import { answers, apiKey, ask, isLockedOut, nodeUrl, Problem } from '../api/client.ts'
+import { apiKey, ask, isLockedOut, nodeUrl, Problem, responses } from '../api/client.ts'
 import { readStream } from '../api/stream.ts'
 import type { Self } from '../api/types.ts'
 import { forgetFlags, onChange, readAll } from './flags.ts'
@@ -15,7 +15,7 @@ export const patienceMs = 2_000
 export const retryMsMin = 250
 const retryMsMax = 4_000
 /** Milliseconds to wait for the first response of a connection. A frozen node accepts it and never responds. */
-const answerMsMax = 10_000
+const responseMsMax = 10_000
 
 let following: AbortController | undefined
 
@@ -87,14 +87,14 @@ function shown(signal: AbortSignal): Promise<void> {
 async function moveOn(): Promise<void> {
   const alive = (mesh.peek()?.members ?? []).filter(({ state }) => state === 'alive').map(({ url }) => url)
   for (const url of ['', ...alive]) {
-    if (url === nodeUrl.peek() || !(await answers(url))) continue
+    if (url === nodeUrl.peek() || !(await responses(url))) continue
     nodeUrl.value = url
     return
   }
 }
 
 async function identify(signal: AbortSignal): Promise<void> {
-  const inTime = AbortSignal.any([signal, AbortSignal.timeout(answerMsMax)])
+  const inTime = AbortSignal.any([signal, AbortSignal.timeout(responseMsMax)])
   const { body: found } = await ask<Self>('/whoami', { signal: inTime })
   isLockedOut.value = found.role === 'evaluate'
   const isNewKey = self.peek() === undefined

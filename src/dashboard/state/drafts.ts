@@ -216,14 +216,14 @@ async function judge(
   const { base, mine } = draft
   const body = { key: base.key, patch: createMergePatch(base, mine), contexts }
   try {
-    const { body: answer } = await ask<WhatIfResponse>('/whatif', {
+    const { body: response } = await ask<WhatIfResponse>('/whatif', {
       method: 'POST',
       query,
       body,
       signal,
       warnings: 'caller',
     })
-    const { fault = '', warnings = [], results } = answer
+    const { fault = '', warnings = [], results } = response
     const renamed = new Set(renamedIn(draft).map(({ before }) => joinPath('flags', before.key)))
     const left = warnings.filter(({ dependent = '' }) => !renamed.has(dependent))
     verdict.value = { draft, contexts, faults: faultsIn(fault), warnings: left, results }

@@ -8,14 +8,14 @@ import { show, showProblem } from './toast.ts'
 export async function exportFlags(): Promise<void> {
   const name = namespace.peek()
   try {
-    const answer = await ask('/export', { query: { namespace: name } })
-    const text = JSON.stringify(answer.body, null, 2)
+    const response = await ask('/export', { query: { namespace: name } })
+    const text = JSON.stringify(response.body, null, 2)
     const link = document.createElement('a')
     link.href = URL.createObjectURL(new Blob([text], { type: 'application/json' }))
     link.download = `flags-${name.replaceAll(/[^\w.-]/g, '-')}.json`
     link.click()
     URL.revokeObjectURL(link.href)
-    const warnings = warningsOf(answer)
+    const warnings = warningsOf(response)
     if (warnings.length > 0) show({ text: withWarnings(taskTexts.exported(link.download), warnings) })
   } catch (error) {
     showProblem(error)

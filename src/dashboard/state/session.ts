@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { type Answer, type AskOptions, apiKey, ask, isLockedOut, Problem } from '../api/client.ts'
+import { type AskOptions, apiKey, ask, isLockedOut, type NodeResponse, Problem } from '../api/client.ts'
 import { root } from '../root.ts'
 import { patienceMs, retryMsMin, useKey } from './connection.ts'
 import { openLinkedScope } from './scope.ts'
@@ -66,12 +66,12 @@ async function resumeLogin(): Promise<void> {
 
 /** Asks the node for its identity provider. Older nodes have none. */
 export async function readProvider(): Promise<void> {
-  const answer = await askPatiently<Provider>('/sign-in').catch(() => undefined)
-  provider.value = answer?.body ?? { issuer: null, url: null }
+  const response = await askPatiently<Provider>('/sign-in').catch(() => undefined)
+  provider.value = response?.body ?? { issuer: null, url: null }
 }
 
 /** Repeats a request that got no response, because browsers cancel requests while the computer changes networks. */
-async function askPatiently<T>(path: string, options?: AskOptions): Promise<Answer<T>> {
+async function askPatiently<T>(path: string, options?: AskOptions): Promise<NodeResponse<T>> {
   let untilMs: number | undefined
   while (true) {
     try {
@@ -96,10 +96,10 @@ export async function signIn(prompt?: 'none' | 'login'): Promise<void> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))
   const body = { hash: toBase64Url(new Uint8Array(digest)), prompt }
   try {
-    const answer = await ask<{ url: string }>('/sign-in/begin', { method: 'POST', body, warnings: 'none' })
+    const response = await ask<{ url: string }>('/sign-in/begin', { method: 'POST', body, warnings: 'none' })
     const back = location.pathname + withoutSignIn(location.search)
     sessionStorage.setItem(pendingName, JSON.stringify({ secret, back } satisfies Pending))
-    location.assign(answer.body.url)
+    location.assign(response.body.url)
   } catch (error) {
     remembered.value = ''
     signInProblem.value = error as Error
@@ -165,7 +165,7 @@ async function renew(renewal: string): Promise<void> {
     // The session had expired, for example while the computer slept.
     if (isLockedOut.peek()) void useKey(body.token)
   } catch (error) {
-    // Without an answer, the page may reach another node soon. After a refusal, it shows the login.
+    // Without a response, the page may reach another node soon. After a refusal, it shows the login.
     const isRefused = error instanceof Problem && error.status < 500 && error.status !== 429
     if (!isRefused) renewing = setTimeout(() => void renew(renewal), retryMs)
   }

@@ -48,8 +48,8 @@ export async function undoWrite(
 ): Promise<void> {
   try {
     const options = { method: 'POST', query: { namespace: body.key === undefined ? undefined : at, reason }, body }
-    const answer = await write<{ readonly kept?: readonly Fault[] }>(body.key ?? '', '/undo', options)
-    const kept = answer.body.kept?.length ?? 0
+    const response = await write<{ readonly kept?: readonly Fault[] }>(body.key ?? '', '/undo', options)
+    const kept = response.body.kept?.length ?? 0
     showWritten(kept > 0 ? `${done}. ${taskTexts.undo.kept(kept)}` : done)
   } catch (error) {
     const isChanged = error instanceof Problem && error.status === 412

@@ -6,14 +6,14 @@ import { compileAttribute, subjectText } from './conditions/attribute.ts'
 import { ConditionTable, failedPlace } from './conditions/condition-table.ts'
 import type { Decisions } from './deciding.ts'
 
-/** A possible answer of a flag. */
-export interface PossibleAnswer {
+/** A possible result of a flag. */
+export interface PossibleResult {
   readonly flag: CompiledFlag
   readonly evaluation: Evaluation
 }
 
 /** Marks flags that must be evaluated individually. */
-export const unknownAnswer = -1
+export const unknownResult = -1
 
 const readSubject = compileAttribute('targetingKey')
 
@@ -23,48 +23,48 @@ const readSubject = compileAttribute('targetingKey')
  * The results equal those of the flags.
  */
 export class BulkTable {
-  readonly answers: readonly PossibleAnswer[]
+  readonly answers: readonly PossibleResult[]
   readonly #conditions = new ConditionTable()
   /** Per flag: the number of its conditions, and of its first serve. */
   readonly #conditionsOf: Int32Array
   readonly #serveOf: Int32Array
   /**
-   * Per serve: the index of its first answer, whether a hash selects the answer, and the text to hash after the
+   * Per serve: the index of its first result, whether a hash selects the result, and the text to hash after the
    * subject.
    */
-  readonly #answerOf: Int32Array
+  readonly #resultOf: Int32Array
   readonly #isSplit: Uint8Array
   readonly #suffixes: HashedSuffixes
-  /** Per answer: the bucket at which its range ends. */
+  /** Per result: the bucket at which its range ends. */
   readonly #ends: Int32Array
   readonly #found: Int32Array
 
   constructor(flags: readonly CompiledFlag[]) {
-    const answers: PossibleAnswer[] = []
+    const results: PossibleResult[] = []
     const suffixes: string[] = []
-    const [conditionsOf, serveOf, answerOf, ends]: [number[], number[], number[], number[]] = [[], [], [], []]
+    const [conditionsOf, serveOf, resultOf, ends]: [number[], number[], number[], number[]] = [[], [], [], []]
     for (const flag of flags) {
-      conditionsOf.push(flag.decisionTable ? this.#conditions.add(flag.decisionTable.rules) : unknownAnswer)
-      serveOf.push(answerOf.length)
+      conditionsOf.push(flag.decisionTable ? this.#conditions.add(flag.decisionTable.rules) : unknownResult)
+      serveOf.push(resultOf.length)
       for (const served of flag.decisionTable?.serves ?? []) {
-        answerOf.push(answers.length)
+        resultOf.push(results.length)
         suffixes.push(served.salt === undefined ? '' : `:${served.salt}`)
-        answers.push(...served.evaluations.map((evaluation) => ({ flag, evaluation })))
+        results.push(...served.evaluations.map((evaluation) => ({ flag, evaluation })))
         ends.push(...served.ends)
       }
     }
-    this.answers = answers
+    this.answers = results
     this.#isSplit = Uint8Array.from(suffixes, (suffix) => (suffix === '' ? 0 : 1))
     this.#suffixes = new HashedSuffixes(suffixes)
     this.#conditionsOf = Int32Array.from(conditionsOf)
     this.#serveOf = Int32Array.from(serveOf)
-    this.#answerOf = Int32Array.from(answerOf)
+    this.#resultOf = Int32Array.from(resultOf)
     this.#ends = Int32Array.from(ends)
     this.#found = new Int32Array(flags.length)
   }
 
   /**
-   * Returns the number of each flag's answer, or `unknownAnswer`. The array is valid until the next call. Never throws.
+   * Returns the number of each flag's answer, or `unknownResult`. The array is valid until the next call. Never throws.
    */
   find(context: EvaluationContext, nowMs: number, decisions: Decisions): Int32Array {
     const places = this.#conditions.find(context, nowMs, decisions)
@@ -73,17 +73,17 @@ export class BulkTable {
     for (let i = 0; i < found.length; i++) {
       const conditions = conditionsOf[i] as number
       const place = conditions < 0 ? failedPlace : (places[conditions] as number)
-      found[i] = place < 0 ? unknownAnswer : this.#answer((serveOf[i] as number) + place, subject)
+      found[i] = place < 0 ? unknownResult : this.#evaluator((serveOf[i] as number) + place, subject)
     }
     return found
   }
 
-  #answer(serve: number, subject: string | undefined): number {
-    let answer = this.#answerOf[serve] as number
-    if (this.#isSplit[serve] === 0) return answer
-    if (subject === undefined) return unknownAnswer
+  #evaluator(serve: number, subject: string | undefined): number {
+    let result = this.#resultOf[serve] as number
+    if (this.#isSplit[serve] === 0) return result
+    if (subject === undefined) return unknownResult
     const bucket = this.#suffixes.hash(subject, serve) % bucketsCount
-    while (bucket >= (this.#ends[answer] as number)) answer++
-    return answer
+    while (bucket >= (this.#ends[result] as number)) result++
+    return result
   }
 }

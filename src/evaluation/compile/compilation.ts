@@ -5,7 +5,7 @@ import type { Trace } from './explain/trace.ts'
 /** A compiled condition. Throws EvaluationError if it reaches an invalid part. */
 export type Test = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => boolean
 /** A compiled serve or flag. Throws like `Test`. */
-export type Answer = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation
+export type Evaluator = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation
 
 /** Thrown when an evaluation reaches an invalid part. Created at compilation, so that throwing needs no stack trace. */
 export class EvaluationError {

@@ -1,6 +1,6 @@
 import { type EffectiveSettings, settingsIn } from '../model/effective-settings.ts'
 import type { Condition, Evaluation, EvaluationContext, FlagDefinition, Prerequisite, Rule } from '../model/model.ts'
-import { type Answer, type Compilation, compilePart, noteReference, type Test } from './compilation.ts'
+import { type Compilation, compilePart, type Evaluator, noteReference, type Test } from './compilation.ts'
 import { compileHideId } from './conditions/hidden-ids.ts'
 import { type FindRules, indexRules } from './conditions/rule-index.ts'
 import { type CompiledCondition, compileSharedCondition } from './conditions/shared-conditions.ts'
@@ -14,7 +14,7 @@ import {
   type ServeFrame,
   serveVariation,
 } from './serve/serve.ts'
-import { answering, type ServeTable, servedToAll } from './serve/serve-table.ts'
+import { evaluatorOf, type ServeTable, servedToAll } from './serve/serve-table.ts'
 import { compileSwitch, type Switch } from './time/schedule.ts'
 
 /**
@@ -34,7 +34,7 @@ export interface DecisionTable {
 export interface Decision {
   /** Returns whether the flag is on at a time. */
   readonly isOn: Switch
-  readonly answer: Answer
+  readonly answer: Evaluator
   /** True if neither context nor time can change the result. */
   readonly constant: boolean
   /** The same as data, if possible. */
@@ -52,8 +52,8 @@ export interface CompiledRule extends CompiledCondition, CompiledServe {
 }
 
 /** A compiled serve that never refers to the fallthrough. */
-interface CompiledAnswer extends CompiledServe {
-  readonly serve: Answer
+interface CompiledResult extends CompiledServe {
+  readonly serve: Evaluator
 }
 
 const alwaysOn: Switch = () => true
@@ -93,7 +93,7 @@ export function compileDecision(definition: FlagDefinition, environment: string,
   const on = plain ? fallthrough.serve : decide(unmets, overrides, { rules, find }, fallthrough.serve)
   if (switchSchedule.length > 0) {
     const isOn = compileSwitch(enabled, switchSchedule, pathOf('switchSchedule'), compilation)
-    const answer: Answer = (context, nowMs, trace) => (isOn(nowMs) ? on : off.serve)(context, nowMs, trace)
+    const answer: Evaluator = (context, nowMs, trace) => (isOn(nowMs) ? on : off.serve)(context, nowMs, trace)
     return { isOn, answer, constant: false, decisionTable: undefined }
   }
   const recordsExposure = compilation.exposing.length > 0
@@ -107,7 +107,7 @@ export function compileDecision(definition: FlagDefinition, environment: string,
 }
 
 /** Returns undefined if a serve has no form as data. */
-function decisionTableOf(rules: readonly CompiledRule[], last: CompiledAnswer): DecisionTable | undefined {
+function decisionTableOf(rules: readonly CompiledRule[], last: CompiledResult): DecisionTable | undefined {
   const serves = [...rules, last].map(({ data }) => data)
   if (!serves.every((data) => data !== undefined)) return undefined
   return { rules, serves }
@@ -118,8 +118,8 @@ function decide(
   unmets: readonly Unmet[],
   overrides: Override | undefined,
   { rules, find }: { readonly rules: readonly CompiledRule[]; readonly find: FindRules<CompiledRule> | undefined },
-  fallthrough: Answer,
-): Answer {
+  fallthrough: Evaluator,
+): Evaluator {
   return (context, nowMs, trace) => {
     for (let i = 0; i < unmets.length; i++) {
       const off = (unmets[i] as Unmet)(context, nowMs, trace)
@@ -143,14 +143,14 @@ function compileOff(
   reason: 'DISABLED' | 'DEFAULT',
   flag: FlagParts,
   compilation: Compilation,
-): CompiledAnswer {
+): CompiledResult {
   const { offVariation } = targeting
   if (offVariation === undefined) return { serve: noValue(reason), data: undefined }
   const evaluation = compilePart(compilation, pathOf('offVariation'), () =>
     serveVariation(flag, offVariation, reason, undefined, ''),
   )
   if (typeof evaluation === 'function') return { serve: evaluation, data: undefined }
-  return { serve: answering(evaluation), data: servedToAll(evaluation) }
+  return { serve: evaluatorOf(evaluation), data: servedToAll(evaluation) }
 }
 
 function compileFallthrough(
@@ -158,16 +158,16 @@ function compileFallthrough(
   plain: boolean,
   flag: FlagParts,
   compilation: Compilation,
-): CompiledAnswer {
+): CompiledResult {
   const { fallthrough } = settings.targeting
   if (!fallthrough) return { serve: noValue('DEFAULT'), data: undefined }
   const frame: ServeFrame = { at: settings.pathOf('fallthrough'), reason: plain ? 'STATIC' : 'DEFAULT' }
   const { serve: serving, data } = compileServe(fallthrough, frame, flag, compilation)
   const nothing = noValue('DEFAULT')
-  const serve: Answer = (context, nowMs, trace) => serving(context, nowMs, trace) ?? nothing(context, nowMs, trace)
+  const serve: Evaluator = (context, nowMs, trace) => serving(context, nowMs, trace) ?? nothing(context, nowMs, trace)
   const covers = compileCoverage(fallthrough, frame.at, flag)
-  // A serve with data always returns an answer.
-  if (!covers) return { serve: data ? (serving as Answer) : serve, data }
+  // A serve with data always returns a result.
+  if (!covers) return { serve: data ? (serving as Evaluator) : serve, data }
   const off = compileOff(settings, 'DEFAULT', flag, compilation).serve
   return {
     serve: (context, nowMs, trace) => (covers(context, nowMs, trace) ? serve : off)(context, nowMs, trace),
@@ -176,8 +176,8 @@ function compileFallthrough(
 }
 
 /** No value, so the caller's default applies. */
-function noValue(reason: 'DISABLED' | 'DEFAULT'): Answer {
-  return answering({ value: undefined, variation: undefined, reason })
+function noValue(reason: 'DISABLED' | 'DEFAULT'): Evaluator {
+  return evaluatorOf({ value: undefined, variation: undefined, reason })
 }
 
 function compileRule(rule: Rule, at: string, flag: FlagParts, compilation: Compilation): CompiledRule {
@@ -203,7 +203,7 @@ function compileRule(rule: Rule, at: string, flag: FlagParts, compilation: Compi
  * A prerequisite that is missing, circular or without a value also returns the off variation, with PARSE_ERROR, because
  * this is the safe value that the author selected.
  */
-function compilePrerequisite(prerequisite: Prerequisite, at: string, off: Answer, compilation: Compilation): Unmet {
+function compilePrerequisite(prerequisite: Prerequisite, at: string, off: Evaluator, compilation: Compilation): Unmet {
   const { flag: subject, variations, enabled = false } = prerequisite
   compilation.asksFlags = true
   const asked = compilation.resolver.flag(subject)
@@ -226,7 +226,7 @@ function compilePrerequisite(prerequisite: Prerequisite, at: string, off: Answer
   }
 }
 
-function offWithError(off: Answer, errorDetails: string): Answer {
+function offWithError(off: Evaluator, errorDetails: string): Evaluator {
   return (context, nowMs, trace) => {
     if (trace) trace.push({ kind: 'error', at: 'prerequisites', outcome: null, details: errorDetails })
     return { ...off(context, nowMs, trace), reason: 'ERROR', errorCode: 'PARSE_ERROR', errorDetails }

@@ -156,10 +156,10 @@ class DecidedFlag implements CompiledFlag {
   evaluate(context: EvaluationContext, nowMs: number, decisions?: Decisions, trace?: Trace): Evaluation {
     if (!this.#asks && !decisions) {
       resetItemSteps()
-      return this.#answer(context, nowMs, trace)
+      return this.#evaluator(context, nowMs, trace)
     }
     const outer = beginEvaluation(decisions)
-    const evaluation = this.#answer(context, nowMs, trace)
+    const evaluation = this.#evaluator(context, nowMs, trace)
     endEvaluation(outer, decisions)
     return evaluation
   }
@@ -167,7 +167,7 @@ class DecidedFlag implements CompiledFlag {
   evaluateOnce(context: EvaluationContext, nowMs: number): Evaluation {
     const running = runningEvaluation()
     if (this.#asked === undefined || this.#askedIn !== running) {
-      this.#asked = this.#answer(context, nowMs)
+      this.#asked = this.#evaluator(context, nowMs)
       this.#askedIn = running
       noteReferencedFlag(this, this.#asked)
     }
@@ -192,7 +192,7 @@ class DecidedFlag implements CompiledFlag {
     return this.#decision.isOn(nowMs)
   }
 
-  #answer(context: EvaluationContext, nowMs: number, trace?: Trace): Evaluation {
+  #evaluator(context: EvaluationContext, nowMs: number, trace?: Trace): Evaluation {
     try {
       return this.#decision.answer(context, nowMs, trace)
     } catch (error) {

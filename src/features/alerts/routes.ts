@@ -15,7 +15,7 @@ import { environmentPatch } from '../../http/writes/environment-writes.ts'
 import { rolloutPatch } from '../../http/writes/rollout-patch.ts'
 import { readAlert } from './alert-message.ts'
 
-const answer = () =>
+const response = () =>
   z.object({
     changed: z.boolean(),
     because: z.string().optional().describe('The reason why nothing has changed'),
@@ -53,7 +53,7 @@ export function alertRoute(
           body: z.unknown().describe('The message of any monitoring system'),
           example: { status: 'firing' },
           refusals: { 404: 'The URL is unknown or revoked, or the flag does not exist' },
-          answers: { 200: answer },
+          responses: { 200: response },
         },
       },
       schema: { params: z.object({ secret: z.string() }) },

@@ -6,10 +6,10 @@ import { ago } from '../../cli/output/ago.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import type { Answer } from '../../schemas/answers.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
 import type { ProtectionList } from './schemas.ts'
 
-type Proposal = Answer<'proposal'>
+type Proposal = ApiResponse<'proposal'>
 
 type Protection = ProtectionList['protections'][number]
 
@@ -33,16 +33,16 @@ export function addProtectCommand(program: Command, start: Start): void {
       const { approvals, remove, reason } = options
       if (environment === undefined) {
         if (remove || approvals !== undefined) throw new UsageError('Name the environment, such as production.')
-        const answer = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
-        return print(answer, () => protectionsTable((answer as { protections: readonly Protection[] }).protections))
+        const response = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
+        return print(response, () => protectionsTable((response as { protections: readonly Protection[] }).protections))
       }
       const target = { path: pathOf('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
         return print({ removed: environment }, () => `Changes of ${environment} need no approval.\n`)
       }
-      const answer = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
-      const made = answer as Protection
+      const response = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
+      const made = response as Protection
       const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
       await print(made, () => `Changes of ${environment} need the approval of ${people}.\n`)
     }),
@@ -55,8 +55,8 @@ export function addProposalCommands(program: Command, start: Start): void {
 
   talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespace').action(
     start(async ({ api, print, namespace }) => {
-      const answer = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
-      await print(answer, () => proposalsTable((answer as { proposals: readonly Proposal[] }).proposals))
+      const response = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
+      await print(response, () => proposalsTable((response as { proposals: readonly Proposal[] }).proposals))
     }),
   )
 

@@ -9,8 +9,8 @@ import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { writeOptions } from '../../http/writes/writing.ts'
 import type { Decided, Person, ProposalStatus } from './ports.ts'
-import { type ProposalAnswerParts, personOf, proposalAnswer, wholeProposalAnswer } from './proposing.ts'
-import { proposalsAnswer } from './schemas.ts'
+import { type ProposalResponseParts, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
+import { proposalsResponse } from './schemas.ts'
 
 const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
 const decisionQuery = z.strictObject(ackFields)
@@ -26,7 +26,7 @@ const missing = { 404: 'There is no open proposal with this id' } as const
 const refusals = { ...missing, 412: 'The flags or segments have changed since the proposal', ...invalid } as const
 
 /** Adds `/proposals`: list, read, approve, decline, apply and withdraw. Writes with `?propose=true` create them. */
-export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
+export function proposalRoutes(app: App, parts: ProposalResponseParts): void {
   const { proposals } = parts
 
   app.route({
@@ -37,7 +37,7 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
       operation: {
         tag: 'Approvals',
         summary: 'List open proposals',
-        answers: { 200: proposalsAnswer },
+        responses: { 200: proposalsResponse },
       },
     },
     schema: { querystring: listQuery },
@@ -46,7 +46,7 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
       const isAsked = ({ changes }: ProposalStatus) =>
         namespace === undefined || changes.some((change) => change.namespace === namespace)
       const shown = (await proposals.list()).filter((one) => isAsked(one) && proposals.covers(request.view, one))
-      return { proposals: shown.map((status) => proposalAnswer(request, parts, status, false)) }
+      return { proposals: shown.map((status) => proposalResponse(request, parts, status, false)) }
     },
   })
 
@@ -59,11 +59,11 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
         tag: 'Approvals',
         summary: 'Read a proposal with its changes',
         refusals: missing,
-        answers: { 200: 'proposal' },
+        responses: { 200: 'proposal' },
       },
     },
     schema: { params: idParams },
-    handler: async (request) => answerOf(request, parts, { status: await visible(request, parts) }),
+    handler: async (request) => responseOf(request, parts, { status: await visible(request, parts) }),
   })
 
   opinionRoutes(app, parts)
@@ -71,19 +71,22 @@ export function proposalRoutes(app: App, parts: ProposalAnswerParts): void {
 }
 
 /** Throws NOT_FOUND for proposals that the caller may not see. */
-async function visible({ view, params }: FastifyRequest, { proposals }: ProposalAnswerParts): Promise<ProposalStatus> {
+async function visible(
+  { view, params }: FastifyRequest,
+  { proposals }: ProposalResponseParts,
+): Promise<ProposalStatus> {
   const { id } = params as z.infer<typeof idParams>
   const status = await proposals.get(id)
   if (proposals.covers(view, status)) return status
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}".`)
 }
 
-async function answerOf(request: FastifyRequest, parts: ProposalAnswerParts, { status, applied }: Decided) {
-  const shown = await wholeProposalAnswer(request, parts, status)
+async function responseOf(request: FastifyRequest, parts: ProposalResponseParts, { status, applied }: Decided) {
+  const shown = await wholeProposalResponse(request, parts, status)
   return applied === undefined ? shown : { ...shown, state: 'applied', applied }
 }
 
-function opinionRoutes(app: App, parts: ProposalAnswerParts): void {
+function opinionRoutes(app: App, parts: ProposalResponseParts): void {
   for (const verb of ['approve', 'decline'] as const) {
     app.route({
       method: 'POST',
@@ -95,7 +98,7 @@ function opinionRoutes(app: App, parts: ProposalAnswerParts): void {
           summary: verb === 'approve' ? 'Approve a proposal. The last approval applies it' : 'Decline a proposal',
           example: { comment: 'looks good' },
           refusals,
-          answers: { 200: 'proposal' },
+          responses: { 200: 'proposal' },
         },
       },
       schema: { params: idParams, querystring: decisionQuery, body: decisionBody },
@@ -103,13 +106,13 @@ function opinionRoutes(app: App, parts: ProposalAnswerParts): void {
         const { id } = await visible(request, parts)
         const person = requirePerson(request)
         const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
-        return answerOf(request, parts, await parts.proposals.decide(id, opinion, person, optionsOf(request)))
+        return responseOf(request, parts, await parts.proposals.decide(id, opinion, person, optionsOf(request)))
       },
     })
   }
 }
 
-function endingRoutes(app: App, parts: ProposalAnswerParts): void {
+function endingRoutes(app: App, parts: ProposalResponseParts): void {
   const { proposals } = parts
 
   app.route({
@@ -121,7 +124,7 @@ function endingRoutes(app: App, parts: ProposalAnswerParts): void {
         tag: 'Approvals',
         summary: 'Apply a proposal that needs no further approval, or any in an emergency',
         refusals,
-        answers: { 200: 'proposal' },
+        responses: { 200: 'proposal' },
       },
     },
     schema: { params: idParams, querystring: applyQuery },
@@ -131,7 +134,7 @@ function endingRoutes(app: App, parts: ProposalAnswerParts): void {
       const { state, required } = decided.status
       if (state === 'open' && required === 0)
         addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
-      return answerOf(request, parts, decided)
+      return responseOf(request, parts, decided)
     },
   })
 
@@ -144,7 +147,7 @@ function endingRoutes(app: App, parts: ProposalAnswerParts): void {
         tag: 'Approvals',
         summary: 'Withdraw a proposal. Only its author and administrators can',
         refusals: missing,
-        answers: { 204: null },
+        responses: { 204: null },
       },
     },
     schema: { params: idParams, querystring: decisionQuery },

@@ -12,7 +12,7 @@ import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { Approvals } from './approvals.ts'
 import type { ProposalStatus, Proposals } from './ports.ts'
-import { protectionAnswer, protectionsAnswer } from './schemas.ts'
+import { protectionResponse, protectionsResponse } from './schemas.ts'
 
 const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
@@ -37,7 +37,7 @@ export function protectionRoutes(
       operation: {
         tag: 'Approvals',
         summary: 'List protected environments',
-        answers: { 200: protectionsAnswer },
+        responses: { 200: protectionsResponse },
       },
     },
     schema: { querystring: listQuery },
@@ -61,7 +61,7 @@ export function protectionRoutes(
         summary: 'Require approval for changes of an environment',
         example: { approvals: 1 },
         refusals: invalid,
-        answers: { 200: protectionAnswer },
+        responses: { 200: protectionResponse },
       },
     },
     schema: { params, querystring: writeQuery, body: protectionBody },
@@ -86,7 +86,7 @@ export function protectionRoutes(
         tag: 'Approvals',
         summary: 'Allow changes of an environment without approval',
         refusals: { 404: 'The environment is not protected' },
-        answers: { 204: null },
+        responses: { 204: null },
       },
     },
     schema: { params, querystring: writeQuery },

@@ -7,7 +7,7 @@ import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
 import type { Experiment, Flag } from '../../evaluation/model/model.ts'
-import type { ExperimentAnswer, GuardsAnswer } from './schemas.ts'
+import type { ExperimentResponse, GuardsResponse } from './schemas.ts'
 
 interface ExperimentOptions {
   readonly event?: readonly string[]
@@ -40,7 +40,7 @@ export function addExperimentCommands(program: Command, start: Start): void {
           `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
         )
       })
-      await print(report, () => describeReport(report as ExperimentAnswer))
+      await print(report, () => describeReport(report as ExperimentResponse))
     }),
   )
 
@@ -52,7 +52,7 @@ export function addExperimentCommands(program: Command, start: Start): void {
     start(async ({ api, namespace, environment, print }, key: string) => {
       const path = pathOf('flags', key, 'guards')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
-      await print(report, () => describeGuards(key, report as GuardsAnswer))
+      await print(report, () => describeGuards(key, report as GuardsResponse))
     }),
   )
 }
@@ -72,19 +72,25 @@ async function changeExperiment(session: Session, key: string, options: Experime
   )
   const next = { control: control ?? held?.control ?? defaultControl(flag), events: metrics } as Experiment
   const body = JSON.stringify({ experiment: end ? null : next })
-  const answer = await api.request({ method: 'PATCH', path, query: { namespace, reason }, ifMatch: flag.version, body })
+  const response = await api.request({
+    method: 'PATCH',
+    path,
+    query: { namespace, reason },
+    ifMatch: flag.version,
+    body,
+  })
   const done = end
     ? `Ended the experiment of ${key}`
     : `${key} measures ${names?.join(', ')}, compared with ${next.control}`
-  await print(answer, () => `${done}.\n`)
+  await print(response, () => `${done}.\n`)
 }
 
-/** One paragraph for each warning, below a table. Answers of earlier releases have no `warnings`. */
+/** One paragraph for each warning, below a table. Responses of earlier releases have no `warnings`. */
 function describeWarnings(warnings: readonly string[] = []): string {
   return warnings.map((warning) => `\nWarning: ${warning}\n`).join('')
 }
 
-function describeGuards(key: string, { guards, warnings }: GuardsAnswer): string {
+function describeGuards(key: string, { guards, warnings }: GuardsResponse): string {
   if (guards.length === 0) return `The rollout of ${key} has no guards.\n`
   const share = ({ n, x }: { readonly n: number; readonly x: number }) => `${x} of ${n}`
   const rows = guards.map(({ event, variation, against, served, control, evidence, needed, fires }) => {
@@ -95,7 +101,7 @@ function describeGuards(key: string, { guards, warnings }: GuardsAnswer): string
   return `${table}${describeWarnings(warnings)}`
 }
 
-function describeReport({ control, verdict, events, warnings }: ExperimentAnswer): string {
+function describeReport({ control, verdict, events, warnings }: ExperimentResponse): string {
   const rows = events.flatMap(({ name, kind, variations }) => {
     const formatted = (value: number) =>
       kind === 'conversion' ? `${Number((value * 100).toPrecision(3))} %` : String(Number(value.toPrecision(3)))

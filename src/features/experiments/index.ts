@@ -8,7 +8,7 @@ import { keepOutcomes } from './outcomes.ts'
 import { restartWarning } from './restart-warning.ts'
 import { experimentRoute, guardsRoute } from './routes.ts'
 import { trackRoute } from './track-route.ts'
-import type { TrackAnswer } from './track-schemas.ts'
+import type { TrackResponse } from './track-schemas.ts'
 
 /** Compares the outcomes of variations: experiments report them, guards stop rollouts, and bandits move weights. */
 export function experiments(node: NodeServices, usage: Usage): Feature {
@@ -17,7 +17,7 @@ export function experiments(node: NodeServices, usage: Usage): Feature {
   const { tracker } = outcomes
   const guards = guardRollouts({ ...node, outcomes, nodeName: config.name })
   const comparisons = createComparisonData({ catalog, usage, outcomes: tracker })
-  const batches = new RecentBatches<TrackAnswer>()
+  const batches = new RecentBatches<TrackResponse>()
   return {
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },

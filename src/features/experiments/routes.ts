@@ -8,7 +8,7 @@ import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import type { ComparisonData } from './comparison-data.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
-import { experimentAnswer, guardsAnswer } from './schemas.ts'
+import { experimentResponse, guardsResponse } from './schemas.ts'
 
 export type ExperimentParts = Pick<RouteServices, 'catalog' | 'meter'> & {
   readonly tracker: OutcomeTracker
@@ -29,7 +29,7 @@ export function experimentRoute(
         tag: 'Experiments',
         summary: 'Read the results of an experiment',
         refusals: { 404: 'The flag does not exist or has no experiment' },
-        answers: { 200: experimentAnswer },
+        responses: { 200: experimentResponse },
       },
     },
     schema: { params: keyParams, querystring: scopeQuery },
@@ -62,7 +62,7 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
         tag: 'Experiments',
         summary: 'Read the state of the guards of a rollout',
         refusals: notFound,
-        answers: { 200: guardsAnswer },
+        responses: { 200: guardsResponse },
       },
     },
     schema: { params: keyParams, querystring: scopeQuery },

@@ -26,7 +26,7 @@ const variationReport = z.object({
     .describe('The difference relative to the control'),
   capped: z.int().optional(),
 })
-export const experimentAnswer = () =>
+export const experimentResponse = () =>
   z.object({
     key: z.string(),
     environment: z.string(),
@@ -50,7 +50,7 @@ export const experimentAnswer = () =>
   })
 
 const counted = z.object({ n: z.int(), x: z.int() }).describe('n: number of subjects; x: subjects with the event')
-export const guardsAnswer = () =>
+export const guardsResponse = () =>
   z.object({
     guards: z.array(
       z.looseObject({
@@ -71,5 +71,5 @@ export const guardsAnswer = () =>
     warnings,
   })
 
-export type ExperimentAnswer = z.infer<ReturnType<typeof experimentAnswer>>
-export type GuardsAnswer = z.infer<ReturnType<typeof guardsAnswer>>
+export type ExperimentResponse = z.infer<ReturnType<typeof experimentResponse>>
+export type GuardsResponse = z.infer<ReturnType<typeof guardsResponse>>

@@ -9,7 +9,7 @@ import * as examples from '../../http/openapi/examples.ts'
 import { scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { type TrackAnswer, trackAnswer } from './track-schemas.ts'
+import { type TrackResponse, trackResponse } from './track-schemas.ts'
 
 const trackBody = z.strictObject({
   batch: z.string().min(1).max(128).optional().describe('An id of the batch. Repeated batches count once'),
@@ -17,13 +17,20 @@ const trackBody = z.strictObject({
 })
 
 /** Only the node that accepted the batch knows the counts. */
-const takenElsewhere: TrackAnswer = { taken: 0, unknownEvent: 0, notSplit: 0, malformed: 0, errors: [], repeated: true }
+const takenElsewhere: TrackResponse = {
+  taken: 0,
+  unknownEvent: 0,
+  notSplit: 0,
+  malformed: 0,
+  errors: [],
+  repeated: true,
+}
 
 /** Adds `POST /track`, which receives the outcomes of subjects after an evaluation. */
 export function trackRoute(
   app: App,
   parts: Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'meter' | 'outcomes'>,
-  batches: RecentBatches<TrackAnswer>,
+  batches: RecentBatches<TrackResponse>,
 ): void {
   const { catalog, claim, meter } = parts
 
@@ -37,7 +44,7 @@ export function trackRoute(
         summary: 'Report events for experiments',
         body: trackBody.extend({ events: z.array(trackedEvent).min(1).max(trackedEventsMax) }),
         example: { events: [{ event: 'purchase', context: examples.context, value: 19.9 }] },
-        answers: { 202: trackAnswer },
+        responses: { 202: trackResponse },
       },
     },
     schema: { querystring: scopeQuery, body: trackBody },
@@ -48,7 +55,7 @@ export function trackRoute(
       const errors: InputFault[] = []
       const read = sent.flatMap((event, index) => readEvent(event, index, errors) ?? [])
       const count = prepareOutcomes(parts, request, request.query, read)
-      const take = async (): Promise<TrackAnswer> => {
+      const take = async (): Promise<TrackResponse> => {
         const counts = await count()
         return { ...counts, malformed: sent.length - read.length, errors: errors.slice(0, faultsListedMax) }
       }

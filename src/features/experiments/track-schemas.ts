@@ -1,7 +1,7 @@
 import { z } from 'zod'
 
-/** The answer to `POST /track`. */
-export const trackAnswer = () =>
+/** The response to `POST /track`. */
+export const trackResponse = () =>
   z.object({
     taken: z.int(),
     unknownEvent: z.int().describe('Events that no experiment of this environment uses'),
@@ -10,4 +10,4 @@ export const trackAnswer = () =>
     errors: z.array(z.object({ path: z.string(), message: z.string() })).describe('The first malformed events'),
     repeated: z.literal(true).optional().describe('True if another node has already counted this batch'),
   })
-export type TrackAnswer = z.infer<ReturnType<typeof trackAnswer>>
+export type TrackResponse = z.infer<ReturnType<typeof trackResponse>>

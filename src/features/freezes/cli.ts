@@ -27,8 +27,8 @@ export function addFreezeCommand(program: Command, start: Start): void {
       const { from, until, remove, reason } = options
       if (environment === undefined) {
         if (remove || until !== undefined) throw new UsageError('Name the environment, such as production.')
-        const answer = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
-        return print(answer, () => tableOf((answer as { freezes: readonly Freeze[] }).freezes))
+        const response = await api.request({ method: 'GET', path: '/freezes', query: { namespace } })
+        return print(response, () => tableOf((response as { freezes: readonly Freeze[] }).freezes))
       }
       const target = { path: pathOf('freezes', environment), query: { namespace, reason } }
       if (remove) {

@@ -25,8 +25,8 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
         return print({ removed: namespace ?? 'default' }, () => 'New flags and segments can have any key.\n')
       }
       if (pattern === undefined) {
-        const answer = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
-        return print(answer, () => tableOf(answer as PatternList))
+        const response = await api.request({ method: 'GET', path: '/key-patterns', query: { namespace } })
+        return print(response, () => tableOf(response as PatternList))
       }
       const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
       await print(made, () => `The keys of new flags and segments must match ${pattern}. Existing ones stay valid.\n`)

@@ -13,15 +13,15 @@ const params = z.object({ namespace: key })
 const body = z.strictObject({
   pattern: z.string().min(1).max(256).describe('In RE2 syntax. ^ and $ match the start and the end'),
 })
-const answer = z.object({
+const response = z.object({
   namespace: z.string(),
   pattern: z.string(),
   createdAt: z.string(),
   createdBy: z.string(),
 })
-const listAnswer = () => z.object({ patterns: z.array(answer) })
+const listResponse = () => z.object({ patterns: z.array(response) })
 
-export type PatternList = z.infer<ReturnType<typeof listAnswer>>
+export type PatternList = z.infer<ReturnType<typeof listResponse>>
 
 /** Adds `/key-patterns`, which the keys of new flags and segments match. */
 export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ruleset): void {
@@ -33,7 +33,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
       operation: {
         tag: 'Flags',
         summary: 'List the patterns for new keys',
-        answers: { 200: listAnswer },
+        responses: { 200: listResponse },
       },
     },
     schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },
@@ -53,7 +53,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
         summary: 'Require a pattern for the keys of new flags and segments',
         example: { pattern: '^[a-z]+(-[a-z0-9]+)*$' },
         refusals: invalid,
-        answers: { 200: () => answer },
+        responses: { 200: () => response },
       },
     },
     schema: { params, querystring: writeQuery, body },
@@ -75,7 +75,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
         tag: 'Flags',
         summary: 'Accept all keys again',
         refusals: { 404: 'The namespace has no pattern' },
-        answers: { 204: null },
+        responses: { 204: null },
       },
     },
     schema: { params, querystring: writeQuery },

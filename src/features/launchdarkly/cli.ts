@@ -132,17 +132,17 @@ class LaunchDarklyApi {
 
   async #read(url: string, key: string, advice: (status: number) => string): Promise<Item> {
     for (let tries = 0; ; tries++) {
-      const answer = await requestFrom(url, key, { headers: { 'ld-api-version': apiVersion } })
-      if (answer.status === 429 && tries < retriesMax) {
-        await answer.body?.cancel()
-        const seconds = secondsUntilReset(answer.headers)
+      const response = await requestFrom(url, key, { headers: { 'ld-api-version': apiVersion } })
+      if (response.status === 429 && tries < retriesMax) {
+        await response.body?.cancel()
+        const seconds = secondsUntilReset(response.headers)
         this.#onWait(seconds)
         await sleep(seconds * 1_000)
         continue
       }
-      if (!answer.ok)
-        throw new CommandError(`${url} answered ${answer.status}${advice(answer.status)}. Nothing was imported.`)
-      const body = await answer
+      if (!response.ok)
+        throw new CommandError(`${url} answered ${response.status}${advice(response.status)}. Nothing was imported.`)
+      const body = await response
         .text()
         .then(parseJson)
         .catch(() => undefined)

@@ -1,5 +1,5 @@
 import { evaluatingByKeyId, readingUnleash } from '../../http/access/access.ts'
-import { allowBrowsers, answerPreflights } from '../../http/server/allow-browsers.ts'
+import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { type ClientPaths, clientRoute, clientRoutes, clientTransferRoutes } from './client-routes.ts'
@@ -52,7 +52,7 @@ export async function launchDarklyRoutes(
       scope.addHttpMethod('REPORT', { hasBody: true })
       await scope.register(async (clients: App) => {
         const origins = parts.settings.corsOrigins ?? ['*']
-        await answerPreflights(clients, origins, ['GET', 'POST', 'REPORT'])
+        await handlePreflights(clients, origins, ['GET', 'POST', 'REPORT'])
         allowBrowsers(clients, origins)
         for (const paths of pathsOfClients) clientRoutes(clients, paths, parts)
         clientTransferRoutes(clients, parts)

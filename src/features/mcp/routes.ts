@@ -21,7 +21,7 @@ export function mcpRoute(
   app.route({
     method: 'POST',
     url: '/mcp',
-    // Agents with an insufficient role receive the reason as the answer of a tool.
+    // Agents with an insufficient role receive the reason as the response of a tool.
     config: { access: identifying, undocumented: 'has the format of the Model Context Protocol' },
     async handler(request, reply) {
       // Both versions of the protocol have no batches, whose work would have no limit.
@@ -33,13 +33,13 @@ export function mcpRoute(
       const headers = Object.entries(request.headers).filter(([name]) => protocolHeaders.test(name))
       const asked = new Request('http://node/mcp', { method: 'POST', headers: headers as [string, string][] })
       // Loaded on the first request, because it takes 0.1 s and 15 MB.
-      const { answerHttp } = await import('./answer-http.ts')
-      const answer = await answerHttp(asked, request.body, parts)
-      answer.headers.delete('connection')
+      const { handleHttp } = await import('./handle-http.ts')
+      const response = await handleHttp(asked, request.body, parts)
+      response.headers.delete('connection')
       return reply
-        .code(answer.status)
-        .headers(Object.fromEntries(answer.headers))
-        .send(await answer.text())
+        .code(response.status)
+        .headers(Object.fromEntries(response.headers))
+        .send(await response.text())
     },
   })
 }
@@ -66,10 +66,10 @@ function createAgentApi(app: App, request: FastifyRequest, callers: Callers | un
         ...(body !== undefined && { payload: JSON.stringify(body) }),
         remoteAddress: request.ip,
       })
-      const answer = parseJson(response.body) as Record<string, unknown> & { readonly detail: string }
-      if (response.statusCode >= 400) throw new ApiRefusal(answer)
+      const result = parseJson(response.body) as Record<string, unknown> & { readonly detail: string }
+      if (response.statusCode >= 400) throw new ApiRefusal(result)
       const warning = response.headers['flags-warning']
-      return warning === undefined ? answer : { ...answer, warning }
+      return warning === undefined ? result : { ...result, warning }
     },
   }
 }

@@ -11,7 +11,7 @@ interface Described<Shape extends z.ZodRawShape> {
 
 /** A tool that changes nothing. */
 export interface ReadingTool<Shape extends z.ZodRawShape = z.ZodRawShape> extends Described<Shape> {
-  /** The property of the answer that can be shortened. */
+  /** The property of the result that can be shortened. */
   readonly list?: string
   read(input: z.infer<z.ZodObject<Shape>>, api: AgentApi): Promise<object>
 }

@@ -11,7 +11,6 @@ import {
 import { reasonCharactersMax } from '../../base/limits.ts'
 import { describeSettings } from '../../evaluation/compile/explain/settings-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { failed, succeeded } from './answer.ts'
 import { type AgentApi, ApiRefusal } from './api.ts'
 import {
   ask,
@@ -23,6 +22,7 @@ import {
   whyUnasked,
 } from './confirmation.ts'
 import type { WritingTool } from './tool.ts'
+import { failed, succeeded } from './tool-result.ts'
 
 interface Call {
   readonly api: AgentApi

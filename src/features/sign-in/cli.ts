@@ -46,8 +46,8 @@ export function addPeopleCommands(program: Command, start: Start): void {
 
   talking(people.command('list', { isDefault: true }).description('list the rights')).action(
     start(async ({ api, print }) => {
-      const answer = await api.request({ method: 'GET', path: '/grants' })
-      await print(answer, () => tableOf((answer as GrantList).grants))
+      const response = await api.request({ method: 'GET', path: '/grants' })
+      await print(response, () => tableOf((response as GrantList).grants))
     }),
   )
 
@@ -82,12 +82,12 @@ export function addPeopleCommands(program: Command, start: Start): void {
 
 /** Throws CommandError if no person with this name or id has signed in. Older nodes do not know it. */
 async function checkKnown(api: ApiClient, who: string): Promise<void> {
-  const answer = await api.request({ method: 'GET', path: '/sessions' }).catch((error: unknown) => {
+  const response = await api.request({ method: 'GET', path: '/sessions' }).catch((error: unknown) => {
     if (error instanceof RefusedError && error.status === 404) return undefined
     throw error
   })
-  if (answer === undefined) return
-  const { people } = answer as { readonly people: readonly { readonly id: string; readonly name: string }[] }
+  if (response === undefined) return
+  const { people } = response as { readonly people: readonly { readonly id: string; readonly name: string }[] }
   const isNamed = (text: string) => text.toLowerCase() === who.toLowerCase()
   if (people.some(({ id, name }) => isNamed(id) || isNamed(name))) return
   const names = [...new Set(people.map(({ name }) => name))]

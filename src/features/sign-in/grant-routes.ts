@@ -13,7 +13,7 @@ import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { AccessRights } from './access-rights.ts'
 import { personIn, sessionOf } from './authenticator.ts'
-import { grantAnswer, grantsAnswer, newGrantBody, peopleAnswer } from './grant-schemas.ts'
+import { grantResponse, grantsResponse, newGrantBody, peopleResponse } from './grant-schemas.ts'
 import type { NewGrant } from './grants.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
@@ -32,7 +32,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
     url: '/grants',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'List the rights of people', answers: { 200: grantsAnswer } },
+      operation: { tag: 'People', summary: 'List the rights of people', responses: { 200: grantsResponse } },
     },
     handler: ({ caller }) => ({
       grants: rights.grants.list().map((one) => {
@@ -53,7 +53,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
         summary: 'Give rights to people or CI jobs',
         example: { claim: 'groups', value: 'shop', role: 'write', namespaces: ['shop'] },
         refusals: invalid,
-        answers: { 201: grantAnswer },
+        responses: { 201: grantResponse },
       },
     },
     schema: { querystring: grantsQuery, body: newGrantBody },
@@ -73,7 +73,7 @@ export function grantRoutes(app: App, parts: GrantsParts): void {
     url: '/grants/:id',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'Take rights back', refusals: missing, answers: { 204: null } },
+      operation: { tag: 'People', summary: 'Take rights back', refusals: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: grantsQuery },
     async handler(request, reply) {
@@ -101,7 +101,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsParts): void {
     url: '/sessions',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'List the people of the last 90 days', answers: { 200: peopleAnswer } },
+      operation: { tag: 'People', summary: 'List the people of the last 90 days', responses: { 200: peopleResponse } },
     },
     handler() {
       const grants = new Map(rights.grants.list().map((one) => [one.id, one]))
@@ -123,7 +123,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsParts): void {
     url: '/sessions/:who',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'End all sessions of a person', answers: { 204: null } },
+      operation: { tag: 'People', summary: 'End all sessions of a person', responses: { 204: null } },
     },
     schema: { params: z.object({ who: line }), querystring: grantsQuery },
     async handler(request, reply) {

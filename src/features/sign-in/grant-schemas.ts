@@ -15,14 +15,14 @@ export const newGrantBody = z.strictObject({
   environments: confinedTo.describe('The only environments; all when left out'),
 })
 
-export const grantAnswer = () => newGrantBody.extend({ id: z.string(), createdAt: z.string(), createdBy: z.string() })
+export const grantResponse = () => newGrantBody.extend({ id: z.string(), createdAt: z.string(), createdBy: z.string() })
 const listedGrant = () =>
-  grantAnswer().extend({
+  grantResponse().extend({
     own: z.literal(true).optional().describe('True if the caller is no administrator without it'),
   })
-export const grantsAnswer = () => z.object({ grants: z.array(listedGrant()) })
+export const grantsResponse = () => z.object({ grants: z.array(listedGrant()) })
 
-export const peopleAnswer = () =>
+export const peopleResponse = () =>
   z.object({
     people: z.array(
       z.object({
@@ -35,6 +35,6 @@ export const peopleAnswer = () =>
     ),
   })
 
-export type GrantList = z.infer<ReturnType<typeof grantsAnswer>>
+export type GrantList = z.infer<ReturnType<typeof grantsResponse>>
 export type ListedGrant = GrantList['grants'][number]
-export type PeopleList = z.infer<ReturnType<typeof peopleAnswer>>
+export type PeopleList = z.infer<ReturnType<typeof peopleResponse>>

@@ -79,10 +79,10 @@ export class Provider {
   /** Exchanges the code in the response, which is the query of the return URL. */
   exchange(response: string, { verifier, nonce, state }: Expected): Promise<Identity> {
     return this.#ask(async (client, config) => {
-      const answer = new URL(this.#returnUrl)
-      answer.search = response
+      const result = new URL(this.#returnUrl)
+      result.search = response
       const checks = { pkceCodeVerifier: verifier, expectedNonce: nonce, expectedState: state }
-      return identityOf(client, config, await client.authorizationCodeGrant(config, answer, checks))
+      return identityOf(client, config, await client.authorizationCodeGrant(config, result, checks))
     })
   }
 

@@ -85,7 +85,7 @@ export function signInRoutes(
     url: '/sign-in',
     config: {
       access: open,
-      operation: { tag: 'People', summary: 'Read whether people can sign in', answers: { 200: state } },
+      operation: { tag: 'People', summary: 'Read whether people can sign in', responses: { 200: state } },
     },
     handler() {
       const { issuer, url = null, name } = settings.signIn ?? {}
@@ -103,7 +103,7 @@ export function signInRoutes(
         summary: 'Begin a sign-in with a browser',
         example: { hash: 'n4bQgYhMfWWaL-qgxVrQFaO_TxsrC4Is0V1sFbDwCgg' },
         refusals,
-        answers: { 200: begun },
+        responses: { 200: begun },
       },
     },
     schema: { body: beginBody },
@@ -123,7 +123,7 @@ export function signInRoutes(
         summary: 'Finish a sign-in with a browser',
         example: { response: '?code=CODE&state=STATE', secret: 'test' },
         refusals,
-        answers: { 200: session },
+        responses: { 200: session },
       },
     },
     schema: { body: finishBody },
@@ -143,7 +143,7 @@ export function signInRoutes(
         summary: 'Continue a session',
         example: { renewal: 'RENEWAL' },
         refusals,
-        answers: { 200: session },
+        responses: { 200: session },
       },
     },
     schema: { body: z.strictObject({ renewal: sealed }) },
@@ -179,7 +179,7 @@ function deviceRoutes(app: App, admitted: Admitted): void {
         tag: 'People',
         summary: 'Begin a sign-in without a browser',
         refusals: { 404: 'People cannot sign in at this node, or the provider has no device flow' },
-        answers: { 200: device },
+        responses: { 200: device },
       },
     },
     handler: async (request, reply) => secretly(reply).send(await admitted(request).startDevice()),
@@ -195,15 +195,15 @@ function deviceRoutes(app: App, admitted: Admitted): void {
         summary: 'Finish a sign-in without a browser',
         example: { ticket: 'TICKET' },
         refusals,
-        answers: { 200: session, 202: pending },
+        responses: { 200: session, 202: pending },
       },
     },
     schema: { body: z.strictObject({ ticket: sealed }) },
     async handler(request, reply) {
-      const answer = await admitted(request).finishDevice(request.body.ticket)
+      const response = await admitted(request).finishDevice(request.body.ticket)
       return secretly(reply)
-        .code('pending' in answer ? 202 : 200)
-        .send(answer)
+        .code('pending' in response ? 202 : 200)
+        .send(response)
     },
   })
 }

@@ -61,7 +61,7 @@ interface Renewal {
   readonly refreshToken: string
   readonly subject: string
   readonly session: Session
-  /** Wall clock of the last answer of the provider. */
+  /** Wall clock of the last response of the provider. */
   readonly answeredMs: number
 }
 
@@ -176,9 +176,9 @@ export class SignIn {
     const { claims, refreshToken } = identity
     const session = this.#sessionOf(identity)
     const renewal = refreshToken && { refreshToken, subject: String(claims.sub), answeredMs: nodeTime.wallMs() }
-    const answer = this.#signedIn(session, claims, renewal || undefined)
-    this.#parts.logger.info({ person: session.id, name: session.name, role: answer.role }, 'signed in')
-    return answer
+    const response = this.#signedIn(session, claims, renewal || undefined)
+    this.#parts.logger.info({ person: session.id, name: session.name, role: response.role }, 'signed in')
+    return response
   }
 
   #sessionOf({ claims, refreshToken }: Identity, earlier?: Session): Session {
@@ -227,7 +227,7 @@ const setupFaults: ReadonlySet<string> = new Set([
   'unsupported_response_type',
 ])
 
-/** Converts a refusal of the provider to an answer of this node. */
+/** Converts a refusal of the provider to a response of this node. */
 function refuse(error: unknown): never {
   if (!(error instanceof Refusal)) throw error
   const { reason, message } = error

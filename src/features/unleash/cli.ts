@@ -24,15 +24,15 @@ export const unleashSource: ImportSource = {
  */
 async function fetchFeatures(from: string, token: string, warn: (message: string) => void): Promise<Document> {
   const server = new UnleashServer(from.replace(/\/(api\/?)?$/, ''), token)
-  // Its answers in the format of Unleash lack the types of flags, and some flags.
+  // Its responses in the format of Unleash lack the types of flags, and some flags.
   if (await server.isNode())
     warn(
       `${from} is a node of Flags, whose answers in the format of Unleash lack types and some flags. For all of them, run flags-mesh export FILE --url ${from}, and import the file`,
     )
-  const answer = await server.ask('/api/client/features')
-  if (answer.ok) return { content: await answer.text(), contentType: 'application/json' }
-  const environments = answer.status === 403 ? await server.ask('/api/admin/environments') : answer
-  if (!environments.ok) throw server.refusal('/api/client/features', answer.status)
+  const response = await server.ask('/api/client/features')
+  if (response.ok) return { content: await response.text(), contentType: 'application/json' }
+  const environments = response.status === 403 ? await server.ask('/api/admin/environments') : response
+  if (!environments.ok) throw server.refusal('/api/client/features', response.status)
   const all = ((await environments.json()) as { environments: { name: string; enabled: boolean }[] }).environments
   const namesOf = (isEnabled: boolean) => all.filter((one) => one.enabled === isEnabled).map(({ name }) => name)
   const [names, disabled] = [namesOf(true), namesOf(false)]
@@ -72,8 +72,8 @@ async function ordered(
     const feature = [project, 'features', name, 'environments', environment].map((part) =>
       encodeURIComponent(String(part)),
     )
-    const answer = await server.read(`/api/admin/projects/${feature.join('/')}/strategies`)
-    for (const { id, sortOrder } of answer as unknown as readonly Row[]) places.set(id, sortOrder)
+    const response = await server.read(`/api/admin/projects/${feature.join('/')}/strategies`)
+    for (const { id, sortOrder } of response as unknown as readonly Row[]) places.set(id, sortOrder)
   }
   return strategies.map((row) => ({ ...row, environment, sortOrder: places.get(row.id) }))
 }
@@ -89,8 +89,8 @@ class UnleashServer {
 
   /** True for a node of Flags. */
   async isNode(): Promise<boolean> {
-    const answer = await this.ask('/api/v1/health/live')
-    return answer.ok && (await answer.text()) === '{"status":"ok"}'
+    const response = await this.ask('/api/v1/health/live')
+    return response.ok && (await response.text()) === '{"status":"ok"}'
   }
 
   ask(path: string, body?: object): Promise<Response> {
@@ -104,9 +104,9 @@ class UnleashServer {
   }
 
   async read(path: string, body?: object): Promise<Tables> {
-    const answer = await this.ask(path, body)
-    if (!answer.ok) throw this.refusal(path, answer.status)
-    return parseJson(await answer.text()) as Tables
+    const response = await this.ask(path, body)
+    if (!response.ok) throw this.refusal(path, response.status)
+    return parseJson(await response.text()) as Tables
   }
 
   refusal(path: string, status: number): CommandError {

@@ -31,7 +31,7 @@ export function edgeRoutes(app: App, { node, callers }: Pick<RouteServices, 'cal
       operation: {
         tag: 'Node',
         summary: 'Check that the process responds (compatible with Unleash Edge)',
-        answers: { 200: () => z.object({ status: z.literal('OK') }) },
+        responses: { 200: () => z.object({ status: z.literal('OK') }) },
       },
     },
     handler: () => ({ status: 'OK' }),
@@ -45,7 +45,7 @@ export function edgeRoutes(app: App, { node, callers }: Pick<RouteServices, 'cal
       operation: {
         tag: 'Node',
         summary: 'Check that the node is ready to evaluate (compatible with Unleash Edge)',
-        answers: { 200: () => z.object({ status: z.literal('READY') }) },
+        responses: { 200: () => z.object({ status: z.literal('READY') }) },
       },
     },
     handler() {
@@ -63,7 +63,7 @@ export function edgeRoutes(app: App, { node, callers }: Pick<RouteServices, 'cal
       operation: {
         tag: 'Keys',
         summary: 'Check which keys are valid (compatible with Unleash Edge)',
-        answers: { 200: () => z.object({ tokens: z.array(edgeToken) }) },
+        responses: { 200: () => z.object({ tokens: z.array(edgeToken) }) },
         example: { tokens: ['flags_0123456789abcdef_an-unknown-key'] },
       },
     },

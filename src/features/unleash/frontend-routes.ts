@@ -12,7 +12,7 @@ import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { notesOf } from './model/feature-tags.ts'
-import { answerOfEvaluation } from './model/variant-answer.ts'
+import { resultOfEvaluation } from './model/variant-result.ts'
 
 export type UnleashFrontendParts = Pick<RouteServices, 'catalog' | 'meter'>
 
@@ -43,10 +43,10 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
     return {
       ruleset,
       textOf({ key }, evaluation) {
-        const answer = answerOfEvaluation(evaluation)
-        if (!answer.enabled && !wantsAll) return undefined
+        const response = resultOfEvaluation(evaluation)
+        if (!response.enabled && !wantsAll) return undefined
         const { impressionData } = notesOf(ruleset.flag(namespace, key)?.tags)
-        return JSON.stringify({ ...toggleOf(key, answer), impressionData })
+        return JSON.stringify({ ...toggleOf(key, response), impressionData })
       },
       join: (toggles) => `{"toggles":[${toggles.join()}]}`,
     }
@@ -78,7 +78,7 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
       const evaluation = flag.evaluate(context, nowMs)
       meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(request) })
       const { impressionData } = notesOf(ruleset.flag(scope.namespace, name)?.tags)
-      return reply.send({ ...toggleOf(name, answerOfEvaluation(evaluation)), impressionData })
+      return reply.send({ ...toggleOf(name, resultOfEvaluation(evaluation)), impressionData })
     },
   })
 
@@ -100,9 +100,9 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
   }
 }
 
-function toggleOf(name: string, answer: ReturnType<typeof answerOfEvaluation>): object {
-  const { enabled } = answer
-  const variant = answer.enabled ? answer.variant : undefined
+function toggleOf(name: string, response: ReturnType<typeof resultOfEvaluation>): object {
+  const { enabled } = response
+  const variant = response.enabled ? response.variant : undefined
   // Old and new SDKs use different names for the same value.
   const told = {
     ...(variant ?? { name: 'disabled' }),

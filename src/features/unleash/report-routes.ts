@@ -12,7 +12,7 @@ import { foreignQuery } from '../../http/compat/scope-query.ts'
 import type { Scope } from '../../http/schemas.ts'
 import { forEachInTurns } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
-import { answerOfVariation } from './model/variant-answer.ts'
+import { resultOfVariation } from './model/variant-result.ts'
 
 export interface UnleashReportParts extends CountParts {
   /** The access of the API whose clients report. */
@@ -72,12 +72,14 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
   /** Counts disabled evaluations for the off variation, and enabled ones for their variations. */
   function count(scope: Scope, key: string, { yes = 0, no = 0, variants = {} }: Counts, userAgent?: string): void {
     function* timesOf(values: Readonly<Record<string, Json>>): Generator<readonly [string, number]> {
-      const answers = Object.entries(values).map(([name, value]) => [name, answerOfVariation(name, value)] as const)
+      const responses = Object.entries(values).map(([name, value]) => [name, resultOfVariation(name, value)] as const)
       // Keyed by name, because an SDK can report any number of variants.
       const variations = new Map(
-        answers.flatMap(([name, answer]) => (answer.enabled && answer.variant ? [[answer.variant.name, name]] : [])),
+        responses.flatMap(([name, response]) =>
+          response.enabled && response.variant ? [[response.variant.name, name]] : [],
+        ),
       )
-      yield [answers.find(([, { enabled }]) => !enabled)?.[0] ?? '', no]
+      yield [responses.find(([, { enabled }]) => !enabled)?.[0] ?? '', no]
       let named = 0
       for (const [variant, times] of Object.entries(variants)) {
         const variation = variations.get(variant)
@@ -85,7 +87,10 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
         yield [variation, times]
         named += times
       }
-      yield [answers.find(([, answer]) => answer.enabled && !answer.variant)?.[0] ?? '', Math.max(0, yes - named)]
+      yield [
+        responses.find(([, response]) => response.enabled && !response.variant)?.[0] ?? '',
+        Math.max(0, yes - named),
+      ]
     }
     countReported({ catalog, meter }, scope, { key, total: yes + no, timesOf }, userAgent)
     countParents(scope, key, { yes, no }, userAgent, new Set([key]))

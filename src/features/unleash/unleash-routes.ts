@@ -1,6 +1,6 @@
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
 import type { Translations } from '../../http/compat/translation-cache.ts'
-import { allowBrowsers, answerPreflights } from '../../http/server/allow-browsers.ts'
+import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
 import { type UnleashClientParts, unleashClientRoutes } from './client-routes.ts'
@@ -30,7 +30,7 @@ export async function unleashRoutes(app: App, parts: UnleashParts): Promise<void
     await app.register(
       async (scope: App) => {
         const origins = parts.settings.corsOrigins ?? ['*']
-        await answerPreflights(scope, origins)
+        await handlePreflights(scope, origins)
         allowBrowsers(scope, origins)
         scope.addHook('onRequest', readEnvironmentAsField)
         unleashFrontendRoutes(scope, parts)

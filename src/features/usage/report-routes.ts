@@ -5,7 +5,7 @@ import { newFlag } from '../../http/openapi/examples.ts'
 import { instant, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { usageReportAnswer } from './schemas.ts'
+import { usageReportResponse } from './schemas.ts'
 
 const reason = z.enum(['STATIC', 'TARGETING_MATCH', 'SPLIT', 'DEFAULT', 'DISABLED', 'ERROR'])
 
@@ -50,7 +50,7 @@ export function usageReportsRoute(
           sequence: 1,
           counts: [{ flag: newFlag.key, variation: 'on', reason: 'TARGETING_MATCH', count: 12 }],
         },
-        answers: { 202: usageReportAnswer },
+        responses: { 202: usageReportResponse },
       },
     },
     schema: { querystring: scopeQuery, body: reportBody },

@@ -12,7 +12,7 @@ import type { App } from '../../http/types.ts'
 import { allUsage, hoursMax } from './model/all-usage.ts'
 import { flagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
-import { allUsageAnswer, flagUsageAnswer, staleFlagsAnswer } from './schemas.ts'
+import { allUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
 import { staleReport } from './stale-report.ts'
 
 const [hourMs, weekMs] = [3_600_000, 604_800_000]
@@ -60,7 +60,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageP
         tag: 'Usage',
         summary: 'Read the evaluation counts of a flag',
         refusals: { ...missing, ...invalid },
-        answers: { 200: flagUsageAnswer },
+        responses: { 200: flagUsageResponse },
       },
     },
     schema: { params: keyParams, querystring: flagUsageQuery },
@@ -103,7 +103,7 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageParts): v
       operation: {
         tag: 'Usage',
         summary: 'Read the recent evaluation counts of all flags',
-        answers: { 200: allUsageAnswer },
+        responses: { 200: allUsageResponse },
       },
     },
     schema: { querystring: usageQuery },
@@ -170,7 +170,7 @@ export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsagePart
     url: '/reports/stale',
     config: {
       access: reportingAll,
-      operation: { tag: 'Usage', summary: 'List flags that you can remove', answers: { 200: staleFlagsAnswer } },
+      operation: { tag: 'Usage', summary: 'List flags that you can remove', responses: { 200: staleFlagsResponse } },
     },
     schema: { querystring: staleQuery },
     handler(request) {

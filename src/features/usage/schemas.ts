@@ -13,7 +13,7 @@ const partialCount = () =>
     count: z.int(),
   })
 
-export const flagUsageAnswer = () =>
+export const flagUsageResponse = () =>
   z.object({
     namespace: z.string(),
     key: z.string(),
@@ -36,7 +36,7 @@ const partial = () =>
       'True if there are more flags than nodes count separately. Some have no counts, and none is reported as unused',
     )
 
-export const allUsageAnswer = () =>
+export const allUsageResponse = () =>
   z.object({
     partial: partial(),
     from: instant,
@@ -64,7 +64,7 @@ export const allUsageAnswer = () =>
       .describe('Requested flags that do not exist, the most frequent first'),
   })
 
-export const staleFlagsAnswer = () =>
+export const staleFlagsResponse = () =>
   z.object({
     partial: partial(),
     days: z.number(),
@@ -90,9 +90,9 @@ export const staleFlagsAnswer = () =>
     ),
   })
 
-export const usageReportAnswer = () => z.object({ counted: z.boolean().describe('false for a repeated report') })
+export const usageReportResponse = () => z.object({ counted: z.boolean().describe('false for a repeated report') })
 
-export type FlagUsage = z.infer<ReturnType<typeof flagUsageAnswer>>
-export type AllUsage = z.infer<ReturnType<typeof allUsageAnswer>>
-export type StaleReport = z.infer<ReturnType<typeof staleFlagsAnswer>>
+export type FlagUsage = z.infer<ReturnType<typeof flagUsageResponse>>
+export type AllUsage = z.infer<ReturnType<typeof allUsageResponse>>
+export type StaleReport = z.infer<ReturnType<typeof staleFlagsResponse>>
 export type StaleFlag = StaleReport['flags'][number]

@@ -22,7 +22,7 @@ interface StaleQuery {
 }
 
 /**
- * Returns the answer of `GET /reports/stale`: the flags that no longer decide anything, and what still uses each of
+ * Returns the response of `GET /reports/stale`: the flags that no longer decide anything, and what still uses each of
  * them.
  */
 export async function staleReport(

@@ -3,7 +3,7 @@ import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
-import type { DeliveriesAnswer, ListedHook, MadeHook, SendAnswer } from './schemas.ts'
+import type { DeliveriesResponse, ListedHook, MadeHook, SendResponse } from './schemas.ts'
 import { hookEvents, withoutSecrets } from './webhooks.ts'
 
 /** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
@@ -35,10 +35,14 @@ export function addWebhookCommands(program: Command, start: Start): void {
     )
   talking(add).action(
     start(async ({ api, print, terminal }, url: string, { event }: { readonly event: readonly string[] }) => {
-      const answer = await api.request({ method: 'POST', path: '/hooks', body: JSON.stringify({ url, events: event }) })
-      const { id, secret } = answer as MadeHook
+      const response = await api.request({
+        method: 'POST',
+        path: '/hooks',
+        body: JSON.stringify({ url, events: event }),
+      })
+      const { id, secret } = response as MadeHook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
-      await print(answer, () => {
+      await print(response, () => {
         terminal.err(`Webhook ${id} receives ${event.join(', ')}; its secret, which is shown only once:\n`)
         return `${secret}\n`
       })
@@ -59,11 +63,11 @@ export function addWebhookCommands(program: Command, start: Start): void {
   byId('deliveries', 'list the last 20 messages with the responses of the receiver').action(
     start(async ({ api, print }, id: string) => {
       const path = pathOf('hooks', id, 'deliveries')
-      const answer = (await api.request({ method: 'GET', path })) as DeliveriesAnswer
-      const rows = answer.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
+      const response = (await api.request({ method: 'GET', path })) as DeliveriesResponse
+      const rows = response.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
       ])
-      await print(answer, () => formatTable([['ID', 'AT', 'TYPE', 'KEY', 'RESPONSE', 'NEXT ATTEMPT'], ...rows]))
+      await print(response, () => formatTable([['ID', 'AT', 'TYPE', 'KEY', 'RESPONSE', 'NEXT ATTEMPT'], ...rows]))
     }),
   )
 
@@ -78,11 +82,11 @@ export function addWebhookCommands(program: Command, start: Start): void {
 
 /** Sends a message to a receiver, and prints its response. Throws CommandError without success. */
 async function sendTo({ api, print }: Session, path: string): Promise<void> {
-  const result = (await api.request({ method: 'POST', path })) as SendAnswer
+  const result = (await api.request({ method: 'POST', path })) as SendResponse
   const { delivered, status, reason } = result
-  const answer = `The receiver ${status === undefined ? `did not respond: ${reason}` : `responded with ${status}`}.`
-  await print(result, () => (delivered ? `${answer}\n` : ''))
-  if (!delivered) throw new CommandError(answer)
+  const response = `The receiver ${status === undefined ? `did not respond: ${reason}` : `responded with ${status}`}.`
+  await print(result, () => (delivered ? `${response}\n` : ''))
+  if (!delivered) throw new CommandError(response)
 }
 
 function stateOf(last: ListedHook['lastDelivery']): string {

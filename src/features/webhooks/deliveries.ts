@@ -175,10 +175,10 @@ export class Deliveries {
     if (!type) return undefined
     const body = bodyOf(type, entry, log.definitionsOf(entry))
     const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
-    const answer = await post(message, allowPrivate).catch((error: Error) => error)
-    const result = resultOf(answer)
+    const response = await post(message, allowPrivate).catch((error: Error) => error)
+    const result = resultOf(response)
     const { delivered } = result
-    const said = answer instanceof Error ? answer.message : String(answer.status)
+    const said = response instanceof Error ? response.message : String(response.status)
     marks.attempted(stored.hook.id, { ...summaryOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
     if (delivered) {
       marks.finish(stored.hook.id, id)
@@ -213,8 +213,8 @@ export class Deliveries {
     const hook = stored.hook.id
     const message = signedMessage(stored, { entryId: id, body: delivery.body, pageUrl }, nodeTime.wallMs())
     const summary = summaryOf(id, delivery.body)
-    const answer = await post(message, allowPrivate).catch((error: Error) => error)
-    const [status, requestedMs] = answer instanceof Error ? [0, 0] : [answer.status, answer.retryAfterMs]
+    const result = await post(message, allowPrivate).catch((error: Error) => error)
+    const [status, requestedMs] = result instanceof Error ? [0, 0] : [result.status, result.retryAfterMs]
     const pauseMs = Math.min(requestedMs, pauseMsMax)
     if (pauseMs > 0) this.#pausedUntilMs.set(message.url, nodeTime.wallMs() + pauseMs)
     if (status >= 200 && status < 300) {
@@ -234,14 +234,14 @@ export class Deliveries {
     const isOver = status === gone || nowMs - delivery.offeredMs >= lifeMs
     const ownMs = isOver ? undefined : retryMs[delivery.tries++]
     const waitMs = ownMs === undefined ? undefined : Math.max(ownMs, pauseMs)
-    const reason = answer instanceof Error ? answer.message : `answered ${status}`
+    const reason = result instanceof Error ? result.message : `answered ${status}`
     logger.warn({ hook, url: withoutSecrets(message.url), reason, againMs: waitMs }, 'webhook delivery failed')
     const nextAt = waitMs === undefined ? undefined : instant(nowMs + waitMs)
-    const response = answer instanceof Error ? answer.message : String(status)
+    const response = result instanceof Error ? result.message : String(status)
     marks.attempted(hook, { ...summary, at: instant(nowMs), delivered: false, answer: response, nextAt })
-    const isAvailable = status === tooMany || (!(answer instanceof Error) && !unavailable.includes(status))
+    const isAvailable = status === tooMany || (!(result instanceof Error) && !unavailable.includes(status))
     const nextMs = isAvailable ? undefined : nowMs + (waitMs ?? 0)
-    this.#outages.failed(hook, nowMs, nextMs, answer instanceof Error)
+    this.#outages.failed(hook, nowMs, nextMs, result instanceof Error)
     if (waitMs === undefined) {
       this.counters.dropped++
       return true

@@ -7,10 +7,10 @@ import { isPrivateHost, isPublicAddress } from './public-address.ts'
 import type { HookTest } from './webhooks.ts'
 
 /** Standard Webhooks asks receivers to answer within 15 to 30 s. */
-const answerWithinMs = 15_000
+const responseWithinMs = 15_000
 
 /** The response of a receiver. */
-export interface Answer {
+export interface ReceiverResponse {
   readonly status: number
   /** The pause that the receiver requested; 0 for none. */
   readonly retryAfterMs: number
@@ -21,7 +21,7 @@ export interface Answer {
  * networks are allowed, it connects only to public addresses, because an administrator of webhooks could otherwise
  * reach the network of the node. It checks the same address that it connects to.
  */
-export function post({ url, headers, body }: Message, allowPrivate: boolean): Promise<Answer> {
+export function post({ url, headers, body }: Message, allowPrivate: boolean): Promise<ReceiverResponse> {
   const target = new URL(url)
   if (!allowPrivate && isPrivateHost(target)) return Promise.reject(privateAddress(target.hostname))
   const request = target.protocol === 'https:' ? process.getBuiltinModule('node:https').request : requestHttp
@@ -40,8 +40,8 @@ export function post({ url, headers, body }: Message, allowPrivate: boolean): Pr
         response.destroy()
       },
     )
-    const late = new Error(`no response within ${answerWithinMs / 1_000} s`)
-    const timer = setTimeout(() => sent.destroy(late), answerWithinMs).unref()
+    const late = new Error(`no response within ${responseWithinMs / 1_000} s`)
+    const timer = setTimeout(() => sent.destroy(late), responseWithinMs).unref()
     sent.on('close', () => clearTimeout(timer))
     sent.on('error', reject)
     sent.end(body)
@@ -49,9 +49,9 @@ export function post({ url, headers, body }: Message, allowPrivate: boolean): Pr
 }
 
 /** Returns what administrators see of a response. */
-export function resultOf(answer: Answer | Error): HookTest {
-  if (answer instanceof Error) return { delivered: false, reason: answer.message }
-  return { delivered: answer.status >= 200 && answer.status < 300, status: answer.status }
+export function resultOf(response: ReceiverResponse | Error): HookTest {
+  if (response instanceof Error) return { delivered: false, reason: response.message }
+  return { delivered: response.status >= 200 && response.status < 300, status: response.status }
 }
 
 /** `Retry-After` is a number of seconds or a date (RFC 9110, 10.2.3). */

@@ -8,7 +8,7 @@ import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { deliverHooks } from './dispatcher.ts'
-import { deliveriesAnswer, hooksAnswer, madeHook, sendAnswer } from './schemas.ts'
+import { deliveriesResponse, hooksResponse, madeHook, sendResponse } from './schemas.ts'
 import type { Hooks } from './webhooks.ts'
 import { type Hook, hookEvents, noHook } from './webhooks.ts'
 
@@ -38,7 +38,7 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
     url: '/hooks',
     config: {
       access: administeringAll,
-      operation: { tag: 'Webhooks', summary: 'List webhooks', answers: { 200: hooksAnswer } },
+      operation: { tag: 'Webhooks', summary: 'List webhooks', responses: { 200: hooksResponse } },
     },
     handler: () => ({ hooks: hooks.list().map((hook) => ({ ...hook, lastDelivery: lastDelivery(hook.id) })) }),
   })
@@ -52,7 +52,7 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
         tag: 'Webhooks',
         summary: 'Create a webhook',
         example: { url: 'https://ci.example/flags', events: ['flag.changed'] },
-        answers: { 201: madeHook },
+        responses: { 201: madeHook },
       },
     },
     schema: { querystring: hooksQuery, body: newHookBody },
@@ -75,7 +75,7 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
         tag: 'Webhooks',
         summary: 'Send a test message to a webhook',
         refusals: missing,
-        answers: { 200: sendAnswer },
+        responses: { 200: sendResponse },
       },
     },
     schema: { params: z.object({ id: z.string() }) },
@@ -91,7 +91,7 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
     url: '/hooks/:id',
     config: {
       access: administeringAll,
-      operation: { tag: 'Webhooks', summary: 'Delete a webhook', refusals: missing, answers: { 204: null } },
+      operation: { tag: 'Webhooks', summary: 'Delete a webhook', refusals: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: hooksQuery },
     async handler(request, reply) {
@@ -122,7 +122,7 @@ function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sen
         tag: 'Webhooks',
         summary: 'List the last 20 messages of a webhook',
         refusals: missing,
-        answers: { 200: deliveriesAnswer },
+        responses: { 200: deliveriesResponse },
       },
     },
     schema: { params: z.object({ id: z.string() }) },
@@ -141,7 +141,7 @@ function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sen
         tag: 'Webhooks',
         summary: 'Send a message again',
         refusals: { 404: 'The webhook does not exist, or the audit log does not have the change' },
-        answers: { 200: sendAnswer },
+        responses: { 200: sendResponse },
       },
     },
     schema: { params: z.object({ id: z.string(), message: z.string() }) },

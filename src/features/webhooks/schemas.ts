@@ -21,18 +21,18 @@ const hookShape = {
     .describe('The time at which the receiver returned 410. It gets no further messages'),
   lastDelivery: z.object(attemptShape).optional(),
 }
-export const hooksAnswer = () => z.object({ hooks: z.array(z.object(hookShape)) })
+export const hooksResponse = () => z.object({ hooks: z.array(z.object(hookShape)) })
 export const madeHook = () =>
   z.object({ ...hookShape, secret: z.string().describe('Signs the messages. No other response contains it') })
 
-export const sendAnswer = () =>
+export const sendResponse = () =>
   z.object({
     delivered: z.boolean().describe('True if the receiver responded with 2xx'),
     status: z.int().optional().describe('The status of the response'),
     reason: z.string().optional().describe('The reason for a missing response'),
   })
 
-export const deliveriesAnswer = () =>
+export const deliveriesResponse = () =>
   z.object({
     deliveries: z.array(
       z.object({
@@ -44,7 +44,7 @@ export const deliveriesAnswer = () =>
     ),
   })
 
-export type ListedHook = z.infer<ReturnType<typeof hooksAnswer>>['hooks'][number]
+export type ListedHook = z.infer<ReturnType<typeof hooksResponse>>['hooks'][number]
 export type MadeHook = z.infer<ReturnType<typeof madeHook>>
-export type SendAnswer = z.infer<ReturnType<typeof sendAnswer>>
-export type DeliveriesAnswer = z.infer<ReturnType<typeof deliveriesAnswer>>
+export type SendResponse = z.infer<ReturnType<typeof sendResponse>>
+export type DeliveriesResponse = z.infer<ReturnType<typeof deliveriesResponse>>

@@ -10,8 +10,8 @@ export type RequiredRole = 'open' | Role
  * - `none`: not at all, or the catalog checks it: writes are checked register by register.
  * - `default`: the query names one; the default is `default`.
  * - `header`: the query or a header names one, as in OFREP; the default is `default`.
- * - `all`: the query can name one; otherwise the answer covers all that the key sees.
- * - `whole`: the answer covers all of them, so the route is for keys that see all.
+ * - `all`: the query can name one; otherwise the response covers all that the key sees.
+ * - `whole`: the response covers all of them, so the route is for keys that see all.
  */
 export type Reach = 'none' | 'default' | 'header' | 'all' | 'whole'
 
@@ -19,8 +19,8 @@ export type Reach = 'none' | 'default' | 'header' | 'all' | 'whole'
 export interface Access {
   readonly role: RequiredRole
   /**
-   * The most detailed level of data in the answers. Keys that may not see it are rejected; `request.view` filters the
-   * answers for all others.
+   * The most detailed level of data in the responses. Keys that may not see it are rejected; `request.view` filters the
+   * responses for all others.
    */
   readonly shows: Level
   readonly namespace: Reach

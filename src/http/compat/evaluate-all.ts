@@ -19,7 +19,7 @@ export interface EvaluatedFormat {
 }
 
 export interface EvaluatedDocument extends EvaluatedFormat {
-  /** Returns the JSON of the answer. */
+  /** Returns the JSON of the response. */
   join(texts: readonly string[]): string
 }
 

@@ -27,7 +27,7 @@ export function omittedRoute(app: App, { translations }: Pick<RouteServices, 'tr
       operation: {
         tag: 'Flags',
         summary: 'List the flags that clients of other servers do not receive, with the reasons',
-        answers: { 200: omittedFlags },
+        responses: { 200: omittedFlags },
       },
     },
     schema: { querystring: query },

@@ -83,7 +83,9 @@ export function honourMinVersion(app: App, freshness: Freshness): void {
   })
 }
 
-/** Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The answers are correct for its root. */
+/**
+ * Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The responses are correct for its root.
+ */
 export function tellIsolation(app: App, isolated: () => boolean): void {
   app.addHook('onRoute', (route) => {
     if (route.config?.access?.role !== 'evaluate') return
@@ -101,7 +103,7 @@ async function freshen(freshness: Freshness, request: FastifyRequest, reply: Fas
   const { view, headers } = request
   const readsHeaders = request.routeOptions.config.access?.namespace === 'header'
   const { namespace } = scopeOf(request.query as Query, { headers: readsHeaders ? headers : undefined })
-  // The guard does not check the namespace of routes that use none. The answer would reveal which flags exist there.
+  // The guard does not check the namespace of routes that use none. The response would reveal which flags exist there.
   if (view.namespaces && !view.namespaces.includes(namespace)) return
   const fresh = await freshness.awaitVersions(namespace, versions, view)
   if (!fresh) reply.header('flags-stale', 'true')

@@ -55,7 +55,7 @@ export function flagKeyOf({ flagKey, flag_key = '' }: NativeRequest): string {
 }
 
 /** An evaluation in the native API. */
-export interface NativeAnswer {
+export interface NativeResponse {
   readonly key: string
   readonly value: Json
   readonly variation?: string
@@ -79,29 +79,29 @@ export interface NativeOptions {
  * Evaluates for `POST /evaluate`. Returns the default of the caller, or null, if the flag is missing, has no value or
  * cannot be cast. Throws FLAG_NOT_FOUND for a missing flag without a default.
  */
-export function nativeAnswer(
+export function nativeResponse(
   ruleset: Ruleset,
   request: NativeRequest,
   context: EvaluationContext,
   options: NativeOptions,
-): NativeAnswer {
+): NativeResponse {
   const key = flagKeyOf(request)
   const fallback = request.default as Json | undefined
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
-  if (flag) return asRequested(answerOf(flag, context, options), request)
+  if (flag) return asRequested(responseOf(flag, context, options), request)
   if (fallback === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
   return { key, value: fallback, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
 }
 
-/** An answer before the default applies. `value` is undefined if there is none. */
-type OpenAnswer = Omit<NativeAnswer, 'value'> & { readonly value: Json | undefined }
+/** A response before the default applies. `value` is undefined if there is none. */
+type OpenResponse = Omit<NativeResponse, 'value'> & { readonly value: Json | undefined }
 
 /** Evaluates a flag. Adds the steps if `explain` is set. */
-export function answerOf(
+export function responseOf(
   flag: CompiledFlag,
   context: EvaluationContext,
   { nowMs, explain }: Omit<NativeOptions, 'scope'>,
-): OpenAnswer {
+): OpenResponse {
   if (!explain) return resultOf(flag, flag.evaluate(context, nowMs))
   const { evaluation, steps } = explanationOf(flag, context, nowMs)
   return { ...resultOf(flag, evaluation), steps }
@@ -110,32 +110,32 @@ export function answerOf(
 function resultOf(
   { key, version }: CompiledFlag,
   { value, variation, reason, ruleId, errorCode, errorDetails, subjectMissing }: Evaluation,
-): OpenAnswer {
+): OpenResponse {
   return { key, value, variation, reason, ruleId, version, errorCode, errorDetails, subjectMissing }
 }
 
-/** Returns the JSON answer to a request without a cast or a default. */
+/** Returns the JSON response to a request without a cast or a default. */
 export const nativeText = preparedTexts((flag, evaluation) => JSON.stringify(resultOf(flag, evaluation)))
 
-/** Returns the answer to a request with a cast or a default. */
-export function nativeResult(flag: CompiledFlag, evaluation: Evaluation, request: NativeRequest): NativeAnswer {
+/** Returns the response to a request with a cast or a default. */
+export function nativeResult(flag: CompiledFlag, evaluation: Evaluation, request: NativeRequest): NativeResponse {
   return asRequested(resultOf(flag, evaluation), request)
 }
 
-function asRequested(answer: OpenAnswer, request: NativeRequest): NativeAnswer {
-  return withDefault(castAnswer(answer, request.as), request.default as Json | undefined)
+function asRequested(response: OpenResponse, request: NativeRequest): NativeResponse {
+  return withDefault(castResponse(response, request.as), request.default as Json | undefined)
 }
 
-function castAnswer(answer: OpenAnswer, as: FlagType | undefined): OpenAnswer {
-  if (as === undefined || answer.value === undefined) return answer
-  const result = cast(answer.value, as)
-  if (result.ok) return { ...answer, value: result.value }
-  const errorDetails = `The variation "${answer.variation}" is not a valid ${as}.`
-  return { ...answer, value: undefined, reason: 'ERROR', errorCode: 'TYPE_MISMATCH', errorDetails }
+function castResponse(response: OpenResponse, as: FlagType | undefined): OpenResponse {
+  if (as === undefined || response.value === undefined) return response
+  const result = cast(response.value, as)
+  if (result.ok) return { ...response, value: result.value }
+  const errorDetails = `The variation "${response.variation}" is not a valid ${as}.`
+  return { ...response, value: undefined, reason: 'ERROR', errorCode: 'TYPE_MISMATCH', errorDetails }
 }
 
-export function withDefault(answer: OpenAnswer, fallback: Json | undefined): NativeAnswer {
-  return { ...answer, value: answer.value ?? fallback ?? null }
+export function withDefault(response: OpenResponse, fallback: Json | undefined): NativeResponse {
+  return { ...response, value: response.value ?? fallback ?? null }
 }
 
 /**

@@ -8,7 +8,7 @@ import { toFlagsError } from '../server/problem.ts'
  * flags). Other statuses (401, 403, 429 …) are problem documents, as on all routes.
  */
 export function ofrepErrors(logError: ErrorLog): ErrorHandler {
-  const answerProblem = problemHandler(logError)
+  const sendProblem = problemHandler(logError)
   return (error, request, reply) => {
     const known = toFlagsError(error)
     const errorCode = {
@@ -18,7 +18,7 @@ export function ofrepErrors(logError: ErrorLog): ErrorHandler {
       INTERNAL: 'GENERAL',
     }[known.code as string]
     if (errorCode === undefined) {
-      answerProblem(error, request, reply)
+      sendProblem(error, request, reply)
       return
     }
     logError(error, known, request)
@@ -30,10 +30,10 @@ export function ofrepErrors(logError: ErrorLog): ErrorHandler {
 
 /** Handles errors that Fastify finds before routing, such as invalid percent-encoding in the path. */
 export function errorsBeforeRouting(logError: ErrorLog): ErrorHandler {
-  const answerProblem = problemHandler(logError)
-  const answerOfrep = ofrepErrors(logError)
+  const sendProblem = problemHandler(logError)
+  const handleOfrep = ofrepErrors(logError)
   return (error, request, reply) =>
-    (keyInPath(request) === undefined ? answerProblem : answerOfrep)(error, request, reply)
+    (keyInPath(request) === undefined ? sendProblem : handleOfrep)(error, request, reply)
 }
 
 /** Returns the flag key of a request: unchanged if it cannot be decoded, '' if the request concerns all flags. */

@@ -4,7 +4,7 @@ import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 type Make = (flag: CompiledFlag, evaluation: Evaluation) => string
 
 /**
- * Caches the part of an answer that depends only on flag and evaluation. A compiled flag returns the same object for
+ * Caches the part of a response that depends only on flag and evaluation. A compiled flag returns the same object for
  * equal evaluations, and a change replaces the flag, so no entry is ever outdated.
  */
 export function preparedTexts(make: Make): Make {

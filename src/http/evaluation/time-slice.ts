@@ -4,7 +4,7 @@ import type { Flag, Rollout, Serve } from '../../evaluation/model/model.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { inEnvironment } from '../views/environment-view.ts'
 
-/** A schedule that changes the answers of a flag. */
+/** A schedule that changes the responses of a flag. */
 interface Course {
   readonly stepsMs: readonly number[]
   readonly linear: boolean
@@ -15,7 +15,7 @@ interface Timed extends Pick<Rollout, 'curve'> {
   readonly schedule?: readonly { readonly at: string }[]
 }
 
-/** How time changes the answers of a set of flags. */
+/** How time changes the responses of a set of flags. */
 interface Motion {
   readonly courses: readonly Course[]
   /**
@@ -32,8 +32,8 @@ const sliceMs = 1_000
 const known = new WeakMap<readonly CompiledFlag[], Motion>()
 
 /**
- * Identifies the period in which time alone changes no answer of these flags. The text is equal on all nodes whose
- * clock is in that period, and '' if time never changes an answer.
+ * Identifies the period in which time alone changes no response of these flags. The text is equal on all nodes whose
+ * clock is in that period, and '' if time never changes a response.
  */
 export function timeSlice(ruleset: Ruleset, namespace: string, environment: string, nowMs: number): string {
   const flags = ruleset.all(namespace, environment)

@@ -25,9 +25,9 @@ export function warnOfScope(
 }
 
 /**
- * Warns if no flag of the namespace names the requested environment, for example after a typo. The answer is then that
- * of the environment `inForce`. The warning is a header, because the request succeeds, and a hint of the node, because
- * few clients read headers.
+ * Warns if no flag of the namespace names the requested environment, for example after a typo. The response is then
+ * that of the environment `inForce`. The warning is a header, because the request succeeds, and a hint of the node,
+ * because few clients read headers.
  */
 export function warnOfEnvironment(reply: FastifyReply, meter: EvaluationMeter, asked: Scope, inForce: string): void {
   addWarning(reply, countUnnamed(reply, meter, asked, inForce))

@@ -1,15 +1,15 @@
 import { setImmediate } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
-import { answerBytesMax, requestStepsMax, sliceMs } from '../../base/limits.ts'
+import { requestStepsMax, responseBytesMax, sliceMs } from '../../base/limits.ts'
 
 /** Steps between two reads of the clock: about 50 µs, so that many small flags are not slowed down. */
 const stepsBetweenLooks = 5_000
-/** Fixed cost of an evaluation in steps, for finding the flag and building the answer. */
+/** Fixed cost of an evaluation in steps, for finding the flag and building the response. */
 export const stepsAnItem = 20
 
 /**
- * Limits the work of one request. Counts steps before they run, and bytes while the answer grows. Beyond a limit, the
+ * Limits the work of one request. Counts steps before they run, and bytes while the response grows. Beyond a limit, the
  * client receives an error, in a list only for the affected item. Longer work yields to the event loop every `sliceMs`,
  * and stops when the client disconnects.
  */
@@ -36,10 +36,10 @@ export class WorkBudget {
     this.#steps = spent
   }
 
-  /** Throws LIMIT_EXCEEDED if the answer would exceed its size. */
+  /** Throws LIMIT_EXCEEDED if the response would exceed its size. */
   spendBytes(bytes: number): void {
-    if (this.#bytes + bytes > answerBytesMax) {
-      throw new FlagsError('LIMIT_EXCEEDED', `The response would exceed ${answerBytesMax} bytes. Request less.`)
+    if (this.#bytes + bytes > responseBytesMax) {
+      throw new FlagsError('LIMIT_EXCEEDED', `The response would exceed ${responseBytesMax} bytes. Request less.`)
     }
     this.#bytes += bytes
   }

@@ -1,15 +1,15 @@
-import { BulkTable, type PossibleAnswer } from '../../evaluation/compile/bulk-table.ts'
+import { BulkTable, type PossibleResult } from '../../evaluation/compile/bulk-table.ts'
 import { Decisions } from '../../evaluation/compile/deciding.ts'
 import type { Evaluation } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { type Bulk, documentOf, textOf } from '../evaluation/ofrep-bulk.ts'
-import { AnswerCounts } from '../metering/buffered-counts.ts'
+import { ResultCounts } from '../metering/buffered-counts.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 
 /** Limits for evaluating without a pause: about 500 µs. */
 const stepsMax = 50_000
 const flagsMax = 1_000
-/** Maximum characters of an answer that is built without a pause. */
+/** Maximum characters of a result that is built without a pause. */
 const charactersMax = 256 * 1024
 
 /** Keyed by the array of compiled flags, which every ruleset change replaces. */
@@ -35,17 +35,17 @@ class BulkEvaluation {
   readonly #sheet: BulkTable
   /** Indexed by answer number. Each text starts with a comma. */
   readonly #texts: (string | undefined)[]
-  readonly #counts: AnswerCounts
+  readonly #counts: ResultCounts
 
   constructor(flags: readonly CompiledFlag[]) {
     this.recordsExposure = flags.some(({ recordsExposure }) => recordsExposure)
     this.#flags = flags
     this.#sheet = new BulkTable(flags)
     this.#texts = this.#sheet.answers.map(() => undefined)
-    this.#counts = new AnswerCounts(this.#sheet.answers)
+    this.#counts = new ResultCounts(this.#sheet.answers)
   }
 
-  /** Returns the result of `bulkAnswer`. Returns undefined for a large answer, without counting anything. */
+  /** Returns the result of `bulkResponse`. Returns undefined for a large result, without counting anything. */
   answer(bulk: Bulk, meter: Pick<EvaluationMeter, 'count' | 'countAll'>): string | undefined {
     const { context, nowMs, stale } = bulk
     const decisions = new Decisions()
@@ -64,15 +64,15 @@ class BulkEvaluation {
       }
       items += i === 0 ? text.slice(1) : text
     }
-    const answer = documentOf(items, bulk, this.recordsExposure)
-    if (answer.length > charactersMax) return undefined
+    const result = documentOf(items, bulk, this.recordsExposure)
+    if (result.length > charactersMax) return undefined
     meter.countAll(this.#counts, numbers, bulk)
     for (const [flag, evaluation] of askedAlone) meter.count(flag, evaluation, bulk)
-    return answer
+    return result
   }
 
   #makeText(number: number): string {
-    const { flag, evaluation } = this.#sheet.answers[number] as PossibleAnswer
+    const { flag, evaluation } = this.#sheet.answers[number] as PossibleResult
     const text = `,${textOf(flag, evaluation, false)}`
     this.#texts[number] = text
     return text

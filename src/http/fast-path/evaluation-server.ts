@@ -3,7 +3,7 @@ import type { Logger } from 'pino'
 import { evaluating, evaluatingOfrep } from '../access/access.ts'
 import type { Callers } from '../access/callers.ts'
 import { secretOf } from '../access/guard.ts'
-import { answerBrokenRequest } from '../server/errors.ts'
+import { handleBrokenRequest } from '../server/errors.ts'
 import { type ConnectionCuts, createHttpServer } from '../transport/http-server.ts'
 import type { TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
@@ -60,5 +60,5 @@ export function createEvaluationServer(parts: EvaluationServerParts): {
   const identity = tls && createTlsIdentity(tls, logger)
   const whole = { answer: fastRouter.answerWhole, notice: noticeConfirmations({ answer }) }
   const server = createHttpServer(fastRouter.before(onward.listener), identity, cuts, whole)
-  return { server: server.on('clientError', answerBrokenRequest), endStreams: onward.endStreams }
+  return { server: server.on('clientError', handleBrokenRequest), endStreams: onward.endStreams }
 }

@@ -4,10 +4,10 @@ import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { Caller } from '../access/callers.ts'
 import { rulesetFor } from '../access/ruleset-for.ts'
 import { contextFromQuery } from '../evaluation/context.ts'
-import { answerGet, answerOfrep, answerPost, evaluationHeaders } from '../evaluation/flag-answers.ts'
+import { evaluationHeaders, handleGet, handleOfrep, handlePost } from '../evaluation/flag-responses.ts'
 import { contextOf, flagKeyOf, nativeRequest } from '../evaluation/native-evaluation.ts'
-import { lacksContext, ofrepContext } from '../evaluation/ofrep-answers.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
+import { lacksContext, ofrepContext } from '../evaluation/ofrep-responses.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
@@ -57,7 +57,7 @@ export function usualGet(parts: FastParts): FastHandler {
     const flag = usualFlag(parts, scope, caller, key)
     if (!flag) return undefined
     const { context, warning } = contextFromQuery(query)
-    return answerGet(parts, flag, context, usual, warning)
+    return handleGet(parts, flag, context, usual, warning)
   }
 }
 
@@ -67,7 +67,7 @@ export function usualPost(parts: FastParts): FastHandler {
     const { scope, body, caller } = usual
     const request = nativeRequest(body)
     const flag = usualFlag(parts, scope, caller, flagKeyOf(request))
-    return flag && answerPost(parts, flag, contextOf(request), usual, request)
+    return flag && handlePost(parts, flag, contextOf(request), usual, request)
   }
 }
 
@@ -77,10 +77,10 @@ export function usualOfrep(parts: OfrepFastParts): FastHandler {
     const { key, scope, headers, body, caller } = usual
     const flag = usualFlag(parts, scope, caller, key)
     if (!flag || lacksContext(body)) return undefined
-    const answer = answerOfrep(parts, flag, ofrepContext(body), usual, false)
-    if ('failure' in answer) return undefined
-    Object.assign(answer.headers, parts.headersForPages(headers.origin))
-    return answer
+    const response = handleOfrep(parts, flag, ofrepContext(body), usual, false)
+    if ('failure' in response) return undefined
+    Object.assign(response.headers, parts.headersForPages(headers.origin))
+    return response
   }
 }
 

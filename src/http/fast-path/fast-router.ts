@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import { parse } from 'node:querystring'
-import { answerStalledMs, largeAnswerBytesMin } from '../../base/limits.ts'
+import { largeResponseBytesMin, responseStalledMs } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Access } from '../access/access.ts'
@@ -15,7 +15,7 @@ import type { Scope } from '../schemas.ts'
 import { uncached } from '../server/cache-control.ts'
 import { parseJson } from '../server/json-body.ts'
 import { wholeBody } from '../server/read-body.ts'
-import type { AnswerWhole } from '../transport/raw-requests.ts'
+import type { RawHandler } from '../transport/raw-requests.ts'
 import { withoutPrefix } from '../transport/url-prefix.ts'
 import type { App } from '../types.ts'
 
@@ -40,7 +40,7 @@ export interface UsualRequest {
   readonly body: unknown
 }
 
-/** An answer with status 200, or 304 if `json` is null. Has the same headers as that of the route. */
+/** A response with status 200, or 304 if `json` is null. Has the same headers as that of the route. */
 export interface FastResponse {
   readonly json: string | null
   readonly headers: Readonly<Record<string, string>>
@@ -82,7 +82,7 @@ interface FastHandlerParts {
 /** Maximum cached URLs, and characters of each: 2 MB in total. */
 const urlsMax = 5_000
 const urlCharactersMax = 200
-/** Maximum unread bytes of large answers. Beyond it, Fastify answers, with a limit per client. */
+/** Maximum unread bytes of large responses. Beyond it, Fastify answers, with a limit per client. */
 const unreadBytesMax = 16 * 1024 * 1024
 
 /** The spellings of common HTTP libraries. */
@@ -139,24 +139,24 @@ export class FastRouter {
   }
 
   /** Answers a request that `node:http` has not seen. */
-  readonly answerWhole: AnswerWhole = (request, address) => {
+  readonly answerWhole: RawHandler = (request, address) => {
     const target = isUsual(request) ? this.#find(request) : null
-    const answer = target && this.#answer(target, request.headers, request.body, address)
-    if (!answer) return undefined
-    const { json, headers } = answer
+    const response = target && this.#answer(target, request.headers, request.body, address)
+    if (!response) return undefined
+    const { json, headers } = response
     if (json === null)
       return { status: '304 Not Modified', headers: { 'cache-control': uncached, ...headers }, body: '' }
     const length = Buffer.byteLength(json)
-    return { status: '200 OK', headers: headersOf(answer, length), body: json, onRead: this.#hold(length) }
+    return { status: '200 OK', headers: headersOf(response, length), body: json, onRead: this.#hold(length) }
   }
 
   #respond(target: Target, request: IncomingMessage, response: ServerResponse): boolean {
     const bytes = request.method === 'GET' ? emptyBody : wholeBody(request)
     if (bytes === null) return false
-    const answer = this.#answer(target, request.headers, bytes, request.socket.remoteAddress)
-    if (answer) this.#send(answer, response)
+    const result = this.#answer(target, request.headers, bytes, request.socket.remoteAddress)
+    if (result) this.#send(result, response)
     else if (bytes !== emptyBody) request.unshift(bytes)
-    return answer !== undefined
+    return result !== undefined
   }
 
   #answer(
@@ -180,18 +180,18 @@ export class FastRouter {
     if (!scope) return undefined
     if (caller && !viewOf(caller).covers({ namespaces: [scope.namespace], environments: [scope.environment] }))
       return undefined
-    const answer = attempt(() => {
+    const response = attempt(() => {
       const body = route.method === 'GET' ? undefined : parseJson(bytes)
       return route.fastHandler({ key, scope, headers, query, caller: credential?.caller ?? null, body, address })
     })
-    if (!answer) return undefined
+    if (!response) return undefined
     credential?.window.use(nowMs)
-    route.time(answer.json === null ? 304 : 200, (performance.now() - startedMs) / 1_000)
-    return ignored === undefined ? answer : { ...answer, headers: withFirstWarning(answer.headers, ignoresKeys) }
+    route.time(response.json === null ? 304 : 200, (performance.now() - startedMs) / 1_000)
+    return ignored === undefined ? response : { ...response, headers: withFirstWarning(response.headers, ignoresKeys) }
   }
 
-  #send(answer: FastResponse, response: ServerResponse): void {
-    const { json, headers } = answer
+  #send(result: FastResponse, response: ServerResponse): void {
+    const { json, headers } = result
     if (json === null) {
       response.writeHead(304, { 'cache-control': uncached, ...headers }).end()
       return
@@ -199,17 +199,19 @@ export class FastRouter {
     const length = Buffer.byteLength(json)
     const onRead = this.#hold(length)
     if (onRead) {
-      response.setTimeout(answerStalledMs, () => response.destroy())
+      response.setTimeout(responseStalledMs, () => response.destroy())
       response.once('close', onRead)
     }
-    response.writeHead(200, headersOf(answer, length))
+    response.writeHead(200, headersOf(result, length))
     // ASCII is equal in both encodings, and latin1 is faster.
     response.end(json, length === json.length ? 'latin1' : 'utf8')
   }
 
-  /** Counts a large answer. Returns the function to call when the client has read it, or undefined for a small one. */
+  /**
+   * Counts a large response. Returns the function to call when the client has read it, or undefined for a small one.
+   */
   #hold(length: number): (() => void) | undefined {
-    if (length < largeAnswerBytesMin) return undefined
+    if (length < largeResponseBytesMin) return undefined
     this.#unreadBytes += length
     return () => {
       this.#unreadBytes -= length
@@ -290,7 +292,7 @@ function keyPart(path: string, { stem, tail }: Route): string | undefined {
 }
 
 /**
- * False if a header changes the answer or the encoding of the body. Header names are literals here and below, because
+ * False if a header changes the response or the encoding of the body. Header names are literals here and below, because
  * property access by a variable is several times slower.
  */
 function isUsual({ method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): boolean {

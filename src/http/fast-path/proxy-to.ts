@@ -41,9 +41,9 @@ export function proxyTo(
     const { method, url: path, socket } = request
     if (socket.destroyed) return
     let isAnswered = false
-    const onward = send({ socketPath: socketPath(), agent, method, path, headers: headersOf(request) }, (answer) => {
+    const onward = send({ socketPath: socketPath(), agent, method, path, headers: headersOf(request) }, (result) => {
       isAnswered = true
-      const { statusCode = 502, headers } = answer
+      const { statusCode = 502, headers } = result
       if (statusCode < 400) onAnswered(request)
       const isRefused = statusCode >= 400 && hasMuchToCome(request)
       if (isRefused) lingerBeforeClose(socket)
@@ -53,8 +53,8 @@ export function proxyTo(
       response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
       // Event streams start before their first event.
       if (headers['content-length'] === undefined) response.flushHeaders()
-      if (headers['content-type']?.startsWith('text/event-stream')) streams.add(answer, response)
-      else pipeline(answer, response, () => undefined)
+      if (headers['content-type']?.startsWith('text/event-stream')) streams.add(result, response)
+      else pipeline(result, response, () => undefined)
     })
     // The progress of a large frame. See `readFrame`.
     onward.on('information', ({ statusCode }) => {

@@ -17,7 +17,7 @@ export interface WorkerApi {
   /** Returns the holder of a secret that was accepted before. Returns null if it is unknown or has a rate limit. */
   holderOf(secret: string): KeyHolder | null
   /** Adds the counts of a worker since its last call. */
-  count(answered: Answered): void
+  count(answered: Served): void
   /** Counts the confirmations that clients have sent to a worker. */
   confirm(texts: readonly string[]): void
 }
@@ -31,16 +31,16 @@ export interface KeyHolder {
   readonly streamToken: string | undefined
 }
 
-export interface Answered {
+export interface Served {
   readonly requests: number
   readonly seconds: number
   readonly cuts: Readonly<ConnectionCuts>
-  readonly evaluations: readonly AnsweredEvaluations[]
+  readonly evaluations: readonly ServedEvaluations[]
   /** Ids of the used keys, with the wall clock of their last use. */
   readonly keys: readonly (readonly [id: string, lastUsedMs: number])[]
 }
 
-export interface AnsweredEvaluations {
+export interface ServedEvaluations {
   readonly flag: CountedFlag
   readonly evaluation: CountedEvaluation
   /** The most recent client. */

@@ -1,23 +1,23 @@
-import type { PossibleAnswer } from '../../evaluation/compile/bulk-table.ts'
+import type { PossibleResult } from '../../evaluation/compile/bulk-table.ts'
 
 type Add = (
-  flag: PossibleAnswer['flag'],
-  evaluation: PossibleAnswer['evaluation'],
+  flag: PossibleResult['flag'],
+  evaluation: PossibleResult['evaluation'],
   more: { readonly times: number; readonly userAgent: string | undefined },
 ) => void
 
 /** Maximum clients between two flushes. */
 const clientsMax = 8
 
-/** Counts the answers of bulk evaluations with one addition each. See BufferedCounts. */
-export class AnswerCounts {
-  readonly answers: readonly PossibleAnswer[]
+/** Counts the results of bulk evaluations with one addition each. See BufferedCounts. */
+export class ResultCounts {
+  readonly answers: readonly PossibleResult[]
   readonly #times: Int32Array
   readonly #clients = new Set<string | undefined>()
 
-  constructor(answers: readonly PossibleAnswer[]) {
-    this.answers = answers
-    this.#times = new Int32Array(answers.length)
+  constructor(results: readonly PossibleResult[]) {
+    this.answers = results
+    this.#times = new Int32Array(results.length)
   }
 
   /** Counts each of these numbers once, except negative ones. Flushes to `add` first if there are too many clients. */
@@ -36,7 +36,7 @@ export class AnswerCounts {
     const [userAgent, ...others] = this.#clients
     for (const [number, times] of this.#times.entries()) {
       if (times === 0) continue
-      const { flag, evaluation } = this.answers[number] as PossibleAnswer
+      const { flag, evaluation } = this.answers[number] as PossibleResult
       add(flag, evaluation, { times, userAgent })
       for (const other of others) add(flag, evaluation, { times: 0, userAgent: other })
     }
@@ -48,13 +48,13 @@ export class AnswerCounts {
 /** Buffered counts, which the meter flushes before each read. */
 export class BufferedCounts {
   readonly #add: Add
-  readonly #counts = new Set<AnswerCounts>()
+  readonly #counts = new Set<ResultCounts>()
 
   constructor(add: Add) {
     this.#add = add
   }
 
-  count(counts: AnswerCounts, numbers: Int32Array, userAgent: string | undefined): void {
+  count(counts: ResultCounts, numbers: Int32Array, userAgent: string | undefined): void {
     counts.count(numbers, userAgent, this.#add)
     this.#counts.add(counts)
   }

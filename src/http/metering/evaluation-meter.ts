@@ -2,11 +2,11 @@ import type { FastifyRequest } from 'fastify'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { type Cell, missingReason } from '../../counters/evaluations/cells.ts'
 import type { OutcomeObserver } from '../../counters/outcome-observer.ts'
-import type { PossibleAnswer } from '../../evaluation/compile/bulk-table.ts'
+import type { PossibleResult } from '../../evaluation/compile/bulk-table.ts'
 import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { EventSink } from '../ports.ts'
-import { type AnswerCounts, BufferedCounts } from './buffered-counts.ts'
+import { BufferedCounts, type ResultCounts } from './buffered-counts.ts'
 import type { FlagEvaluations } from './flag-series.ts'
 import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
@@ -44,8 +44,8 @@ export interface EvaluationMeter {
   count(flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void
   /** Does the same without counting, for clients that report which flags they use. */
   enroll(flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void
-  /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the answers of `counts`. */
-  countAll(counts: AnswerCounts, numbers: Int32Array, asking: Asking): void
+  /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the results of `counts`. */
+  countAll(counts: ResultCounts, numbers: Int32Array, asking: Asking): void
   /** Adds counts of another thread, for flags that record no exposures. */
   add(
     flag: CountedFlag,
@@ -95,7 +95,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterParts):
 
     countAll(counts, numbers, asking) {
       untold.count(counts, numbers, asking.userAgent)
-      if (events) for (const number of numbers) tellAnswered(events, counts.answers[number], asking)
+      if (events) for (const number of numbers) reportServed(events, counts.answers[number], asking)
     },
 
     countReported(flag, { variation = '', reason }, count, userAgent) {
@@ -161,8 +161,8 @@ function expose(outcomes: Pick<OutcomeObserver, 'served'>, flag: CompiledFlag, a
   else if (trust.counts(flag.environment)) outcomes.served(flag, context, nowMs, { decides: trust.decides(context) })
 }
 
-function tellAnswered(events: EventSink, answer: PossibleAnswer | undefined, asking: Asking): void {
-  if (answer) tellEvaluated(events, answer.flag, answer.evaluation, asking)
+function reportServed(events: EventSink, result: PossibleResult | undefined, asking: Asking): void {
+  if (result) tellEvaluated(events, result.flag, result.evaluation, asking)
 }
 
 function tellEvaluated(events: EventSink, flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void {

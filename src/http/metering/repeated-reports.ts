@@ -1,21 +1,21 @@
 import { batchesRememberedMax } from '../../base/limits.ts'
 
 /**
- * Answers to the most recent batches. A client without an answer sends its batch again, and it must count only once.
- * Other nodes know that the batch was accepted, but not the answer.
+ * Results to the most recent batches. A client without a result sends its batch again, and it must count only once.
+ * Other nodes know that the batch was accepted, but not the result.
  */
-export class RecentBatches<Answer> {
-  readonly #answers = new Map<string, Promise<Answer>>()
+export class RecentBatches<Result> {
+  readonly #results = new Map<string, Promise<Result>>()
 
-  /** Processes a new batch. Returns the earlier answer for a repeated name. */
-  once(name: string, take: () => Promise<Answer>): Promise<Answer> {
-    const held = this.#answers.get(name)
+  /** Processes a new batch. Returns the earlier result for a repeated name. */
+  once(name: string, take: () => Promise<Result>): Promise<Result> {
+    const held = this.#results.get(name)
     if (held) return held
-    const answer = take()
-    this.#answers.set(name, answer)
-    const [oldest] = this.#answers.keys()
-    if (this.#answers.size > batchesRememberedMax && oldest !== undefined) this.#answers.delete(oldest)
-    return answer
+    const result = take()
+    this.#results.set(name, result)
+    const [oldest] = this.#results.keys()
+    if (this.#results.size > batchesRememberedMax && oldest !== undefined) this.#results.delete(oldest)
+    return result
   }
 }
 

@@ -2,8 +2,8 @@ import swagger from '@fastify/swagger'
 import { fastify } from 'fastify'
 import { jsonSchemaTransform, jsonSchemaTransformObject } from 'fastify-type-provider-zod'
 import { z } from 'zod'
-import { answers } from '../../schemas/answers.ts'
 import { problem } from '../../schemas/common.ts'
+import { responses } from '../../schemas/responses.ts'
 import { noJsonSchema } from '../transport/no-json-schema.ts'
 import { exampleOf } from './examples.ts'
 import { type Operation, tags } from './operation.ts'
@@ -78,32 +78,32 @@ function describe(
     ...(body !== undefined && { body }),
     ...(querystring !== undefined && { querystring }),
     response: {
-      ...answersOf(operation),
+      ...responsesOf(operation),
       ...(takes('propose') && proposed),
-      ...(takes('emergency') && { 422: problemAnswer('An emergency change has no reason') }),
+      ...(takes('emergency') && { 422: problemResponse('An emergency change has no reason') }),
       ...refusalsOf(operation),
-      default: problemAnswer(anyError),
+      default: problemResponse(anyError),
     },
   }
 }
 
-/** The answer of all writes with `?propose=true`. */
+/** The response of all writes with `?propose=true`. */
 const proposed = {
   202: {
     description: 'The change requires approval and was stored as a proposal',
-    content: { 'application/json': { schema: answers.proposal } },
+    content: { 'application/json': { schema: responses.proposal } },
   },
 }
 
 const anyError =
   'An error. Nothing was stored, except with the code WRITE_UNCONFIRMED: the disk did not respond for 10 s, and the write can still take effect'
 
-function problemAnswer(description: string): object {
+function problemResponse(description: string): object {
   return { description, content: { 'application/problem+json': { schema: problem } } }
 }
 
 function refusalsOf({ refusals = {} }: Operation): object {
-  return Object.fromEntries(Object.entries(refusals).map(([status, when]) => [status, problemAnswer(when)]))
+  return Object.fromEntries(Object.entries(refusals).map(([status, when]) => [status, problemResponse(when)]))
 }
 
 /** Converts `GET /flags/:key` to `getFlagsKey`. */
@@ -120,12 +120,12 @@ function paramsOf(url: string): z.ZodType {
   return z.object(Object.fromEntries(names))
 }
 
-function answersOf(operation: Operation): object {
-  const described = Object.entries(operation.answers).map(([status, answer]) => {
-    if (answer === null) return [status, z.null().describe('Success')]
-    if (typeof answer === 'object')
-      return [status, { description: answer.description, content: { [answer.type]: { schema: z.string() } } }]
-    const schema = typeof answer === 'string' ? answers[answer] : answer()
+function responsesOf(operation: Operation): object {
+  const described = Object.entries(operation.responses).map(([status, respond]) => {
+    if (respond === null) return [status, z.null().describe('Success')]
+    if (typeof respond === 'object')
+      return [status, { description: respond.description, content: { [respond.type]: { schema: z.string() } } }]
+    const schema = typeof respond === 'string' ? responses[respond] : respond()
     return [status, { description: 'Success', content: { 'application/json': { schema } } }]
   })
   return Object.fromEntries(described)

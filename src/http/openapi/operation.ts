@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { answers } from '../../schemas/answers.ts'
+import type { responses } from '../../schemas/responses.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -28,17 +28,21 @@ export const tags = [
 ] as const
 
 /**
- * An answer: a schema, a media type other than JSON, or null for no body. A schema is the name of one in answers.ts or
- * a function, so that nodes create schemas only if they serve the document.
+ * A response: a schema, a media type other than JSON, or null for no body. A schema is the name of one in responses.ts
+ * or a function, so that nodes create schemas only if they serve the document.
  */
-type Answer = keyof typeof answers | (() => z.ZodType) | { readonly type: string; readonly description: string } | null
+type ResponseSchema =
+  | keyof typeof responses
+  | (() => z.ZodType)
+  | { readonly type: string; readonly description: string }
+  | null
 
 /** The description of a route, in addition to its validation schemas. */
 export interface Operation {
   readonly tag: (typeof tags)[number]
   readonly summary: string
-  /** Answers by status. */
-  readonly answers: Readonly<Record<number, Answer>>
+  /** Responses by status. */
+  readonly responses: Readonly<Record<number, ResponseSchema>>
   /**
    * Errors specific to the route: status -> condition. Errors that any route can return (400, 401, 403, 413, 415, 429,
    * 500, 503) are described once, as the default.

@@ -54,7 +54,7 @@ export function docsRoutes(
     url: '/openapi.json',
     config: {
       access: open,
-      operation: { tag: 'Node', summary: 'Read the OpenAPI document', answers: { 200: () => z.looseObject({}) } },
+      operation: { tag: 'Node', summary: 'Read the OpenAPI document', responses: { 200: () => z.looseObject({}) } },
     },
     async handler(_request, reply) {
       document ??= import('../openapi/document.ts').then(({ describeApi }) => describeApi(routes, { version, keyed }))
@@ -71,7 +71,7 @@ export function docsRoutes(
       operation: {
         tag: 'Node',
         summary: 'Show the API documentation',
-        answers: { 200: { type: 'text/html', description: 'HTML page' } },
+        responses: { 200: { type: 'text/html', description: 'HTML page' } },
       },
     },
     async handler(_request, reply) {
@@ -88,7 +88,7 @@ export function docsRoutes(
         tag: 'Node',
         summary: 'Read a file of the API documentation',
         refusals: missing,
-        answers: { 200: { type: 'text/javascript', description: 'Script or style sheet' } },
+        responses: { 200: { type: 'text/javascript', description: 'Script or style sheet' } },
       },
     },
     schema: { params: z.object({ asset: z.string() }) },
@@ -119,7 +119,7 @@ export function schemaRoute(app: App): void {
       operation: {
         tag: 'Node',
         summary: 'Read the JSON Schema of flag files',
-        answers: { 200: () => z.looseObject({}) },
+        responses: { 200: () => z.looseObject({}) },
       },
     },
     handler(_request, reply) {

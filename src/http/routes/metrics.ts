@@ -13,7 +13,7 @@ export function metricsRoutes(app: App, { registry, node }: Pick<RouteServices, 
       operation: {
         tag: 'Node',
         summary: 'Read the metrics for Prometheus',
-        answers: { 200: { type: 'text/plain', description: 'Prometheus text format' } },
+        responses: { 200: { type: 'text/plain', description: 'Prometheus text format' } },
       },
     },
     async handler(_request, reply) {

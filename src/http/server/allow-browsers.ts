@@ -36,14 +36,14 @@ export function allowPageOfMesh(scope: App, isFromMesh: (origin: string) => bool
 }
 
 /** Answers the preflights of pages that `allowPageOfMesh` accepts. */
-export function answerPageOfMesh(scope: App): void {
+export function handleMeshPreflights(scope: App): void {
   scope.options('*', (_, reply) => {
     if (reply.hasHeader('access-control-allow-origin')) reply.code(204).send()
     else reply.callNotFound()
   })
 }
 
-/** Returns the CORS headers of an answer for the `Origin` of the request. */
+/** Returns the CORS headers of a response for the `Origin` of the request. */
 export type PageHeaders = (origin: string | undefined) => Readonly<Record<string, string>>
 
 /** Allows pages of these origins to read answers. `*` allows every origin. An empty list adds no headers. */
@@ -56,7 +56,7 @@ export function pageHeaders(origins: readonly string[]): PageHeaders {
     origin !== undefined && origins.includes(origin) ? { ...toOthers, 'access-control-allow-origin': origin } : toOthers
 }
 
-/** Allows pages of these origins to read the answers of a scope. Other scopes stay closed. */
+/** Allows pages of these origins to read the responses of a scope. Other scopes stay closed. */
 export function allowBrowsers(app: App, origins: readonly string[]): void {
   if (origins.length === 0) return
   const headersFor = pageHeaders(origins)
@@ -70,8 +70,8 @@ export function allowBrowsers(app: App, origins: readonly string[]): void {
  * Answers the preflights of pages that `allowBrowsers` accepts. The CORS plugin answers only these. For other requests,
  * it would repeat the decision of `pageHeaders` at a tenth of the cost of an evaluation.
  */
-export async function answerPreflights(app: App, origins: readonly string[], methods = ['GET', 'POST']): Promise<void> {
-  // A preflight then gets the same answer as any unsupported method.
+export async function handlePreflights(app: App, origins: readonly string[], methods = ['GET', 'POST']): Promise<void> {
+  // A preflight then gets the same result as any unsupported method.
   if (origins.length === 0) return
   await app.register(async (preflights) => {
     const origin = origins.includes('*') ? '*' : [...origins]

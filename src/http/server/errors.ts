@@ -24,8 +24,8 @@ export function problemHandler(logError: ErrorLog): ErrorHandler {
     request.problemCode = known.code
     if (known.retryAfterSeconds !== undefined) reply.header('retry-after', String(Math.ceil(known.retryAfterSeconds)))
     if (known.allow !== undefined) reply.header('allow', known.allow.join(', '))
-    // Requests from worker threads have no address. Closing their connection would lose the answer, so this removes the
-    // header that Fastify may have set. The worker closes the connection to the client.
+    // Requests from worker threads have no address. Closing their connection would lose the response, so this removes
+    // the header that Fastify may have set. The worker closes the connection to the client.
     if (request.socket.remoteAddress === undefined) reply.removeHeader('connection')
     else if (hasMuchToCome(request.raw)) {
       reply.header('connection', 'close')
@@ -51,12 +51,12 @@ export function hasMuchToCome({ complete, headers }: IncomingMessage): boolean {
  * Handles all errors of the app. An unknown path returns 404 and an unsupported method 405, regardless of other errors
  * in the request.
  */
-export function answerErrors(app: App, methodsOf: MethodsOf, logError: ErrorLog): void {
-  const answer = problemHandler(logError)
+export function handleErrors(app: App, methodsOf: MethodsOf, logError: ErrorLog): void {
+  const respond = problemHandler(logError)
   app.setErrorHandler((error, request, reply) =>
-    answer(request.is404 ? refusalOf(request, methodsOf) : error, request, reply),
+    respond(request.is404 ? refusalOf(request, methodsOf) : error, request, reply),
   )
-  app.setNotFoundHandler((request, reply) => answer(refusalOf(request, methodsOf), request, reply))
+  app.setNotFoundHandler((request, reply) => respond(refusalOf(request, methodsOf), request, reply))
 }
 
 function refusalOf({ method, url }: FastifyRequest, methodsOf: MethodsOf): FlagsError {
@@ -72,7 +72,7 @@ function refusalOf({ method, url }: FastifyRequest, methodsOf: MethodsOf): Flags
 }
 
 /** A connection with its current response, in the property that Node.js uses when the parser fails. */
-type Answering = Socket & { readonly _httpMessage?: ServerResponse | null }
+type RespondingSocket = Socket & { readonly _httpMessage?: ServerResponse | null }
 
 /** Statuses for errors of the Node.js parser, by code. All others return 400. */
 const statusOfParserCode: Readonly<Record<string, 405 | 408 | 431>> = {
@@ -95,18 +95,18 @@ function brokenLine({ rawPacket, bytesParsed = 0 }: ParserError): string {
 }
 
 /** Errors of connections that cannot carry a response. Node.js leaves it to this handler to close them. */
-const codesWithoutAnswer: readonly (string | undefined)[] = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']
+const codesWithoutResponse: readonly (string | undefined)[] = ['ECONNRESET', 'ERR_TLS_HANDSHAKE_TIMEOUT']
 
 /** Responds to requests that the parser of Node.js rejects: invalid syntax, unknown methods, long or slow headers. */
-export function answerBrokenRequest(error: ParserError, socket: Socket): void {
-  if (codesWithoutAnswer.includes(error.code) || !socket.writable) {
+export function handleBrokenRequest(error: ParserError, socket: Socket): void {
+  if (codesWithoutResponse.includes(error.code) || !socket.writable) {
     socket.destroy()
     return
   }
   // Answers complete earlier requests first. One of them may be a write, and its client needs the result.
-  const answering = (socket as Answering)._httpMessage
-  if (answering?.req.complete) {
-    answering.once('close', () => answerBrokenRequest(error, socket))
+  const responding = (socket as RespondingSocket)._httpMessage
+  if (responding?.req.complete) {
+    responding.once('close', () => handleBrokenRequest(error, socket))
     return
   }
   const known = statusOfParserCode[error.code ?? ''] ?? 400

@@ -9,7 +9,7 @@ import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import { addWarning, asciiOf, warnAfterWrites } from '../add-warning.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
-import { accountWith, noteAnswers, readBody } from './read-body.ts'
+import { accountWith, noteResponses, readBody } from './read-body.ts'
 
 /** Also matches related types such as `application/merge-patch+json`. */
 const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
@@ -17,10 +17,10 @@ const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
 /** Accepts only JSON bodies, within the budget. An empty body counts as no body, regardless of its type. */
 export function acceptJson(app: App, budget: SharedBudget): void {
   app.removeAllContentTypeParsers()
-  noteAnswers(app)
+  noteResponses(app)
   warnAfterWrites(app, warnOfBody)
   app.addContentTypeParser(jsonMediaType, (request, payload, done) => {
-    // The answer does not depend on the body, so the node does not read it.
+    // The response does not depend on the body, so the node does not read it.
     if (request.is404) {
       done(null)
       return

@@ -15,7 +15,7 @@ declare module 'fastify' {
 const withBody = new Set(['POST', 'PUT', 'PATCH', 'DELETE', 'REPORT'])
 
 /** Sets `request.answer` on routes that are registered later. */
-export function noteAnswers(app: App): void {
+export function noteResponses(app: App): void {
   app.decorateRequest('answer', null)
   app.addHook('onRoute', (route) => {
     if (![route.method].flat().some((method) => withBody.has(method))) return
@@ -34,7 +34,7 @@ export interface BodyAccount {
    * dropped.
    */
   add(chunk: Buffer): void
-  /** Called after the answer was sent or the client has disconnected. */
+  /** Called after the response was sent or the client has disconnected. */
   close(): void
 }
 

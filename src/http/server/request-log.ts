@@ -4,7 +4,7 @@ import type { App } from '../types.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** The error code of the answer, or null. */
+    /** The error code of the response, or null. */
     problemCode: ErrorCode | null
   }
 }

@@ -8,11 +8,11 @@ import {
   compressedBytesMin,
   documentsAtOnceMax,
   documentsKeptBytesMax,
-  largeAnswerBytesMin,
+  largeResponseBytesMin,
   sliceMs,
 } from '../../base/limits.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
-import { holderOf } from './large-answers.ts'
+import { holderOf } from './large-responses.ts'
 
 /** Approximate number of characters that are encoded together. */
 const pieceCharacters = 64 * 1024
@@ -54,10 +54,14 @@ interface Packed {
   readonly encoding: Encoding | 'identity'
 }
 
-/** Sends an answer that depends on the caller. Compresses a large one, because lists are slow over remote networks. */
-export async function sendPacked(request: FastifyRequest, reply: FastifyReply, answer: object): Promise<FastifyReply> {
-  const text = JSON.stringify(answer)
-  const encoding = text.length < largeAnswerBytesMin ? 'identity' : encodingFor(request)
+/** Sends a response that depends on the caller. Compresses a large one, because lists are slow over remote networks. */
+export async function sendPacked(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  response: object,
+): Promise<FastifyReply> {
+  const text = JSON.stringify(response)
+  const encoding = text.length < largeResponseBytesMin ? 'identity' : encodingFor(request)
   return sendJson(reply, encoding, encoding === 'identity' ? text : await encoders[encoding](Buffer.from(text)))
 }
 

@@ -4,7 +4,7 @@ import helmet, { type HelmetOptions } from 'helmet'
 import { IncomingMessage, ServerResponse } from '../../base/node-http.ts'
 import type { App } from '../types.ts'
 
-/** The sources from which a page can load content. Functions are called for each answer. */
+/** The sources from which a page can load content. Functions are called for each response. */
 export type PagePolicy = Exclude<HelmetOptions['contentSecurityPolicy'], boolean | undefined>
 
 declare module 'fastify' {
@@ -14,7 +14,9 @@ declare module 'fastify' {
   }
 }
 
-/** Adds headers that prevent browsers from running or embedding the answers of a scope. Pages have their own policy. */
+/**
+ * Adds headers that prevent browsers from running or embedding the responses of a scope. Pages have their own policy.
+ */
 export async function protectBrowsers(scope: App, { tls }: { readonly tls: boolean }): Promise<void> {
   // Created once, because helmet would create them again for each request.
   const headers = headersOf({
@@ -41,8 +43,8 @@ export async function protectBrowsers(scope: App, { tls }: { readonly tls: boole
 /** Returns the headers that helmet sets. */
 function headersOf(options: HelmetOptions): OutgoingHttpHeaders {
   const request = new IncomingMessage(new Socket())
-  const answer = new ServerResponse(request)
-  helmet(options)(request, answer, () => {})
+  const response = new ServerResponse(request)
+  helmet(options)(request, response, () => {})
   // A copy, because V8 reads the object of Node.js, which has no prototype, several times slower.
-  return { ...answer.getHeaders() }
+  return { ...response.getHeaders() }
 }

@@ -34,8 +34,8 @@ const firstIntervalMs = 30_000
 const intervalMsMax = 3_600_000
 /** Milliseconds until a stream that has not answered is asked again. */
 const askAgainMs = 5_000
-/** Milliseconds to wait for answers of streams. Callers that need all answers ask repeatedly. */
-const answerMs = 100
+/** Milliseconds to wait for responses of streams. Callers that need all answers ask repeatedly. */
+const responseMs = 100
 /** Milliseconds after which a live client has certainly applied what its stream has sent. */
 const appliedMs = 1_000
 
@@ -130,7 +130,7 @@ export class ConnectedClients {
 
   /**
    * A client has received all flags, or that they are unchanged. Programs that evaluate for many users send no entity
-   * tag, and keep no answers.
+   * tag, and keep no responses.
    */
   polled(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: Poll): void {
     const program = programOf(contact)
@@ -165,14 +165,14 @@ export class ConnectedClients {
     if (stream.seenMs - stream.sentMs > appliedMs) stream.currentMs = stream.sentMs
   }
 
-  /** Asks the clients that may lack the flags of `sinceMs`, and waits for their answers for a moment. */
+  /** Asks the clients that may lack the flags of `sinceMs`, and waits for their responses for a moment. */
   async ask(sinceMs: number): Promise<void> {
     const nowMs = performance.now()
     let [isNew, isRecent] = [false, false]
     for (const stream of this.#streams.values()) {
       if (!stream.canAnswer || stream.currentMs >= sinceMs) continue
       if (stream.isDue || stream.askedMs > Math.max(sinceMs, nowMs - askAgainMs)) {
-        isRecent ||= stream.isDue || stream.askedMs > nowMs - answerMs
+        isRecent ||= stream.isDue || stream.askedMs > nowMs - responseMs
         continue
       }
       stream.isDue = true
@@ -181,7 +181,7 @@ export class ConnectedClients {
       isNew = true
     }
     if (isNew) this.#sendQuestions()
-    if (isNew || isRecent) await Promise.race([this.#allAnswered.promise, delay(answerMs, undefined, { ref: false })])
+    if (isNew || isRecent) await Promise.race([this.#allAnswered.promise, delay(responseMs, undefined, { ref: false })])
   }
 
   /** Counts the clients by whether they have the flags of `sinceMs`. */

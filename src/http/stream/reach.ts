@@ -27,8 +27,8 @@ const reachQuestion = z.object({
   environment: z.string().optional(),
 })
 
-/** Bytes of an answer to another node, which must fit a datagram. */
-const answerBytesMax = packetBytesMax - 100
+/** Bytes of a response to another node, which must fit a datagram. */
+const responseBytesMax = packetBytesMax - 100
 
 /**
  * Determines whether this node and its clients evaluate with a version or a later one. Clients have a moment to answer.
@@ -50,17 +50,17 @@ export async function reachHere(
 }
 
 /** Lets other nodes ask what `GET /flags/:key/reach` returns about this one. */
-export function answerNodes(app: App, here: (question: ReachQuestion) => Promise<NodeReach>): void {
+export function respondToNodes(app: App, here: (question: ReachQuestion) => Promise<NodeReach>): void {
   app.decorate('answerNode', async (question) => {
     const { data } = reachQuestion.safeParse(question)
     return data && shortened(await here(data))
   })
 }
 
-/** Removes the last names of an answer that does not fit a datagram. */
+/** Removes the last names of a response that does not fit a datagram. */
 function shortened(reach: NodeReach): NodeReach {
   let missing = reach.missing
-  while (missing.length > 0 && Buffer.byteLength(JSON.stringify({ ...reach, missing })) > answerBytesMax)
+  while (missing.length > 0 && Buffer.byteLength(JSON.stringify({ ...reach, missing })) > responseBytesMax)
     missing = missing.slice(0, -1)
   return { ...reach, missing }
 }

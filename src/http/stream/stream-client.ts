@@ -21,9 +21,9 @@ export class StreamClient implements Client {
   /** The stream has sent all changes until this time. The code that sends its events sets it. */
   sentMs = this.seenMs
 
-  constructor(description: Client['description'], canAnswer: boolean) {
+  constructor(description: Client['description'], canRespond: boolean) {
     this.description = description
-    this.canAnswer = canAnswer
+    this.canAnswer = canRespond
   }
 
   /** Returns the text of a question for the client, to send after all changes. undefined if there is none. */

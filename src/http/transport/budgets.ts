@@ -10,7 +10,7 @@ export interface Budgets {
   readonly frames: SharedBudget
   /** Bytes of frames from other nodes. */
   readonly strangers: SharedBudget
-  /** Bytes of large answers that clients have not read yet. */
+  /** Bytes of large responses that clients have not read yet. */
   readonly answers: SharedBudget
   /** Rulesets and exports that are being created. */
   readonly documents: SharedBudget

@@ -5,7 +5,7 @@ import type { App } from '../types.ts'
 declare module 'fastify' {
   interface FastifyInstance {
     /**
-     * Keeps serving for `ms` milliseconds, but closes each connection after its answer, so that clients and load
+     * Keeps serving for `ms` milliseconds, but closes each connection after its response, so that clients and load
      * balancers open the next one to another node. Does not close the server; `close` does.
      */
     drain(ms: number): Promise<void>
@@ -13,10 +13,10 @@ declare module 'fastify' {
 }
 
 /**
- * Closes each connection after its next answer. Idle connections stay open, because a client may be sending a request
+ * Closes each connection after its next response. Idle connections stay open, because a client may be sending a request
  * at this moment, and it would be lost.
  */
-export function closeAfterAnswers(server: Pick<Server, 'prependListener'>): void {
+export function closeAfterResponses(server: Pick<Server, 'prependListener'>): void {
   server.prependListener('request', (_request: IncomingMessage, response: ServerResponse) => {
     response.setHeader('connection', 'close')
   })
@@ -25,7 +25,7 @@ export function closeAfterAnswers(server: Pick<Server, 'prependListener'>): void
 /** Adds `drain` to the app. It costs nothing per request until it is called. */
 export function allowDraining(app: App): void {
   app.decorate('drain', async (ms: number) => {
-    closeAfterAnswers(app.server)
+    closeAfterResponses(app.server)
     await delay(ms)
   })
 }

@@ -31,9 +31,9 @@ const limits: ServerOptions = {
 export interface ConnectionCuts {
   /** Exceeded the maximum number of connections. */
   tooMany: number
-  /** Sent too many requests without waiting for answers. */
+  /** Sent too many requests without waiting for responses. */
   pipelined: number
-  /** Read nothing of an answer for too long. */
+  /** Read nothing of a response for too long. */
   unread: number
 }
 

@@ -4,7 +4,7 @@ import { connectionEvent } from './connection-event.ts'
 import { whileListening } from './while-listening.ts'
 
 /** A connection with its current response, in the property that Node.js uses. */
-type Answering = Socket & { readonly _httpMessage?: ServerResponse | null }
+type RespondingSocket = Socket & { readonly _httpMessage?: ServerResponse | null }
 
 /** The received bytes of a connection, and how many checks found no new one. */
 interface Progress {
@@ -20,17 +20,17 @@ const checksMax = 6
  * time, because a busy node reads received bytes late, but always between two checks.
  */
 export function limitSilence(server: Server, silenceMs: number): void {
-  const connections = new Map<Answering, Progress | null>()
-  server.on(connectionEvent(server), (socket: Answering) => {
+  const connections = new Map<RespondingSocket, Progress | null>()
+  server.on(connectionEvent(server), (socket: RespondingSocket) => {
     connections.set(socket, null)
     socket.once('close', () => connections.delete(socket))
   })
 
   function check(): void {
     for (const [socket, progress] of connections) {
-      const answer = socket._httpMessage
+      const response = socket._httpMessage
       // Other timeouts limit headers and idle connections.
-      if (!answer || answer.req.complete) {
+      if (!response || response.req.complete) {
         if (progress !== null) connections.set(socket, null)
       } else if (progress?.bytes !== socket.bytesRead) {
         connections.set(socket, { bytes: socket.bytesRead, silentChecks: 0 })

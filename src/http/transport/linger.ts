@@ -11,8 +11,8 @@ let lingering = 0
 
 /**
  * Lets the client finish its request before the connection closes. Clients such as those of Python, Java and Ruby send
- * the whole body before they read the answer. If the connection closes first, they report a broken pipe instead of the
- * reason. Node.js reads and discards the rest of the body. Call it before the last answer of a connection ends.
+ * the whole body before they read the response. If the connection closes first, they report a broken pipe instead of
+ * the reason. Node.js reads and discards the rest of the body. Call it before the last response of a connection ends.
  */
 export function lingerBeforeClose(socket: Socket): void {
   if (socket.destroyed || lingering === lingeringMax) return

@@ -1,6 +1,6 @@
 import { freemem, totalmem } from 'node:os'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
-import { answersBytesMax, bodiesBytesMax, bulkFrameBytesMax, framesBytesMax } from '../../base/limits.ts'
+import { bodiesBytesMax, bulkFrameBytesMax, framesBytesMax, responsesBytesMax } from '../../base/limits.ts'
 
 const megabyte = 1024 * 1024
 /** Memory from which all limits have their normal sizes. */
@@ -22,7 +22,7 @@ const copiesOfImport = 24
 export interface MemoryLimits {
   /** Bytes of request bodies in memory. */
   readonly bodies: number
-  /** Bytes of unread large answers. */
+  /** Bytes of unread large responses. */
   readonly answers: number
   /** Bytes of frames from members of the mesh. */
   readonly frames: number
@@ -37,7 +37,7 @@ export function memoryBytes(): number {
 export function limitsFor(bytes: number): MemoryLimits {
   return {
     bodies: Math.min(bodiesBytesMax, Math.floor((bodiesBytesMax * bytes) / normalBytes)),
-    answers: Math.min(answersBytesMax, Math.floor(bytes / 8)),
+    answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
     frames: Math.max(4 * bulkFrameBytesMax, Math.min(framesBytesMax, Math.floor(bytes / 8))),
   }
 }

@@ -4,13 +4,13 @@ import { Queue } from './event-loop-budget.ts'
 
 /**
  * Milliseconds without a new request after which the waiting ones are processed. Short, because a proxy with few
- * connections sends more only after the answers.
+ * connections sends more only after the responses.
  */
 const quietMs = 20
 /** Milliseconds after which requests are processed although more arrive. */
 export const patientMsMax = 1_000
 
-/** Postpones requests whose clients do not wait for the answer, while more of them arrive. */
+/** Postpones requests whose clients do not wait for the response, while more of them arrive. */
 export class PatientRequests {
   readonly #waiting = new Queue<() => void>()
   #addedMs = 0

@@ -2,7 +2,7 @@ import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { connectionEvent } from './connection-event.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
-import { HeldAnswers, type RawResponse } from './held-answers.ts'
+import { HeldResponses, type RawResponse } from './held-responses.ts'
 import { connectionsCheckedMs } from './limits.ts'
 import { PatientRequests } from './patient-requests.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
@@ -12,13 +12,13 @@ import { whileListening } from './while-listening.ts'
 /**
  * Returns undefined if it cannot answer. It then has changed nothing. `address` is that of the client, if it is known.
  */
-export type AnswerWhole = (request: ReadRequest, address: string | undefined) => RawResponse | undefined
+export type RawHandler = (request: ReadRequest, address: string | undefined) => RawResponse | undefined
 
 export interface RawRequests {
-  readonly answer: AnswerWhole
+  readonly answer: RawHandler
   /**
    * Receives the bytes of each request before any check, and must not keep them. If it has done what is urgent, and the
-   * client does not wait for the answer, it returns the request that the server processes later.
+   * client does not wait for the response, it returns the request that the server processes later.
    */
   readonly notice?: (request: Buffer) => Buffer | undefined
 }
@@ -28,7 +28,7 @@ interface Reading extends RawRequests, Pick<EventLoopBudget, 'take'> {
   readonly server: Server
   /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
   readonly holding: Set<() => void>
-  readonly answers: HeldAnswers
+  readonly answers: HeldResponses
   readonly patient: PatientRequests
 }
 
@@ -49,7 +49,7 @@ type Connection = Socket & {
  * requests while the server has another listener for them.
  */
 export function handleRawRequests(server: Server, requests: RawRequests, take: EventLoopBudget['take']): void {
-  const [holding, answers, patient] = [new Set<() => void>(), new HeldAnswers(server), new PatientRequests()]
+  const [holding, answers, patient] = [new Set<() => void>(), new HeldResponses(server), new PatientRequests()]
   const reading: Reading = { ...requests, server, take, holding, answers, patient }
 
   function passAll(): void {

@@ -66,8 +66,8 @@ export class Admission {
   }
 
   /**
-   * Processes the answer to a probe. Returns the candidate if it is a valid proof, without content if it was forgotten,
-   * otherwise null.
+   * Processes the response to a probe. Returns the candidate if it is a valid proof, without content if it was
+   * forgotten, otherwise null.
    */
   onAnswer(address: Address, seq: number, nowMs: number): Candidate | null {
     if (!this.#proof.isProof(address, seq, nowMs)) return null

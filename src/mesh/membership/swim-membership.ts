@@ -47,7 +47,7 @@ const tickMs = 250
 /** A tick with this delay means that the process was paused, so its suspicions may be wrong. */
 const stallMs = 1_000
 /** Approximate number of members that answer an announcement with a different view. */
-const answersWanted = 3
+const responsesWanted = 3
 /** Dead members contacted per tick by a node without live ones. */
 const redialsAloneMax = 8
 /** Members that receive the final message directly. */
@@ -80,7 +80,7 @@ export class SwimMembership implements Membership {
   readonly #known: MemberTable
   readonly #forms = new LegacyMessages()
   readonly #listeners: ((event: MemberEvent) => void)[] = []
-  #answering: Address | null = null
+  #responding: Address | null = null
   #timer: NodeJS.Timeout | undefined
   #tickedMs = 0
 
@@ -200,7 +200,7 @@ export class SwimMembership implements Membership {
     const isRepeated = incarnation <= (this.#known.get(from)?.incarnation ?? incarnation)
     if (name === null && this.#forms.readsNames(from) && isRepeated) return
     this.#forms.learn(from, name !== null)
-    const chosen = to === 'us' || below(this.#options.random, Math.max(1, this.liveCount)) < answersWanted
+    const chosen = to === 'us' || below(this.#options.random, Math.max(1, this.liveCount)) < responsesWanted
     if (this.#isStranger(from)) {
       // The selected members inform the others.
       if (chosen) this.#consider(from, { update, wantsSync: viewDigest !== this.#known.viewDigest })
@@ -227,14 +227,14 @@ export class SwimMembership implements Membership {
       this.#options.drops.count('malformed')
       return
     }
-    this.#answering = from
+    this.#responding = from
     this.#notifyFaulty(from)
     for (const message of messages) {
       const hasUpdate = message.event === 'update' || message.event === 'sync'
       if (hasUpdate) this.#forms.learn(from, message.data.meta.name !== null)
       this.#onMessage(from, hasUpdate ? { ...message, data: this.#known.withName(message.data) } : message)
     }
-    this.#answering = null
+    this.#responding = null
   }
 
   async leave(): Promise<void> {
@@ -268,7 +268,7 @@ export class SwimMembership implements Membership {
     }
     if (message.event === 'ack') {
       this.#options.onAnswer?.(from, message.data.seq)
-      this.#onAnswer(from, message.data.seq)
+      this.#onResponse(from, message.data.seq)
     }
     if (this.#isStranger(from)) {
       this.#onStranger(from, message)
@@ -304,7 +304,7 @@ export class SwimMembership implements Membership {
     if (this.#known.hasRoomFor(address)) this.#admission.consider(address, candidate, performance.now())
   }
 
-  #onAnswer(from: Address, seq: number): void {
+  #onResponse(from: Address, seq: number): void {
     const candidate = this.#admission.onAnswer(from, seq, performance.now())
     if (candidate === null) return
     const { update, wantsSync } = candidate
@@ -353,7 +353,7 @@ export class SwimMembership implements Membership {
   /** swim has accepted a change of a member or of this node. */
   #onUpdate(update: SwimUpdate): void {
     if (update.host === this.#swim.membership.local.host) {
-      if (this.#answering !== null) this.#refute(this.#answering, update)
+      if (this.#responding !== null) this.#refute(this.#responding, update)
       this.#news.add(update)
       return
     }

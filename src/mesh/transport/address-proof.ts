@@ -10,7 +10,7 @@ export const cookieBit = 2 ** 52
 /**
  * Proves that a node listens at its claimed address, because it returns the cookie that was sent there. A cookie is an
  * HMAC of address and time, so nothing is stored. It is sent as the sequence number of a probe and returns in the
- * answer, which nodes of every version send.
+ * response, which nodes of every version send.
  */
 export class AddressProof {
   readonly #secret: string

@@ -181,7 +181,7 @@ export class BulkTransport {
   }
 
   /** Returns null, or the cause of the failure. */
-  #request(url: string, body: Buffer, onAnswer: (readsDeflated: boolean) => void): Promise<string | null> {
+  #request(url: string, body: Buffer, onResponse: (readsDeflated: boolean) => void): Promise<string | null> {
     const tls = url.startsWith('https:')
     const options = {
       method: 'POST',
@@ -199,7 +199,7 @@ export class BulkTransport {
       })
       outgoing.on('response', (response) => {
         const { statusCode = 500, headers } = response
-        onAnswer(headers['accept-encoding'] === 'deflate')
+        onResponse(headers['accept-encoding'] === 'deflate')
         response.on('error', fail)
         response.on('end', () => resolve(statusCode < 300 ? null : `status ${statusCode}`)).resume()
       })

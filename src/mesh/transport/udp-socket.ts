@@ -121,11 +121,11 @@ function wrap(socket: Socket): UdpSocket {
 }
 
 type Lookup = NonNullable<SocketOptions['lookup']>
-type Answer = Parameters<Parameters<Lookup>[2]>
+type LookupResult = Parameters<Parameters<Lookup>[2]>
 
 /** Caches name lookups for a short time, including failed ones. Addresses need none. */
 function cachedLookup(): Lookup {
-  const answers = new Map<string, { readonly answer: Answer; readonly untilMs: number }>()
+  const responses = new Map<string, { readonly answer: LookupResult; readonly untilMs: number }>()
   return (host, options, callback) => {
     // Node.js passes the family of the socket as a number, unlike its documentation.
     const family = options as unknown as 4 | 6
@@ -133,14 +133,14 @@ function cachedLookup(): Lookup {
       callback(null, family === 6 && isIPv4(host) ? `::ffff:${host}` : host, family)
       return
     }
-    const held = answers.get(host)
+    const held = responses.get(host)
     if (held !== undefined && held.untilMs > performance.now()) {
       callback(...held.answer)
       return
     }
-    lookup(host, { family, all: false, hints: family === 6 ? V4MAPPED : 0 }, (...answer: Answer) => {
-      if (answers.size >= lookupsMax) answers.clear()
-      answers.set(host, { answer, untilMs: performance.now() + lookupBelievedMs })
+    lookup(host, { family, all: false, hints: family === 6 ? V4MAPPED : 0 }, (...answer: LookupResult) => {
+      if (responses.size >= lookupsMax) responses.clear()
+      responses.set(host, { answer, untilMs: performance.now() + lookupBelievedMs })
       callback(...answer)
     })
   }

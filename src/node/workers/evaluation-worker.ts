@@ -2,12 +2,12 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { connectionsMax } from '../../base/limits.ts'
 import { createEvaluationServer } from '../../http/fast-path/evaluation-server.ts'
 import { pageHeaders } from '../../http/server/allow-browsers.ts'
-import { closeAfterAnswers, sweepUntilClosed } from '../../http/transport/closing.ts'
+import { closeAfterResponses, sweepUntilClosed } from '../../http/transport/closing.ts'
 import { createNodeLog } from '../telemetry/log.ts'
-import { AnsweredCounts } from './answered-counts.ts'
 import { KnownKeys } from './known-keys.ts'
 import { type FromWorker, isolated, newest, type ToWorker, type WorkerTask } from './protocol.ts'
 import { RulesetCopy } from './ruleset-copy.ts'
+import { ServedCounts } from './served-counts.ts'
 
 /*
  * Entry point of a worker thread. It evaluates with its own copy of the ruleset and proxies everything else to the main
@@ -26,7 +26,7 @@ let isClosing = false
 const confirmed: string[] = []
 
 const copy = new RulesetCopy()
-const counts = new AnsweredCounts()
+const counts = new ServedCounts()
 const keys = new KnownKeys((secret) => tell({ type: 'whoHolds', secret }))
 const { server, endStreams } = createEvaluationServer({
   catalog: { ruleset: copy.ruleset, root: () => copy.root },
@@ -56,11 +56,11 @@ main.on('message', (message: ToWorker) => {
     copy.hear(message.number)
   } else if (message.type === 'holder') keys.take(message.secret, message.holder)
   else if (message.type === 'socketMoved') socketPath = message.socketPath
-  else if (message.type === 'drain') closeAfterAnswers(server)
+  else if (message.type === 'drain') closeAfterResponses(server)
   else close()
 })
 
-const telling = setInterval(tellAnswered, tellEveryMs)
+const telling = setInterval(reportServed, tellEveryMs)
 
 /** Called after the first change, which contains the whole ruleset. */
 function listen(): void {
@@ -72,7 +72,7 @@ function confirm(text: string): void {
   if (confirmed.push(text) === 1) setImmediate(() => tell({ type: 'confirmed', texts: confirmed.splice(0) }))
 }
 
-function tellAnswered(): void {
+function reportServed(): void {
   const answered = counts.drain()
   if (answered) tell({ type: 'answered', answered: { ...answered, keys: keys.drainUses() } })
 }
@@ -80,11 +80,11 @@ function tellAnswered(): void {
 function close(): void {
   isClosing = true
   clearInterval(telling)
-  closeAfterAnswers(server)
+  closeAfterResponses(server)
   sweepUntilClosed(server)
   endStreams()
   server.close(() => {
-    tellAnswered()
+    reportServed()
     main.close()
   })
 }

@@ -1,5 +1,5 @@
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
-import type { Answered, KeyHolder } from '../../http/fast-path/worker-api.ts'
+import type { KeyHolder, Served } from '../../http/fast-path/worker-api.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
 
 /** The settings of a worker. */
@@ -51,5 +51,5 @@ export type ToWorker =
 export type FromWorker =
   | { readonly type: 'listening' }
   | { readonly type: 'whoHolds'; readonly secret: string }
-  | { readonly type: 'answered'; readonly answered: Answered }
+  | { readonly type: 'answered'; readonly answered: Served }
   | { readonly type: 'confirmed'; readonly texts: readonly string[] }

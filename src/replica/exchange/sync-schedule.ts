@@ -11,7 +11,7 @@ const syncHintJitterMs = 50
 /** An older root is requested again before a session starts. */
 const freshMs = 200
 /** Time until another peer is asked if one does not answer. */
-const answerMs = 400
+const responseMs = 400
 /** Peers asked in parallel when a reader waits. */
 const urgentProbes = 16
 /** Time during which every difference triggers a session, because a reader waits. */
@@ -104,7 +104,7 @@ export class SyncSchedule {
     }
     if (peer !== undefined) {
       peer.awaitsAnswer = true
-      peer.syncNotBeforeMs = now.monotonicMs + answerMs
+      peer.syncNotBeforeMs = now.monotonicMs + responseMs
       this.#probe(now, [peer])
     }
     this.#armNext(now)

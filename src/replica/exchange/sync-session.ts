@@ -118,12 +118,12 @@ export class SyncSession {
     return this.#isFilling
   }
 
-  /** True if only records remain, which need no answer per frame. */
+  /** True if only records remain, which need no response per frame. */
   get hasOnlyRecords(): boolean {
     return this.#toSend.size + this.#logToSend.size > 0 && !this.hasQuestions
   }
 
-  /** True if the peer still has to answer with records. */
+  /** True if the peer still has to respond with records. */
   get hasQuestions(): boolean {
     return this.#summaries.length + this.#lists.length + this.#wants.length > 0
   }
@@ -155,7 +155,7 @@ export class SyncSession {
     const tookMs = monotonicMs - (this.#spokeMs ?? monotonicMs)
     if (this.#spokeMs === null) return
     this.#spokeMs = null
-    // The time that a busy peer needs for any answer does not depend on the size of the turn.
+    // The time that a busy peer needs for any response does not depend on the size of the turn.
     this.#latencyMs = Math.min(this.#latencyMs, tookMs)
     const sendingMs = tookMs - this.#latencyMs
     if (sendingMs < shortTurnMs) this.turnBytes = Math.min(turnBytesMax, 2 * this.turnBytes)

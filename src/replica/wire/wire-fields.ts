@@ -70,7 +70,7 @@ export interface SyncFrame {
   readonly more: boolean
   /** True if the session is over. */
   readonly done: boolean
-  /** True if the sender continues without an answer. */
+  /** True if the sender continues without a response. */
   readonly goesOn: boolean
   /** True if the sender has sent everything except a log. Only for joining nodes. */
   readonly onlyLog: boolean

@@ -13,7 +13,7 @@ export const schemaRead = `schema=${schemaVersion}`
 /** Maximum characters of a request that continues after the user has left the page. Browsers allow 64 KB in total. */
 const keptCharactersMax = 20_000
 /** Maximum milliseconds until a response starts, and between its chunks. */
-const answerMs = 10_000
+const responseMs = 10_000
 /** Maximum milliseconds until a stream delivers its greeting. A proxy that buffers streams never delivers it. */
 const greetingMs = 5_000
 /** Milliseconds without data after which a stream counts as dead. Nodes send a comment every 15 s. */
@@ -78,14 +78,14 @@ export class NodeApi {
     this.#options = options
   }
 
-  /** Sends a request and reads its response. Fails if the node makes no progress for `answerMs`. */
-  async ask<Answer>(
+  /** Sends a request and reads its response. Fails if the node makes no progress for `responseMs`. */
+  async ask<ReceivedResponse>(
     node: string,
     request: NodeRequest,
-    read: (response: Response, patience: Patience) => Promise<Answer>,
-  ): Promise<Answer> {
+    read: (response: Response, patience: Patience) => Promise<ReceivedResponse>,
+  ): Promise<ReceivedResponse> {
     const patience = new Patience(this.#options.signal)
-    patience.wait(answerMs)
+    patience.wait(responseMs)
     try {
       return await read(await this.#fetch(node, request, patience), patience)
     } catch (error) {
@@ -196,7 +196,7 @@ export async function textOf(response: Response, patience: Patience): Promise<st
   const decoder = new TextDecoder()
   let [text, bytes] = ['', 0]
   for await (const chunk of chunks) {
-    patience.wait(answerMs)
+    patience.wait(responseMs)
     bytes += chunk.length
     if (bytes > rulesetBytesMax)
       throw new FlagsClientError('TOO_LARGE', `The ruleset has more than ${rulesetBytesMax} bytes.`)

@@ -91,12 +91,12 @@ function send(api: NodeApi, node: string, path: string, body: Report): Promise<s
       return 'all'
     }
     if (!response.ok) return `Reports are lost: ${(await refusal(node, response)).message}`
-    const { malformed = 0, errors = [] }: Answer = objectIn(await response.text())
+    const { malformed = 0, errors = [] }: ReceivedResponse = objectIn(await response.text())
     return malformed > 0 ? `${malformed} events are invalid: ${JSON.stringify(errors[0])}.` : undefined
   })
 }
 
-interface Answer {
+interface ReceivedResponse {
   readonly malformed?: number
   readonly errors?: readonly unknown[]
 }

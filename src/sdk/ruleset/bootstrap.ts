@@ -107,7 +107,7 @@ const segmentNames: Readonly<Record<keyof (SegmentDefinition & Provenance), 1>> 
   updatedBy: 1,
 }
 
-/** Properties of answers and of files for editors, which have no effect. */
+/** Properties of results and of files for editors, which have no effect. */
 const answered: ReadonlySet<string> = new Set(['$schema', 'environment', 'warnings'])
 
 /** Yields the faults of properties that evaluations ignore or misread. */

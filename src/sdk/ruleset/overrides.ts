@@ -1,6 +1,6 @@
 import { isProduction } from '../../base/production.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
-import { type Answering, answering } from '../answering.ts'
+import { type Evaluable, evaluable } from '../evaluable.ts'
 import type { Settings } from '../options.ts'
 import type { VersionedFlag } from './ruleset-document.ts'
 
@@ -15,10 +15,10 @@ export function servingOnly(definition: VersionedFlag, variation: string): Versi
   return { ...shared, enabled: true, fallthrough: { variation } }
 }
 
-/** Marks the answer of a flag from `servingOnly`. */
-export function forced(flag: CompiledFlag): Answering {
+/** Marks the result of a flag from `servingOnly`. */
+export function forced(flag: CompiledFlag): Evaluable {
   const { value, variation } = flag.evaluate({}, 0)
-  const answer = { value, variation, reason: 'STATIC', forced: true } as const
+  const result = { value, variation, reason: 'STATIC', forced: true } as const
   const { version, metadata, isForPages } = flag
-  return { ...answering(answer, version, metadata), isForPages }
+  return { ...evaluable(result, version, metadata), isForPages }
 }

@@ -16,8 +16,8 @@ export const sources: readonly Source[] = [
 ]
 
 /**
- * Answers of device endpoints to a client that may not use the flow. Keycloak publishes the endpoint for a whole realm,
- * and allows the flow for each client. Google requires a client of another type.
+ * Responses of device endpoints to a client that may not use the flow. Keycloak publishes the endpoint for a whole
+ * realm, and allows the flow for each client. Google requires a client of another type.
  */
 export const deviceRefusals = [
   {

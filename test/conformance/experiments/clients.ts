@@ -73,8 +73,8 @@ const http: Connect = async (url) => ({
 
 const ofrep: Connect = async (url) => ({
   async evaluate(flag, targetingKey) {
-    const answer = await post(`${url}/ofrep/v1/evaluate/flags/${flag}`, { context: { targetingKey } })
-    return (answer as { value: unknown }).value
+    const response = await post(`${url}/ofrep/v1/evaluate/flags/${flag}`, { context: { targetingKey } })
+    return (response as { value: unknown }).value
   },
   track: (event, targetingKey) => postEvent(url, event, targetingKey),
   flush: () => undefined,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { specifications } from './specification.ts'
-import { getVariant, importUnleash, isEnabled } from './unleash-answers.ts'
+import { getVariant, importUnleash, isEnabled } from './unleash-results.ts'
 
 const nowMs = Date.UTC(2026, 0, 1)
 

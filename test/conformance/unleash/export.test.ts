@@ -2,12 +2,12 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { type ExportedFeature, exportFeature } from '../../../src/features/unleash/model/export-feature.ts'
-import { answerOfEvaluation } from '../../../src/features/unleash/model/variant-answer.ts'
+import { resultOfEvaluation } from '../../../src/features/unleash/model/variant-result.ts'
 import { context, documents } from '../../evaluation/arbitraries.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 import { states, unleashContexts } from './arbitraries.ts'
 import { specifications } from './specification.ts'
-import { importUnleash } from './unleash-answers.ts'
+import { importUnleash } from './unleash-results.ts'
 import { createUnleashClient } from './unleash-twin.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 50)
@@ -75,7 +75,7 @@ test('flags that were made here answer Unleash’s clients as a node answers tex
           if (dependencies?.some(({ feature }) => !features.some((one) => one.name === feature))) continue
           const evaluation = ruleset.find('default', 'default', name)!.evaluate(Object.fromEntries(texts), Date.now())
           const at = `${name} ${JSON.stringify(ruleset.flag('default', name))} for ${JSON.stringify(texts)}`
-          expect(client.isEnabled(name, { userId, properties }), at).toBe(answerOfEvaluation(evaluation).enabled)
+          expect(client.isEnabled(name, { userId, properties }), at).toBe(resultOfEvaluation(evaluation).enabled)
           compared++
         }
       }
@@ -158,7 +158,7 @@ test('features pass the client specification after an import and an export', () 
   expect(failures).toEqual([])
 })
 
-test('what decides no answer comes back as it was, and so does a share that gets a variant', () => {
+test('what decides no response comes back as it was, and so does a share that gets a variant', () => {
   const feature = {
     name: 'f',
     description: 'The one-page checkout',

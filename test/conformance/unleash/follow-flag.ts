@@ -10,9 +10,9 @@ for (const [name, mode] of modes) {
   const sdk = await connectSdk(url, { mode, refreshMs: 200 })
   let last: boolean | undefined
   const tell = () => {
-    const answer = sdk.isEnabled(flag, {})
-    if (answer !== last) console.log(`${name} ${answer}`)
-    last = answer
+    const response = sdk.isEnabled(flag, {})
+    if (response !== last) console.log(`${name} ${response}`)
+    last = response
   }
   sdk.on('changed', tell)
   // Without a listener, an error while a node is down would end the process.

@@ -13,9 +13,9 @@ async function connect(url: string, mode: Mode, namespace = 'default'): Promise<
 }
 
 /** Removes a duplicate field of the SDK. */
-function answerOf(sdk: NodeSdk, { toggleName, context }: Case<unknown>): object {
-  const { featureEnabled: _, ...answer } = sdk.getVariant(toggleName, context) as { featureEnabled?: boolean }
-  return answer
+function responseOf(sdk: NodeSdk, { toggleName, context }: Case<unknown>): object {
+  const { featureEnabled: _, ...response } = sdk.getVariant(toggleName, context) as { featureEnabled?: boolean }
+  return response
 }
 
 test.each(modes)(
@@ -23,14 +23,14 @@ test.each(modes)(
   async (_name, mode) => {
     const node = await startRealNode()
     // Each specification has its own namespace and SDK on one node.
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       specifications.map(async ({ name, state, tests = [], variantTests = [] }, index) => {
         const namespace = `spec-${index}`
         await node.call('POST', `/import?format=unleash&namespace=${namespace}`, state)
         const sdk = await connect(node.url, mode, namespace)
         const wrong = [
           ...tests.filter((one) => sdk.isEnabled(one.toggleName, one.context) !== one.expectedResult),
-          ...variantTests.filter((one) => !isDeepStrictEqual(answerOf(sdk, one), one.expectedResult)),
+          ...variantTests.filter((one) => !isDeepStrictEqual(responseOf(sdk, one), one.expectedResult)),
         ]
         return {
           asked: tests.length + variantTests.length,
@@ -38,8 +38,8 @@ test.each(modes)(
         }
       }),
     )
-    expect(answers.flatMap(({ wrong }) => wrong)).toEqual([])
-    expect(answers.reduce((sum, { asked }) => sum + asked, 0)).toBe(279)
+    expect(responses.flatMap(({ wrong }) => wrong)).toEqual([])
+    expect(responses.reduce((sum, { asked }) => sum + asked, 0)).toBe(279)
   },
 )
 
@@ -60,12 +60,12 @@ test('a flag that the SDK does not support is omitted and named in a header and 
   const { send, log } = await createTestbed()
   await send('POST', '/flags', { key: 'shared', rolloutPercentage: 25 })
   await send('POST', '/flags', { key: 'plain', enabled: true })
-  const answer = await send('GET', '/api/client/features')
-  expect(answer.json).toMatchObject({ version: 2, features: [{ name: 'plain' }] })
-  expect(answer.headers['flags-warning']).toContain('shared')
+  const response = await send('GET', '/api/client/features')
+  expect(response.json).toMatchObject({ version: 2, features: [{ name: 'plain' }] })
+  expect(response.headers['flags-warning']).toContain('shared')
   const flags = { shared: expect.stringContaining('Unleash needs "unleash"') }
   expect(log).toContainEqual(expect.objectContaining({ flags }))
-  const { etag } = answer.headers as { etag: string }
+  const { etag } = response.headers as { etag: string }
   expect((await send('GET', '/api/client/features', undefined, { 'if-none-match': etag })).status).toBe(304)
 })
 
@@ -92,8 +92,8 @@ test('the key that an SDK sends, bare or as a bearer, decides the environment', 
   const wanted = { name: 'sdk', role: 'evaluate', environments: ['qa'] }
   const { secret } = (await as(adminKey, 'POST', '/keys', wanted)).json as { secret: string }
   for (const authorization of [secret, `Bearer ${secret}`]) {
-    const answer = await send('GET', '/api/client/features', undefined, { authorization })
-    expect(answer.json).toMatchObject({ features: [{ name: 'a', enabled: true }] })
+    const response = await send('GET', '/api/client/features', undefined, { authorization })
+    expect(response.json).toMatchObject({ features: [{ name: 'a', enabled: true }] })
   }
   expect((await send('GET', '/api/client/features', undefined, { authorization: 'none' })).status).toBe(401)
 })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
-import type { VariantAnswer } from './unleash-answers.ts'
+import type { VariantResult } from './unleash-results.ts'
 
 /**
  * A case of Unleash's specification for client authors: a state and the expected results.
@@ -11,14 +11,14 @@ export interface Specification {
   readonly name: string
   readonly state: { readonly features: readonly { readonly name: string }[]; readonly segments?: readonly object[] }
   readonly tests?: readonly Case<boolean>[]
-  readonly variantTests?: readonly Case<VariantAnswer>[]
+  readonly variantTests?: readonly Case<VariantResult>[]
 }
 
-export interface Case<Answer> {
+export interface Case<ReceivedResponse> {
   readonly description: string
   readonly context: UnleashContext
   readonly toggleName: string
-  readonly expectedResult: Answer
+  readonly expectedResult: ReceivedResponse
 }
 
 const require = createRequire(import.meta.url)

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
 import { states, unleashContexts } from './arbitraries.ts'
-import { getVariant, importUnleash, isEnabled } from './unleash-answers.ts'
+import { getVariant, importUnleash, isEnabled } from './unleash-results.ts'
 import { createUnleashClient } from './unleash-twin.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
@@ -51,9 +51,9 @@ test.each([1, 7, 25, 50, 99])('a rollout to %i percent enables the same of 5,000
   let enabled = 0
   for (let i = 0; i < 5_000; i++) {
     const context: UnleashContext = { userId: `user-${i}` }
-    const answer = getVariant(ruleset, 'f', context, nowMs)
-    expect(answer).toEqual(client.getVariant('f', context))
-    if (answer.feature_enabled) enabled++
+    const response = getVariant(ruleset, 'f', context, nowMs)
+    expect(response).toEqual(client.getVariant('f', context))
+    if (response.feature_enabled) enabled++
   }
   expect(Math.abs(enabled / 50 - rollout)).toBeLessThan(3)
 })

@@ -1,11 +1,11 @@
 import { createRequire } from 'node:module'
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
-import type { VariantAnswer } from './unleash-answers.ts'
+import type { VariantResult } from './unleash-results.ts'
 
 /** Unleash's own evaluator without its network layer. */
 export interface UnleashClient {
   isEnabled(feature: string, context: UnleashContext): boolean
-  getVariant(feature: string, context: UnleashContext): VariantAnswer
+  getVariant(feature: string, context: UnleashContext): VariantResult
 }
 
 interface Repository {
@@ -19,7 +19,7 @@ interface EvaluatorClass {
     strategies: readonly unknown[],
   ): {
     isEnabled(feature: string, context: unknown, fallback: () => boolean): boolean
-    getVariant(feature: string, context: unknown): VariantAnswer & { readonly featureEnabled: boolean }
+    getVariant(feature: string, context: unknown): VariantResult & { readonly featureEnabled: boolean }
   }
 }
 
@@ -42,8 +42,8 @@ export function createUnleashClient(state: {
     isEnabled: (feature, context) => client.isEnabled(feature, context, () => false),
     getVariant(feature, context) {
       // Removes a duplicate field of the client.
-      const { featureEnabled: _, ...answer } = client.getVariant(feature, context)
-      return answer
+      const { featureEnabled: _, ...response } = client.getVariant(feature, context)
+      return response
     },
   }
 }

@@ -130,7 +130,7 @@ test('an applied proposal does not look empty if its changes are missing', async
   await expectAlert('Cannot load the changes.')
 })
 
-test('the preview of a rollout counts no users without an answer, and asks again', async () => {
+test('the preview of a rollout counts no users without a response, and asks again', async () => {
   const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
   const accept = refuse(/\/whatif\?/)
   await page.enter('exactly', '100')

@@ -87,7 +87,7 @@ export async function openPage({ app }: Pick<Testbed, 'app'>, path: string, secr
   }
 }
 
-/** Lets the next request of the page to a path with this end fail without an answer. Returns whether it has. */
+/** Lets the next request of the page to a path with this end fail without a response. Returns whether it has. */
 export function failOnce(end: string): () => boolean {
   const send = fetch
   let hasFailed = false

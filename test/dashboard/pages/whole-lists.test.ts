@@ -27,7 +27,7 @@ test('the history of a flag continues beyond the first page, and keeps the older
 })
 
 /** Opens the recent changes. From then on, the flags change faster than `answer` responds to requests for `list`. */
-async function openBusyPage(list: string, answer: (response: Response) => Response = (response) => response) {
+async function openBusyPage(list: string, respond: (response: Response) => Response = (response) => response) {
   const node = await createNewTestbed()
   await node.send('POST', '/flags?reason=first', { key: 'checkout' })
   const page = await openPage(node, '/ui/now')
@@ -46,7 +46,7 @@ async function openBusyPage(list: string, answer: (response: Response) => Respon
       await untilTrue('the page has asked for the state of the mesh', () => looks > before || fetch !== delayed)
     }
     init.signal?.throwIfAborted()
-    return answer(response)
+    return respond(response)
   }
   vi.stubGlobal('fetch', delayed)
   await node.send('POST', '/flags?reason=second', { key: 'search' })

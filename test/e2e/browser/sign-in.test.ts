@@ -77,7 +77,7 @@ test('a login with an API key survives a reload and a new tab, until the user lo
   expect(page.faults).toEqual([])
 })
 
-test('a reload restores the login even if the page has not seen the response, or gets no answer the first time', async () => {
+test('a reload restores the login even if the page has not seen the response, or gets no response the first time', async () => {
   const page = await mesh.open(0, '/ui/now')
   await page.evaluate(`{
     const { fetch } = window

@@ -41,10 +41,10 @@ function startEmulated(args: readonly string[]): Promise<NodeProcess> {
   return whenReady(child, 1_000_000)
 }
 
-async function answersOf(node: NodeProcess, requests: readonly object[]): Promise<unknown[]> {
-  const answer = await ask(node, 'POST', '/evaluate/batch', { requests })
-  expect(answer?.status).toBe(200)
-  return answer?.body.results as unknown[]
+async function responsesOf(node: NodeProcess, requests: readonly object[]): Promise<unknown[]> {
+  const response = await ask(node, 'POST', '/evaluate/batch', { requests })
+  expect(response?.status).toBe(200)
+  return response?.body.results as unknown[]
 }
 
 test('an emulated arm64 node and one of this machine form a mesh, and agree on its root and on 10,000 evaluations', async () => {
@@ -60,14 +60,14 @@ test('an emulated arm64 node and one of this machine form a mesh, and agree on i
   expect(flags).toHaveLength(flagCount)
   const halves = [flags.slice(flagCount / 2), flags.slice(0, flagCount / 2)]
   const written = nodes.map((node, i) => ask(node, 'POST', '/import?format=flags', { flags: halves[i] }))
-  expect((await Promise.all(written)).map((answer) => answer?.status)).toEqual([200, 200])
+  expect((await Promise.all(written)).map((response) => response?.status)).toEqual([200, 200])
   await convergence(nodes)
   for (const node of nodes) expect((await meshOf(node)).ruleset.flags).toBe(flagCount)
 
   const reasons = new Map<unknown, number>()
   for (const context of drawContexts()) {
     const requests = flags.map(({ key }) => ({ flagKey: key, context }))
-    const [own, emulated] = await Promise.all(nodes.map((node) => answersOf(node, requests)))
+    const [own, emulated] = await Promise.all(nodes.map((node) => responsesOf(node, requests)))
     expect(emulated).toEqual(own)
     for (const { reason } of own as { reason?: string }[]) reasons.set(reason, (reasons.get(reason) ?? 0) + 1)
   }

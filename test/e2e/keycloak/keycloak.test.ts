@@ -32,8 +32,11 @@ async function setEnabled(enabled: boolean): Promise<void> {
     username: 'admin',
     password: 'admin',
   })
-  const answer = await fetch(`${keycloak}/realms/master/protocol/openid-connect/token`, { method: 'POST', body: login })
-  const { access_token: token } = (await answer.json()) as { access_token: string }
+  const response = await fetch(`${keycloak}/realms/master/protocol/openid-connect/token`, {
+    method: 'POST',
+    body: login,
+  })
+  const { access_token: token } = (await response.json()) as { access_token: string }
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
   const users = `${keycloak}/admin/realms/flags/users`
   const [user] = (await (await fetch(`${users}?username=ada`, { headers })).json()) as { id: string }[]
@@ -68,8 +71,8 @@ test('a person signs in without a redirect', async () => {
   // Keycloak refuses to be asked more than once in 5 seconds.
   const finished = await vi.waitUntil(
     async () => {
-      const answer = await node.send('POST', '/sign-in/device/finish', { ticket })
-      return answer.status !== 202 && answer
+      const response = await node.send('POST', '/sign-in/device/finish', { ticket })
+      return response.status !== 202 && response
     },
     { timeout: 60_000, interval: 6_000 },
   )

@@ -148,8 +148,8 @@ test.for([
   const [missed] = await Promise.all([writeFor(2_000, `missed-${seconds}`, others), delay(seconds * 1_000)])
   if (seconds === 30) await untilSeen(others, [sleeper], 'dead')
   // Confirms that the suspended node does not answer.
-  const answer = await Promise.race([ask(sleeper, 'GET', '/health/live'), delay(500, 'silence')])
-  expect(answer).toBe('silence')
+  const response = await Promise.race([ask(sleeper, 'GET', '/health/live'), delay(500, 'silence')])
+  expect(response).toBe('silence')
 
   process.kill(sleeper.pid, 'SIGCONT')
   await expectEverywhere([...before, ...missed])

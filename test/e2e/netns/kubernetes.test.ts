@@ -40,8 +40,8 @@ function startAsking(status: number, request: (i: number) => Promise<number | nu
   let stopped = false
   const running = (async () => {
     while (!stopped) {
-      const answer = await request(asked++)
-      if (answer !== status) failures.push(`${asked - 1}: ${answer ?? 'no answer'}`)
+      const response = await request(asked++)
+      if (response !== status) failures.push(`${asked - 1}: ${response ?? 'no answer'}`)
       await delay(20)
     }
   })()
@@ -65,8 +65,8 @@ test(
     await convergence(pods.all, adminKey)
 
     const writing = startAsking(201, async (i) => {
-      const answer = await ask(service, 'POST', '/flags', { key: `written-${i}` }, adminKey)
-      return answer?.status ?? null
+      const response = await ask(service, 'POST', '/flags', { key: `written-${i}` }, adminKey)
+      return response?.status ?? null
     })
     const evaluating = startAsking(200, (i) => getAnew(`${service.url}/flags/asked/evaluate?user_id=${i}`, adminKey))
     await pods.rollingUpdate()
@@ -76,8 +76,8 @@ test(
     expect(Math.min(writes.asked, evaluations.asked)).toBeGreaterThan(100)
     await convergence(pods.all, adminKey)
     for (const pod of pods.all) {
-      const answer = await ask(pod, 'GET', '/export', undefined, adminKey)
-      expect(answer?.body.flags).toHaveLength(writes.asked + 1)
+      const response = await ask(pod, 'GET', '/export', undefined, adminKey)
+      expect(response?.body.flags).toHaveLength(writes.asked + 1)
     }
 
     // The policy blocks gossip from other hosts.

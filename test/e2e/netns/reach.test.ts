@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Answer } from '../../../src/schemas/answers.ts'
+import type { ApiResponse } from '../../../src/schemas/responses.ts'
 import { ask, convergence } from '../../support/cluster/api.ts'
 import { WireMesh, type WireNode } from '../../support/cluster/wire-mesh.ts'
 
@@ -22,8 +22,8 @@ async function startClient(url: string): Promise<void> {
   await once(client.stdout, 'data')
 }
 
-async function reachOf(node: WireNode): Promise<Answer<'reach'>> {
-  return (await ask(node, 'GET', '/flags/asked/reach'))?.body as unknown as Answer<'reach'>
+async function reachOf(node: WireNode): Promise<ApiResponse<'reach'>> {
+  return (await ask(node, 'GET', '/flags/asked/reach'))?.body as unknown as ApiResponse<'reach'>
 }
 
 /** Runs `flags-mesh off asked --wait`, and returns its output with the exit code. */

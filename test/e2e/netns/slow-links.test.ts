@@ -45,9 +45,9 @@ test.each([
     await until(
       'the new node is ready',
       async () => {
-        const answer = await ask(empty, 'GET', '/health/ready')
-        if (answer?.status === 200) return true
-        progress.push(answer?.body.progress)
+        const response = await ask(empty, 'GET', '/health/ready')
+        if (response?.status === 200) return true
+        progress.push(response?.body.progress)
         return null
       },
       4 * linkMs,

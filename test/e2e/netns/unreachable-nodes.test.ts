@@ -23,8 +23,8 @@ function untilHint(node: WireNode, text: string): Promise<string> {
 
 async function untilNoHints(...nodes: readonly WireNode[]): Promise<void> {
   await until('there are no hints', async () => {
-    const answers = await Promise.all(nodes.map((node) => ask(node, 'GET', '/mesh')))
-    return answers.every((answer) => (answer?.body.hints as string[] | undefined)?.length === 0) ? true : null
+    const responses = await Promise.all(nodes.map((node) => ask(node, 'GET', '/mesh')))
+    return responses.every((response) => (response?.body.hints as string[] | undefined)?.length === 0) ? true : null
   })
 }
 

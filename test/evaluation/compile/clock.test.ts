@@ -92,7 +92,7 @@ test.each<[what: string, flag: object, changesOnSchedule: boolean, changesAnytim
   ['reads an item in an expression', ruled({ jsonLogic: { var: 0 } }), false, false],
   ['reads an attribute in an expression', ruled({ jsonLogic: { var: ['plan', 'free'] } }), false, false],
 ])(
-  'a flag that %s may change its answer with the clock: %j; at any moment: %j',
+  'a flag that %s may change its result with the clock: %j; at any moment: %j',
   (_what, flag, changesOnSchedule, changesAnytime) => {
     const others = [
       { key: 'changesAnytime', ...ruled(clockwise) },

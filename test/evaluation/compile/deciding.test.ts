@@ -32,7 +32,7 @@ test('a condition of several flags is evaluated once for all of them, and again 
   expect(reads).toEqual(['pro', 'free'])
 })
 
-test('each flag answers for the steps that it lets a list take: together they get the answers that each gets alone', () => {
+test('each flag answers for the steps that it lets a list take: together they get the results that each gets alone', () => {
   const context = { tags: Array.from({ length: 1_000 }, () => 'x') }
   const values = Array.from({ length: (0.7 * evaluationStepsMax) / 10_000 }, (_, i) => `y${i}`)
   const tagged = { attribute: 'tags', op: 'contains', values }
@@ -57,6 +57,6 @@ test('equal conditions that depend on more than the context are evaluated separa
     rulesetOf([flag('a', { segment: 's' })], [{ key: 's', included }]).all('default', 'default'),
   )
   const decisions = new Decisions()
-  const answers = [...(ours ?? []), ...(theirs ?? [])].map((one) => one.evaluate({ targetingKey: 'u' }, 0, decisions))
-  expect(answers.map(({ value }) => value)).toEqual([true, false])
+  const results = [...(ours ?? []), ...(theirs ?? [])].map((one) => one.evaluate({ targetingKey: 'u' }, 0, decisions))
+  expect(results.map(({ value }) => value)).toEqual([true, false])
 })

@@ -46,13 +46,13 @@ test.each<[what: string, holder: Partial<FlagDefinition & SegmentDefinition>, na
 test('what needs a library that was not loaded is an error that names it, until a server brings all', () => {
   // Adds the rules after parsing, because a condition keeps its first compiled form.
   const flag = { ...parseFlag('default', { key: 'f', enabled: true }), ...ruled(compare('matches')) }
-  const answer = (ruleset: Ruleset) => ruleset.draft(flag, 'default').evaluate({}, 0)
+  const evaluate = (ruleset: Ruleset) => ruleset.draft(flag, 'default').evaluate({}, 0)
   const client = createRuleset()
   const re2 = library('re2')
   provideLibraries({ re2: undefined } as unknown as Partial<Libraries>)
-  const answers = [answer(client), answer(createRuleset())]
+  const results = [evaluate(client), evaluate(createRuleset())]
   provideLibraries({ re2 })
-  expect(answers).toMatchObject([
+  expect(results).toMatchObject([
     { errorDetails: 'rules[0].if.not needs the library re2, which was not loaded' },
     { value: true },
   ])

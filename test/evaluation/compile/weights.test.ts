@@ -42,7 +42,7 @@ function splitAt(day: string, rollout: object) {
   return { subject: split.subject(context, dayMs(day)), ranges, ramp: split.ramp }
 }
 
-test('an answer of an experiment names the subject and the ranges of buckets', () => {
+test('a result of an experiment names the subject and the ranges of buckets', () => {
   const twice = [...weigh(1_000, 2_000), ...weigh(7_000)]
   expect(splitAt('06-01', { weights: twice, bucketBy: 'org' })).toEqual({
     subject: 'o',

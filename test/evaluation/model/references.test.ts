@@ -128,7 +128,7 @@ function unchecked(flags: object[], segments: object[] = []) {
   return registers
 }
 
-const answer = (flag: CompiledFlag | undefined) => flag?.evaluate({}, 0)
+const evaluate = (flag: CompiledFlag | undefined) => flag?.evaluate({}, 0)
 
 test('circular references after a merge serve the off variation with PARSE_ERROR, in any order of evaluation', () => {
   const flags = [needs('a', 'b'), needs('b', 'a'), needs('c', 'a'), { key: 'd', enabled: true }]
@@ -140,17 +140,17 @@ test('circular references after a merge serve the off variation with PARSE_ERROR
     const ruleset = rulesetOf([])
     ruleset.apply(unchecked(flags))
     for (const key of order) {
-      expect(answer(ruleset.find('default', 'default', key))).toMatchObject({
+      expect(evaluate(ruleset.find('default', 'default', key))).toMatchObject({
         value: false,
         variation: 'off',
         reason: 'ERROR',
         errorCode: 'PARSE_ERROR',
       })
     }
-    expect(answer(ruleset.find('default', 'default', 'd'))?.value).toBe(true)
+    expect(evaluate(ruleset.find('default', 'default', 'd'))?.value).toBe(true)
     expect(ruleset.size().faults).toBe(3)
     ruleset.apply(created(parseFlag('default', { key: 'b', enabled: true }), stamp(2)))
-    for (const key of order) expect(answer(ruleset.find('default', 'default', key))?.value).toBe(true)
+    for (const key of order) expect(evaluate(ruleset.find('default', 'default', key))?.value).toBe(true)
     expect(ruleset.size().faults).toBe(0)
   }
 })
@@ -213,9 +213,9 @@ test('a change of a segment or flag replaces the compiled flags that use it, dir
 test('a new flag takes effect in flags that already referred to it', () => {
   const ruleset = rulesetOf([])
   ruleset.apply(unchecked([needs('a', 'late')]))
-  expect(answer(ruleset.find('default', 'default', 'a'))?.errorCode).toBe('PARSE_ERROR')
+  expect(evaluate(ruleset.find('default', 'default', 'a'))?.errorCode).toBe('PARSE_ERROR')
   ruleset.apply(created(parseFlag('default', { key: 'late', enabled: true }), stamp(2)))
-  expect(answer(ruleset.find('default', 'default', 'a'))?.value).toBe(true)
+  expect(evaluate(ruleset.find('default', 'default', 'a'))?.value).toBe(true)
 })
 
 test('a draft is evaluated with the stored flags and stores nothing', () => {
@@ -228,5 +228,5 @@ test('a draft is evaluated with the stored flags and stores nothing', () => {
     'default',
   )
   expect(draft.evaluate({}, 0).value).toBe(false)
-  expect(answer(ruleset.find('default', 'default', 'a'))?.value).toBe(true)
+  expect(evaluate(ruleset.find('default', 'default', 'a'))?.value).toBe(true)
 })

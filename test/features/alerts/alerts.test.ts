@@ -43,13 +43,13 @@ test.each([
   ['a program without a message', undefined],
 ])('an alert of %s turns the flag off in its environment only', async (_, message) => {
   const { bed, url } = await withAlert()
-  const answer = await bed.send(
+  const response = await bed.send(
     'POST',
     url,
     message,
     typeof message === 'string' ? { 'content-type': 'text/plain' } : {},
   )
-  expect([answer.status, answer.json]).toEqual([200, { changed: true }])
+  expect([response.status, response.json]).toEqual([200, { changed: true }])
   expect([await isOn(bed), await isOn(bed, 'default')]).toEqual([false, true])
 })
 
@@ -64,20 +64,20 @@ test.each([
   ['a form', 'payload=%7B%22alert_transition%22%3A%22Recovered%22%7D'],
 ])('the end of an alert of %s changes nothing', async (_, message) => {
   const { bed, url } = await withAlert()
-  const answer = await bed.send(
+  const response = await bed.send(
     'POST',
     url,
     message,
     typeof message === 'string' ? { 'content-type': 'text/plain' } : {},
   )
-  expect(answer).toMatchObject({ status: 200, json: { changed: false } })
+  expect(response).toMatchObject({ status: 200, json: { changed: false } })
   expect(await isOn(bed)).toBe(true)
 })
 
 test('the history names the alert, and later alerts change nothing', async () => {
   const { bed, url, id } = await withAlert()
-  const answers = await Promise.all(Array.from({ length: 50 }, () => bed.send('POST', url, alertMessage)))
-  expect(answers.filter(({ json }) => (json as { changed: boolean }).changed)).toHaveLength(1)
+  const responses = await Promise.all(Array.from({ length: 50 }, () => bed.send('POST', url, alertMessage)))
+  expect(responses.filter(({ json }) => (json as { changed: boolean }).changed)).toHaveLength(1)
   const { json } = await bed.send('GET', '/flags/checkout/history', undefined, admin)
   const { versions } = json as { versions: object[] }
   expect(versions).toHaveLength(2)

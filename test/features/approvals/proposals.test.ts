@@ -6,7 +6,7 @@ import { hookEventOf } from '../../../src/features/webhooks/webhooks.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { createNode, newest, proposed, rollout, served } from '../../http/protected-node.ts'
 import type { PeopleTestbed } from '../../http/signed-in.ts'
-import type { Answer } from '../../http/testbed.ts'
+import type { ReceivedResponse } from '../../http/testbed.ts'
 import { approvalsOf } from './approvals-of.ts'
 
 const needsApproval = { status: 403, json: { code: 'APPROVAL_REQUIRED' } }
@@ -134,8 +134,8 @@ test('every way to write needs approval, and proposes the same change with ?prop
     const what = `${method} ${url} ${JSON.stringify(body)}`
     expect(await node.as(node.ada, method, url, body), what).toMatchObject(needsApproval)
     const separator = url.includes('?') ? '&' : '?'
-    const answer = await node.as(node.ada, method, `${url}${separator}propose=true`, body)
-    expect(answer, what).toMatchObject({ status: 202, json: { state: 'open', required: 1 } })
+    const response = await node.as(node.ada, method, `${url}${separator}propose=true`, body)
+    expect(response, what).toMatchObject({ status: 202, json: { state: 'open', required: 1 } })
   }
   const after = (await node.as(adminKey, 'GET', '/flags/checkout')).json
   expect(after).toEqual({ ...(targeted.json as object), warnings: undefined })
@@ -275,7 +275,7 @@ test('an opinion that survives its proposal at a separated node does not count f
 test('an emergency change needs an administrator and a reason, and the history marks it', async () => {
   const node = await createNode()
   const boss = node.session('boss', ['admins'])
-  const change = (secret: string, query: string): Promise<Answer> =>
+  const change = (secret: string, query: string): Promise<ReceivedResponse> =>
     node.as(secret, 'PATCH', `/flags/checkout?${query}`, rollout)
   expect(await change(node.ada, 'emergency=true&reason=fire')).toMatchObject({
     status: 403,

@@ -30,19 +30,19 @@ function changesBetween(before: Ruleset, after: Ruleset) {
   return [...after.flags('default').map(changeOf('flag')), ...after.segments('default').map(changeOf('segment'))]
 }
 
-function answersOf(ruleset: Ruleset, asked: EvaluationContext) {
+function responsesOf(ruleset: Ruleset, asked: EvaluationContext) {
   return ruleset.all('default', 'production').map((flag) => {
     return { key: flag.key, metadata: flag.metadata, found: times.map((nowMs) => flag.evaluate(asked, nowMs)) }
   })
 }
 
 /** Returns which answers are off, and which have an error. */
-function outagesIn(answers: ReturnType<typeof answersOf>) {
-  return answers.map(({ found }) => found.map(({ reason }) => ['DISABLED', 'ERROR'].indexOf(reason)))
+function outagesIn(responses: ReturnType<typeof responsesOf>) {
+  return responses.map(({ found }) => found.map(({ reason }) => ['DISABLED', 'ERROR'].indexOf(reason)))
 }
 
-function servedBy(answers: ReturnType<typeof answersOf>) {
-  return answers.map(({ found, ...flag }) => ({
+function servedBy(responses: ReturnType<typeof responsesOf>) {
+  return responses.map(({ found, ...flag }) => ({
     ...flag,
     served: found.map(({ value, variation }) => [value, variation]),
   }))
@@ -63,7 +63,7 @@ test('a change that needs no approval turns a flag off, or changes nothing that 
       const protections = { of: () => [production] }
       const find = createWriteCheck(new WritePolicies(before, async () => undefined), protections).finder()
       if (changesBetween(before, after).some((change) => find(change).length > 0)) return
-      const [then, now] = [answersOf(before, asked), answersOf(after, asked)]
+      const [then, now] = [responsesOf(before, asked), responsesOf(after, asked)]
       // Other flags can depend on a flag that is turned off. Nodes reject changes that break references.
       if (`${outagesIn(now)}` !== `${outagesIn(then)}`) return
       free++

@@ -19,9 +19,9 @@ test('the manifest has each flag with its type and the value of its off variatio
     { key: 'banner', type: 'json', variations: { none: {}, sale: { text: 'Sale' } }, offVariation: 'none' },
   ]
   for (const flag of flags) expect(await send('POST', '/flags', flag)).toMatchObject({ status: 201 })
-  const answer = await send('GET', url)
-  expect(answer).toMatchObject({ status: 200, headers: { 'x-manifest-capabilities': 'read' } })
-  expect(answer.json).toEqual({
+  const response = await send('GET', url)
+  expect(response).toMatchObject({ status: 200, headers: { 'x-manifest-capabilities': 'read' } })
+  expect(response.json).toEqual({
     flags: [
       { key: 'banner', type: 'object', defaultValue: {} },
       { key: 'color', type: 'string', defaultValue: '#f00' },

@@ -46,8 +46,8 @@ test('each subject served by any API joins the experiment once, and its events a
   await send('POST', '/ofrep/v1/evaluate/flags', { context: { targetingKey: 'a' } })
   await send('GET', '/flags/new-checkout/evaluate')
   expect((await report()).subjects).toBe(6)
-  const answer = await track(['a', 'b'].map((targetingKey) => ({ event: 'purchase', context: { targetingKey } })))
-  expect(answer).toEqual({ taken: 2, unknownEvent: 0, notSplit: 0, malformed: 0, errors: [] })
+  const response = await track(['a', 'b'].map((targetingKey) => ({ event: 'purchase', context: { targetingKey } })))
+  expect(response).toEqual({ taken: 2, unknownEvent: 0, notSplit: 0, malformed: 0, errors: [] })
   const { events: shownEvents, verdict } = await report()
   expect(shownEvents[0]!.variations.reduce((sum, { outcomes }) => sum + outcomes, 0)).toBe(2)
   expect(verdict).toMatch(/^Not enough data yet/)
@@ -56,7 +56,7 @@ test('each subject served by any API joins the experiment once, and its events a
 test('an invalid event does not affect the others, and each error has its path', async () => {
   const { track } = await running()
   const context = { targetingKey: 'a' }
-  const answer = await track([
+  const response = await track([
     { event: 'purchase', context },
     { event: 'purchase', context: {} },
     { event: 'purchse', context },
@@ -66,8 +66,8 @@ test('an invalid event does not affect the others, and each error has its path',
     { event: 'purchase', context, at: 'yesterday' },
     'purchase',
   ])
-  expect(answer).toMatchObject({ taken: 1, unknownEvent: 1, notSplit: 1, malformed: 5 })
-  const paths = (answer.errors as { path: string }[]).map(({ path }) => path)
+  expect(response).toMatchObject({ taken: 1, unknownEvent: 1, notSplit: 1, malformed: 5 })
+  const paths = (response.errors as { path: string }[]).map(({ path }) => path)
   expect(paths).toEqual(['events[3].value', 'events[4].value', 'events[5].context', 'events[6].at', 'events[7].'])
 })
 

@@ -49,9 +49,9 @@ test('no way around a freeze changes what the environment serves, but turning a 
     ['DELETE', '/environments/production', undefined],
     ['POST', '/flags', { key: 'new', enabled: true }],
   ] as const) {
-    const answer = await ask(method, path, body)
-    expect([path, answer.status]).toEqual([path, 403])
-    expect(answer.text).toContain('is frozen until 2027-12-01T00:00:00.000Z')
+    const response = await ask(method, path, body)
+    expect([path, response.status]).toEqual([path, 403])
+    expect(response.text).toContain('is frozen until 2027-12-01T00:00:00.000Z')
   }
   expect((await ask('PATCH', '/flags/checkout?environment=production', { enabled: false })).status).toBe(200)
   expect((await ask('PATCH', '/flags/checkout?environment=production', { enabled: true })).status).toBe(403)

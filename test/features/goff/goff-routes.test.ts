@@ -20,13 +20,13 @@ test('a provider receives all flags, or those that it names, and 304 until they 
   const some = await send('POST', configuration, { flags: ['b', 'missing'] })
   expect(some.json).toMatchObject({ flags: { b: flag } })
   expect(Object.keys((some.json as { flags: object }).flags)).toEqual(['b'])
-  for (const [answer, flags] of [
+  for (const [response, flags] of [
     [all, undefined],
     [some, ['missing', 'b']],
   ] as const) {
-    const headers = { 'if-none-match': String(answer.headers.etag) }
+    const headers = { 'if-none-match': String(response.headers.etag) }
     const again = await send('POST', configuration, { flags }, headers)
-    expect([again.status, again.headers.etag]).toEqual([304, answer.headers.etag])
+    expect([again.status, again.headers.etag]).toEqual([304, response.headers.etag])
   }
   await send('PATCH', '/flags/a', { enabled: false })
   const changed = await send('POST', configuration, {}, { 'if-none-match': String(all.headers.etag) })
@@ -36,9 +36,9 @@ test('a provider receives all flags, or those that it names, and 304 until they 
 test('a flag without an equivalent is named in the response, and explained in the log', async () => {
   const { send, log } = await createTestbed()
   await send('POST', '/flags', { key: 'a', enabled: true, fallthrough: { rollout: { weights: half } } })
-  const answer = await send('POST', configuration, {})
-  expect(answer.json).toMatchObject({ flags: {} })
-  expect(answer.headers['flags-warning']).toBe('this SDK does not support 1 flags: a')
+  const response = await send('POST', configuration, {})
+  expect(response.json).toMatchObject({ flags: {} })
+  expect(response.headers['flags-warning']).toBe('this SDK does not support 1 flags: a')
   expect(log.find(({ msg }) => String(msg).includes('go feature flag'))).toMatchObject({
     flags: { a: 'its percentages use the algorithm "flags", and GO Feature Flag has only "goff"' },
   })
@@ -78,8 +78,8 @@ test('evaluations count as usage, and invalid events do not reject the others', 
     { kind: 'feature', key: 7 },
     'nonsense',
   ]
-  const answer = await send('POST', collector, { meta: { provider: 'python' }, events })
-  expect(answer).toMatchObject({ status: 200, json: { ingestedContentCount: 6 } })
+  const response = await send('POST', collector, { meta: { provider: 'python' }, events })
+  expect(response).toMatchObject({ status: 200, json: { ingestedContentCount: 6 } })
   const counted = usage.evaluations
     .pending({ monotonicMs: performance.now(), wallMs: Date.now() })
     .filter(({ cell }) => cell.reason !== 'CLIENT')

@@ -17,9 +17,9 @@ test.each([
   const { app, send } = await createTestbed()
   await send('POST', '/flags', pro)
   await send('POST', '/flags', { key: 'unset' })
-  const answer = await app.inject({ method: method as 'GET', url, ...(method === 'REPORT' && { body: ann }) })
-  expect(answer.json()).toMatchObject({ pro: { value: true, variation: 0, version: 1 } })
-  expect(answer.headers['content-type']).toContain('application/json')
+  const response = await app.inject({ method: method as 'GET', url, ...(method === 'REPORT' && { body: ann }) })
+  expect(response.json()).toMatchObject({ pro: { value: true, variation: 0, version: 1 } })
+  expect(response.headers['content-type']).toContain('application/json')
 })
 
 test('a context in a URL is compared by all digits of a number, and a key of null is missing', async () => {
@@ -98,8 +98,8 @@ test.each(['eval/any', 'meval'])(
   async (path) => {
     const { app, send } = await createTestbed()
     await send('POST', '/flags', pro)
-    const answer = await app.inject({ url: `/ld/${path}/${inUrl(ann)}`, payloadAsStream: true })
-    const events = eventsIn(answer.stream())
+    const response = await app.inject({ url: `/ld/${path}/${inUrl(ann)}`, payloadAsStream: true })
+    const events = eventsIn(response.stream())
     expect(await events.next()).toMatchObject({ value: ['put', { pro: { value: true } }] })
     await send('PATCH', '/flags/pro', { description: 'Nothing else changes' })
     await send('PATCH', '/flags/pro', { enabled: false })
@@ -137,7 +137,7 @@ test.each(['ping/any', 'mping'])('the stream %s announces changes', async (path)
   expect(await events.next()).toMatchObject({ value: ['ping', {}] })
 })
 
-test('a client does not receive more than the maximum size of an answer', async () => {
+test('a client does not receive more than the maximum size of a response', async () => {
   const { send } = await createTestbed()
   const variations = { on: 'x'.repeat(60_000), off: '' }
   const flag = { type: 'string', enabled: true, variations, fallthrough: { variation: 'on' } }

@@ -17,13 +17,13 @@ test('polling returns all flags with the segments that they need, and 304 withou
     enabled: true,
     rules: [{ if: { segment: 'beta' }, serve: { variation: 'on' } }],
   })
-  const answer = await send('GET', latest)
-  expect(answer.json).toMatchObject({
+  const response = await send('GET', latest)
+  expect(response.json).toMatchObject({
     flags: { a: { key: 'a', on: true, variations: [true, false], rules: [{ variation: 0 }] } },
     segments: { beta: { key: 'beta', included: ['ann'], excluded: ['bob'] } },
   })
-  expect(Object.keys((answer.json as { segments: object }).segments)).toEqual(['beta'])
-  const { etag } = answer.headers as { etag: string }
+  expect(Object.keys((response.json as { segments: object }).segments)).toEqual(['beta'])
+  const { etag } = response.headers as { etag: string }
   expect((await send('GET', latest, undefined, { 'if-none-match': etag })).status).toBe(304)
   await send('PATCH', '/flags/a', { enabled: false })
   expect((await send('GET', latest, undefined, { 'if-none-match': etag })).status).toBe(200)
@@ -55,9 +55,9 @@ test('a flag without an equivalent is omitted with its children, and named in a 
     prerequisites: [{ flag: 'child', variations: ['on'] }],
   })
   await send('POST', '/flags', { key: 'complete', rolloutPercentage: 100 })
-  const answer = await send('GET', latest)
-  expect(Object.keys((answer.json as { flags: object }).flags)).toEqual(['complete'])
-  expect(answer.headers['flags-warning']).toBe('this SDK does not support 3 flags: shared, child, grandchild')
+  const response = await send('GET', latest)
+  expect(Object.keys((response.json as { flags: object }).flags)).toEqual(['complete'])
+  expect(response.headers['flags-warning']).toBe('this SDK does not support 3 flags: shared, child, grandchild')
   const flags = { shared: expect.stringContaining('algorithm'), child: expect.stringContaining('"shared"') }
   expect(log).toContainEqual(expect.objectContaining({ flags: expect.objectContaining(flags) }))
 })
@@ -174,8 +174,8 @@ test.each([
     },
   })
   const type = { 'content-type': 'application/json' }
-  const answer = await fetch(base + url, { method, body: pieces, headers: { ...type, ...headers }, duplex: 'half' })
-  expect(answer.ok).toBe(true)
+  const response = await fetch(base + url, { method, body: pieces, headers: { ...type, ...headers }, duplex: 'half' })
+  expect(response.ok).toBe(true)
   await expect
     .poll(async () => (await send('GET', '/metrics')).text)
     .toContain('flags_http_budget_used{budget="bodies"} 0\n')

@@ -6,12 +6,12 @@ export { revisions as protocols }
 export type Protocol = (typeof revisions)[number]
 
 /** What the user answers to a question. */
-export type UserAnswer =
+export type UserResponse =
   | { readonly action: 'accept'; readonly content: { readonly flag: string } }
   | { readonly action: 'decline' | 'cancel' }
 
-/** The answer of a tool: its text, and the parsed JSON. */
-export interface ToolAnswer {
+/** The response of a tool: its text, and the parsed JSON. */
+export interface ToolResponse {
   readonly isError: boolean
   readonly text: string
   // biome-ignore lint/suspicious/noExplicitAny: tests compare the properties
@@ -22,13 +22,13 @@ export interface Agent {
   readonly client: Client
   /** The questions that the user received. */
   readonly questions: string[]
-  use(tool: string, input?: object): Promise<ToolAnswer>
+  use(tool: string, input?: object): Promise<ToolResponse>
 }
 
 interface AgentOptions {
   readonly protocol?: Protocol
   /** Without it, the client declares that it cannot ask. */
-  readonly answer?: (question: string) => UserAnswer
+  readonly answer?: (question: string) => UserResponse
 }
 
 /** Creates an MCP client with a user who answers questions. */

@@ -59,18 +59,18 @@ test('a client that cannot ask changes nothing, and gets commands that make the 
   await agent.client.connect(transportTo([bed.app], adminKey))
 
   const flag = { key: 'new-checkout', reason: "it's a $(test)", environment: 'production' }
-  const answers = [
+  const responses = [
     await agent.use('change_flag', { ...flag, patch: { enabled: false } }),
     await agent.use('start_rollout', { ...flag, percentage: 10, guardEvent: 'error' }),
     await agent.use('create_flag', { key: 'size', description: '--on', variations: { small: 10 }, reason: 'a test' }),
   ]
   expect([agent.questions, await read()]).toEqual([[], before])
-  expect(answers.map(({ isError }) => isError)).toEqual([true, true, true])
-  const [{ json: change }] = answers as [(typeof answers)[number]]
+  expect(responses.map(({ isError }) => isError)).toEqual([true, true, true])
+  const [{ json: change }] = responses as [(typeof responses)[number]]
   expect(change.command).toBe(`flags-mesh off new-checkout --environment production --reason 'it'\\''s a $(test)'`)
   expect(change.page).toMatch(/^http:.*\/ui\/flags\/new-checkout\?namespace=default&env=production$/)
 
-  for (const { json } of answers) expect(await run(...wordsOf(json.command))).toMatchObject({ code: 0 })
+  for (const { json } of responses) expect(await run(...wordsOf(json.command))).toMatchObject({ code: 0 })
   const weights = [
     { variation: 'on', weight: 1_000 },
     { variation: 'off', weight: 9_000 },

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../../http/access-keys.ts'
 import { createPeopleTestbed, signInMeshKeyring } from '../../http/signed-in.ts'
 import { createTestbed } from '../../http/testbed.ts'
-import { type Agent, createAgent, protocols, transportTo, type UserAnswer } from './agent.ts'
+import { type Agent, createAgent, protocols, transportTo, type UserResponse } from './agent.ts'
 
-const yes = (): UserAnswer => ({ action: 'accept', content: { flag: 'new-checkout' } })
+const yes = (): UserResponse => ({ action: 'accept', content: { flag: 'new-checkout' } })
 
 /** Without it, nodes would derive the key for confirmations slowly from the admin key. */
 const settings = { meshKeyring: signInMeshKeyring }
@@ -134,20 +134,20 @@ test('a string flag without variations is not created, and the agent learns to a
   expect(offered.find(({ name }) => name === 'create_flag')?.description).toContain('only the user knows the values')
 })
 
-test.each<[string, UserAnswer]>([
+test.each<[string, UserResponse]>([
   ['declines', { action: 'decline' }],
   ['closes', { action: 'cancel' }],
   ['enters another key in', { action: 'accept', content: { flag: 'new' } }],
-])('a user who %s the question is asked once, and nothing changes', async (_, answer) => {
+])('a user who %s the question is asked once, and nothing changes', async (_, result) => {
   const bed = await createBed()
-  const agent = await connect(bed, adminKey, { answer: () => answer })
+  const agent = await connect(bed, adminKey, { answer: () => result })
   const { isError, text } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })
   expect([isError, agent.questions.length]).toEqual([true, 1])
   expect(text).toContain('Nothing was changed. Do not repeat the call.')
   expect((await bed.as(adminKey, 'GET', '/flags/new-checkout')).json).toMatchObject({ enabled: true })
 })
 
-test('a client that loses the answer of the user asks again, and the change follows', async () => {
+test('a client that loses the result of the user asks again, and the change follows', async () => {
   const bed = await createBed()
   const agent = createAgent({ answer: yes })
   let isLost = false
@@ -222,8 +222,8 @@ test('a node rejects event streams and batches of messages, and sends pages of o
   expect(await as(adminKey, 'POST', '/mcp', [])).toMatchObject({ status: 400 })
   const ping = { jsonrpc: '2.0', id: 1, method: 'ping' }
   const headers = { origin: 'https://elsewhere.example', accept: 'application/json, text/event-stream' }
-  const answer = await as(adminKey, 'POST', '/mcp', ping, headers)
-  expect([answer.status, answer.headers['access-control-allow-origin']]).toEqual([200, undefined])
+  const result = await as(adminKey, 'POST', '/mcp', ping, headers)
+  expect([result.status, result.headers['access-control-allow-origin']]).toEqual([200, undefined])
 })
 
 test('the rate limit counts a tool once', async () => {
@@ -236,7 +236,7 @@ test('the rate limit counts a tool once', async () => {
   expect(await left()).toBe(before - 2)
 })
 
-test('an answer has at most 20,000 characters, and leaves out whole properties of a flag', async () => {
+test('a result has at most 20,000 characters, and leaves out whole properties of a flag', async () => {
   const bed = await createBed()
   const rules = Array.from({ length: 300 }, (_, i) => ({
     if: { attribute: 'email', op: 'in', values: [`${i}-${'a'.repeat(90)}`] },

@@ -93,12 +93,12 @@ test('an issuer that hides its configuration, as Kubernetes does, is named with 
   const own = await startStandInIssuer()
   own.answers.set('/.well-known/openid-configuration', { status: withoutRoleStatus, body: { kind: 'Status' } })
   const { as } = await createGuardedTestbed({ jobTokens: { issuers: [own.issuer], audience } })
-  const answer = await as(
+  const response = await as(
     await own.tokenWith({ sub: 'system:serviceaccount:ci:deploy', aud: audience }),
     'GET',
     '/flags',
   )
   own.stop()
-  expect(answer).toMatchObject({ status: 503, json: { code: 'PROVIDER_UNAVAILABLE' } })
-  expect(answer.text).toContain(`${withoutRoleStatus}. It must publish its configuration to everyone`)
+  expect(response).toMatchObject({ status: 503, json: { code: 'PROVIDER_UNAVAILABLE' } })
+  expect(response.text).toContain(`${withoutRoleStatus}. It must publish its configuration to everyone`)
 })

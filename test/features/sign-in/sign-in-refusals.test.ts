@@ -49,9 +49,9 @@ test.for([
 ])('a provider that refuses the device flow with $status $body.error leads to the page', async (refusal) => {
   const provider = await startIssuer()
   provider.answers.set('/device', refusal)
-  const answer = await (await createNode(provider.issuer)).send('POST', '/sign-in/device')
-  expect(answer).toMatchObject({ status: 404, json: { code: 'NOT_FOUND' } })
-  expect(answer.text).toContain(`Sign in at ${url}, copy a token from the account menu`)
+  const response = await (await createNode(provider.issuer)).send('POST', '/sign-in/device')
+  expect(response).toMatchObject({ status: 404, json: { code: 'NOT_FOUND' } })
+  expect(response.text).toContain(`Sign in at ${url}, copy a token from the account menu`)
 })
 
 test('a wrong client secret is a fault of the configuration, and an overloaded provider is a temporary one', async () => {
@@ -61,21 +61,21 @@ test('a wrong client secret is a fault of the configuration, and an overloaded p
     body: { device_code: 'd', user_code: 'u', verification_uri: url, expires_in: 600 },
   })
   const { ticket } = (await node.send('POST', '/sign-in/device')).json as { readonly ticket: string }
-  const answerTo = async (error: string, status: number) => {
+  const responseTo = async (error: string, status: number) => {
     provider.answers.set('/token', { status, body: { error, error_description: 'Secret expired.' } })
     return node.send('POST', '/sign-in/device/finish', { ticket })
   }
-  expect(await answerTo('invalid_client', 401)).toMatchObject({
+  expect(await responseTo('invalid_client', 401)).toMatchObject({
     status: 401,
     json: { detail: expect.stringContaining('refuses this mesh: Secret expired. An administrator must correct') },
   })
-  expect(await answerTo('access_denied', 400)).toMatchObject({
+  expect(await responseTo('access_denied', 400)).toMatchObject({
     status: 401,
     json: { detail: 'The identity provider refused: Secret expired. Sign in again.' },
   })
-  expect((await answerTo('temporarily_unavailable', 400)).status).toBe(503)
-  expect(await answerTo('authorization_pending', 400)).toMatchObject({ status: 202, json: { pending: true } })
-  expect(await answerTo('slow_down', 400)).toMatchObject({ status: 202, json: { pending: true, slowDown: true } })
+  expect((await responseTo('temporarily_unavailable', 400)).status).toBe(503)
+  expect(await responseTo('authorization_pending', 400)).toMatchObject({ status: 202, json: { pending: true } })
+  expect(await responseTo('slow_down', 400)).toMatchObject({ status: 202, json: { pending: true, slowDown: true } })
 })
 
 test('an error in the response to a browser names its reason', async () => {
@@ -100,9 +100,9 @@ test.for([
   const provider = await startIssuer(issuer.path)
   for (const setting of [provider.issuer, issuer.setting(provider.issuer)]) {
     const node = await createNode(setting)
-    const answer = await signIn(node, provider)
-    expect(answer.status).toBe(200)
-    const { token } = answer.json as { readonly token: string }
+    const response = await signIn(node, provider)
+    expect(response.status).toBe(200)
+    const { token } = response.json as { readonly token: string }
     expect((await node.as(token, 'GET', '/whoami')).status).toBe(200)
     const logout = await provider.tokenWith({ aud: 'flags', sub: 'ada', sid: 'one', events: logoutEvent })
     expect((await end(node, logout)).status).toBe(200)

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { invalidLogoutStatus } from '../../conformance/contracts/openid-connect.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../../http/access-keys.ts'
 import { signInMeshKeyring } from '../../http/signed-in.ts'
-import type { Answer } from '../../http/testbed.ts'
+import type { ReceivedResponse } from '../../http/testbed.ts'
 import { type IdentityProvider, ProviderBrowser, startIdentityProvider } from '../../support/identity-provider.ts'
 
 const ada = { sub: 'ada', email: 'Ada@example.org', email_verified: true, groups: ['platform', 'staff'] }
@@ -50,7 +50,7 @@ async function signIn(
   const { json } = await node.send('POST', '/sign-in/begin', { hash, prompt })
   const returned = await browser.open((json as { url: string }).url)
   const body = { response: returned.search, secret }
-  return { returned, body, answer: (await at.send('POST', '/sign-in/finish', body)) as Answer }
+  return { returned, body, answer: (await at.send('POST', '/sign-in/finish', body)) as ReceivedResponse }
 }
 
 interface SignInOptions {
@@ -59,7 +59,7 @@ interface SignInOptions {
   readonly browser?: ProviderBrowser
 }
 
-const sessionOf = ({ status, json }: Answer) => {
+const sessionOf = ({ status, json }: ReceivedResponse) => {
   expect([status, json]).toEqual([200, expect.objectContaining({ token: expect.any(String) })])
   return json as Session
 }

@@ -15,8 +15,8 @@ test('the validation of keys returns the valid ones with their namespaces and en
   const server = await makeKey({ role: 'evaluate', environments: ['qa'], namespaces: ['shop', 'app'] })
   const page = await makeKey({ role: 'evaluate', browser: true })
   const unknown = `${server.slice(0, -1)}${server.endsWith('A') ? 'B' : 'A'}`
-  const answer = await send('POST', '/edge/validate', { tokens: [server, page, page, unknown, '', adminKey] })
-  expect(answer.json).toEqual({
+  const response = await send('POST', '/edge/validate', { tokens: [server, page, page, unknown, '', adminKey] })
+  expect(response.json).toEqual({
     tokens: [
       { token: server, type: 'backend', environment: 'qa', projects: ['shop', 'app'] },
       { token: page, type: 'frontend', environment: 'default', projects: ['*'] },
@@ -40,8 +40,8 @@ test('the validation of many unknown keys is rate-limited', async () => {
 
 test('where no keys are in force, every key will do', async () => {
   const { send } = await createTestbed()
-  const answer = await send('POST', '/edge/validate', { tokens: ['*:production.anything'] })
-  expect(answer.json).toEqual({
+  const response = await send('POST', '/edge/validate', { tokens: ['*:production.anything'] })
+  expect(response.json).toEqual({
     tokens: [{ token: '*:production.anything', type: 'backend', environment: 'default', projects: ['*'] }],
   })
 })

@@ -11,11 +11,11 @@ test('the key determines the environment, not the context of the SDK', async () 
   const authorization = await makeKey({ role: 'evaluate', browser: true, environments: ['production'] })
   // The query that unleash-proxy-client sends.
   const query = 'sessionId=1&appName=shop&environment=default'
-  for (const answer of [
+  for (const response of [
     await send('GET', `/api/frontend?${query}`, undefined, { authorization }),
     await send('POST', '/api/frontend', { context: { environment: 'default' } }, { authorization }),
   ])
-    expect(answer.json).toMatchObject({ toggles: [{ name: 'a' }] })
+    expect(response.json).toMatchObject({ toggles: [{ name: 'a' }] })
 })
 
 test('fields of the context are asked for wherever they stand, and the address is the caller’s where none is sent', async () => {

@@ -8,8 +8,11 @@ test.each([
   ['no toggles', undefined],
 ])('a report with %s is refused', async (_what, toggles) => {
   const { send } = await createTestbed()
-  const answer = await send('POST', '/api/client/metrics', { bucket: { toggles } })
-  expect(answer).toMatchObject({ status: 400, json: { errors: [{ path: expect.stringContaining('bucket.toggles') }] } })
+  const response = await send('POST', '/api/client/metrics', { bucket: { toggles } })
+  expect(response).toMatchObject({
+    status: 400,
+    json: { errors: [{ path: expect.stringContaining('bucket.toggles') }] },
+  })
 })
 
 test('a report may name as many features as a node has', async () => {

@@ -16,8 +16,8 @@ const stale = {
   ],
 }
 
-async function run(answer: unknown, ...argv: string[]) {
-  const node = await startFakeNode(200, answer)
+async function run(response: unknown, ...argv: string[]) {
+  const node = await startFakeNode(200, response)
   const { terminal, output } = recordingTerminal()
   const code = await runCli(['stale', ...argv], { FLAGS_URL: node.url }, async () => undefined, terminal)
   return { code, ...output, heard: node.heard }

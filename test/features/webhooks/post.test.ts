@@ -8,7 +8,7 @@ import { receive } from './receiver.ts'
 
 const message = (url: string) => ({ url, headers: { 'content-type': 'application/json' }, body: '{"a":"ü"}' })
 
-test('a message arrives whole, and returns the status of the answer', async () => {
+test('a message arrives whole, and returns the status of the response', async () => {
   const { received, url } = await receive(() => [202])
   expect(await post(message(`${url}/in?a=1`), true)).toEqual({ status: 202, retryAfterMs: 0 })
   expect(received).toMatchObject([{ path: '/in?a=1', body: '{"a":"ü"}' }])
@@ -19,7 +19,7 @@ test.each([
   [new Date(Date.now() + 3_600_000).toUTCString(), 3_600_000],
   ['Wed, 21 Oct 2015 07:28:00 GMT', 0],
   ['soon', 0],
-])('a receiver that answers with Retry-After: %s wants a pause of %i ms', async (text, expected) => {
+])('a receiver that responds with Retry-After: %s wants a pause of %i ms', async (text, expected) => {
   const { url } = await receive(() => [503, { 'retry-after': text }])
   const { retryAfterMs } = await post(message(url), true)
   expect(Math.abs(retryAfterMs - expected)).toBeLessThan(10_000)

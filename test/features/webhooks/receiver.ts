@@ -12,13 +12,16 @@ export interface Received {
 /**
  * Starts a server that receives webhooks. `answer` returns the status and headers for the number of messages so far.
  */
-export async function receive(answer: (count: number) => [status: number, headers?: Record<string, string>], port = 0) {
+export async function receive(
+  respond: (count: number) => [status: number, headers?: Record<string, string>],
+  port = 0,
+) {
   const received: Received[] = []
   const server = createServer(async (request, response) => {
     let body = ''
     for await (const part of request) body += part
     received.push({ path: request.url ?? '', headers: request.headers, body })
-    const [status, headers] = answer(received.length)
+    const [status, headers] = respond(received.length)
     response.writeHead(status, headers).end('{}')
   })
   await once(server.listen(port, '127.0.0.1'), 'listening')

@@ -57,8 +57,8 @@ async function nodeWith(callers: Callers | undefined, routes: Readonly<Record<st
   }
   const seen: unknown[] = []
   const ask = async (url: string, secret?: string, more: InjectOptions = {}) => {
-    const answer = await app.inject({ url, headers: secret === undefined ? {} : { 'x-api-key': secret }, ...more })
-    return answer.statusCode === 200 ? answer.json() : answer.body
+    const response = await app.inject({ url, headers: secret === undefined ? {} : { 'x-api-key': secret }, ...more })
+    return response.statusCode === 200 ? response.json() : response.body
   }
   return { app, ask, seen }
 }
@@ -109,8 +109,8 @@ test('each request counts, against the limit where there is one; a role that is 
   const { ask, app } = await nodeWith(callersWith({ free, limited }), routes)
   for (let i = 0; i < 3; i++) await ask('/a', 'free')
   expect(free.window.used(Date.now())).toBe(3)
-  const answer = await app.inject({ url: '/a', headers: { 'x-api-key': 'limited' } })
-  expect(answer.headers).toMatchObject({ 'ratelimit-remaining': '1' })
+  const response = await app.inject({ url: '/a', headers: { 'x-api-key': 'limited' } })
+  expect(response.headers).toMatchObject({ 'ratelimit-remaining': '1' })
   expect(await ask('/w', 'limited')).toMatch(/^FORBIDDEN/)
   expect(await ask('/a', 'limited')).toMatch(/^RATE_LIMITED/)
 })

@@ -17,8 +17,8 @@ test('a read that requires an available version is answered immediately', async 
   let asked = 0
   const { send } = await createTestbed({}, { requestSync: () => void asked++ })
   const { version } = (await send('POST', '/flags', { key: 'a' })).json as { version: string }
-  const answer = await send('GET', '/flags/a', undefined, { 'flags-min-version': `a=${version}` })
-  expect(answer.headers).not.toHaveProperty('flags-stale')
+  const response = await send('GET', '/flags/a', undefined, { 'flags-min-version': `a=${version}` })
+  expect(response.headers).not.toHaveProperty('flags-stale')
   expect(asked).toBe(0)
 })
 
@@ -28,9 +28,9 @@ test.each(['/flags/a', '/flags/a/evaluate?user_id=u', '/features'])(
     let asked = 0
     const { send } = await createTestbed({}, { requestSync: () => void asked++ })
     await send('POST', '/flags', { key: 'a' })
-    const answer = await send('GET', url, undefined, { 'flags-min-version': `a=${later}` })
-    expect(answer.status).toBe(200)
-    expect(answer.headers['flags-stale']).toBe('true')
+    const response = await send('GET', url, undefined, { 'flags-min-version': `a=${later}` })
+    expect(response.status).toBe(200)
+    expect(response.headers['flags-stale']).toBe('true')
     expect(asked).toBe(1)
   },
 )
@@ -42,9 +42,9 @@ test('a read waits for the version that arrives meanwhile', async () => {
   )
   await bed.send('POST', '/flags', { key: 'a' })
   stopTimeLimits()
-  const answer = await bed.send('GET', '/flags/b', undefined, { 'flags-min-version': `a=00, b=00` })
-  expect(answer.json).toMatchObject({ description: 'from a peer' })
-  expect(answer.headers).not.toHaveProperty('flags-stale')
+  const response = await bed.send('GET', '/flags/b', undefined, { 'flags-min-version': `a=00, b=00` })
+  expect(response.json).toMatchObject({ description: 'from a peer' })
+  expect(response.headers).not.toHaveProperty('flags-stale')
 })
 
 test('a write waits for what it is about, which was written at another node a moment ago', async () => {

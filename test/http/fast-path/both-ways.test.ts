@@ -55,32 +55,32 @@ const requests = fc.array(
   { minLength: 1, maxLength: 6 },
 )
 
-interface Answer {
+interface ReceivedResponse {
   readonly status: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: string
 }
 
 /** Returns the complete responses to requests with these methods. Omits what depends on the time. */
-function answersIn(text: string, methods: readonly string[]): Answer[] {
-  const answers: Answer[] = []
+function responsesIn(text: string, methods: readonly string[]): ReceivedResponse[] {
+  const responses: ReceivedResponse[] = []
   for (let at = 0; ; ) {
     const end = text.indexOf('\r\n\r\n', at) + 4
-    if (end < 4) return answers
+    if (end < 4) return responses
     const [status = '', ...lines] = text.slice(at, end - 4).split('\r\n')
     at = end
     if (status.includes(' 100 ')) continue
     const headers = Object.fromEntries(lines.map((line) => line.toLowerCase().split(': ', 2)))
-    const hasBody = methods[answers.length] !== 'HEAD' && !status.includes(' 304 ')
+    const hasBody = methods[responses.length] !== 'HEAD' && !status.includes(' 304 ')
     at += hasBody ? Number(headers['content-length'] ?? 0) : 0
-    if (text.length < at) return answers
+    if (text.length < at) return responses
     const { date: _, 'retry-after': _after, 'ratelimit-reset': _reset, ...lasting } = headers
-    answers.push({ status, headers: lasting, body: text.slice(end, at).replace(/"evaluated_at":"[^"]+"/, '') })
+    responses.push({ status, headers: lasting, body: text.slice(end, at).replace(/"evaluated_at":"[^"]+"/, '') })
   }
 }
 
 /** Sends requests over one connection, and one more that ends it. Returns all responses. */
-async function converse(socket: Socket, sent: readonly Sent[], keys: readonly string[]): Promise<Answer[]> {
+async function converse(socket: Socket, sent: readonly Sent[], keys: readonly string[]): Promise<ReceivedResponse[]> {
   let text = ''
   socket.setNoDelay(true).setEncoding('latin1')
   socket.on('data', (data) => {
@@ -103,14 +103,14 @@ async function converse(socket: Socket, sent: readonly Sent[], keys: readonly st
     // Connections can close after special headers, and would lose further requests. The last key has a rate limit,
     // whose headers show the order of the requests.
     const mustWait = waits || special.length > 0 || key === 3
-    while (mustWait && !socket.closed && answersIn(text, methods).length <= i)
+    while (mustWait && !socket.closed && responsesIn(text, methods).length <= i)
       await Promise.race([closed, new Promise((resolve) => socket.once('data', resolve))])
-    if (socket.closed || answersIn(text, methods).at(-1)?.headers.connection === 'close') break
+    if (socket.closed || responsesIn(text, methods).at(-1)?.headers.connection === 'close') break
   }
-  if (answersIn(text, methods).at(-1)?.headers.connection !== 'close')
+  if (responsesIn(text, methods).at(-1)?.headers.connection !== 'close')
     socket.write('GET /health/live HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n')
   await closed
-  return answersIn(text, methods)
+  return responsesIn(text, methods)
 }
 
 /** Returns the counts of evaluations and requests. The apps share the counts of bulk evaluations. */
@@ -146,10 +146,10 @@ test.each(['http', 'https'])(
         ? connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false })
         : connect(port, '127.0.0.1')
     const property = fc.asyncProperty(requests, async (sent) => {
-      const [answers, ...others] = await Promise.all(
+      const [responses, ...others] = await Promise.all(
         ports.map((port) => converse(open(port), sent, ['unknown', ...made])),
       )
-      expect(others).toEqual([answers, answers])
+      expect(others).toEqual([responses, responses])
     })
     await fc.assert(property, { numRuns: 150 })
     const [counts, ...otherCounts] = await Promise.all([short, long, handlers].map(countsOf))

@@ -30,15 +30,15 @@ async function ask({ app }: Testbed, { method, url, body = { context }, headers 
   const before = handled
   const sent = typeof body === 'string' || body instanceof ReadableStream ? body : JSON.stringify(body)
   const { port } = app.server.address() as AddressInfo
-  const answer = await fetch(
+  const response = await fetch(
     `http://127.0.0.1:${port}${url}`,
     method ? { method, headers } : { method: 'POST', headers: { ...json, ...headers }, body: sent, duplex: 'half' },
   )
   return {
-    status: answer.status,
-    headers: told(Object.fromEntries(answer.headers)),
-    text: timeless(await answer.text()),
-    short: answer.status < 400 && handled === before,
+    status: response.status,
+    headers: told(Object.fromEntries(response.headers)),
+    text: timeless(await response.text()),
+    short: response.status < 400 && handled === before,
   }
 }
 
@@ -138,10 +138,10 @@ test('the fast handler of a route answers the usual request as its handler does,
   for (const settings of [{}, { corsOrigins: ['https://shop.example'] }, { corsOrigins: [] }]) {
     const shop = await createShop(settings)
     for (const asked of [...usual, ...unusual]) {
-      const answer = await ask(shop, asked)
+      const response = await ask(shop, asked)
       const { method = 'POST', url, body = method === 'GET' ? undefined : { context } } = asked
       const { status, headers, text } = await shop.send(method, url, body, asked.headers)
-      expect({ asked, ...answer }).toEqual({
+      expect({ asked, ...response }).toEqual({
         asked,
         status,
         headers: told(headers),
@@ -175,8 +175,8 @@ test('a key for one environment gets that one by the fast handler as well', asyn
   await bed.as('an-admin-key-for-tests', 'POST', '/flags', flag)
   const headers = { 'x-api-key': await bed.makeKey({ role: 'evaluate', environments: ['qa'] }) }
   for (const short of [false, true]) {
-    const answer = await ask(bed, { url: `${one}/f`, headers })
-    expect({ ...answer, text: JSON.parse(answer.text) }).toMatchObject({ short, text: { value: true } })
+    const response = await ask(bed, { url: `${one}/f`, headers })
+    expect({ ...response, text: JSON.parse(response.text) }).toMatchObject({ short, text: { value: true } })
   }
   const other = await ask(bed, { url: `${one}/f`, headers: { ...headers, 'flags-environment': 'default' } })
   expect(other).toMatchObject({ short: false, status: 403 })
@@ -216,9 +216,9 @@ test('each flag of a bulk evaluation is counted for every caller', async () => {
 test('a node that may be isolated marks its responses', async () => {
   const shop = await createShop()
   shop.node.isolated = true
-  const answer = await ask(shop, { url: `${one}/shop%2Fcheckout` })
-  expect(answer).toMatchObject({ short: false, headers: { 'flags-stale': 'true' } })
-  expect(JSON.parse(answer.text)).toMatchObject({ metadata: { reason: 'STALE' } })
+  const response = await ask(shop, { url: `${one}/shop%2Fcheckout` })
+  expect(response).toMatchObject({ short: false, headers: { 'flags-stale': 'true' } })
+  expect(JSON.parse(response.text)).toMatchObject({ metadata: { reason: 'STALE' } })
 })
 
 test('a body that comes in pieces goes the long way, whole', async () => {
@@ -258,9 +258,9 @@ test('a key uses the fast handler once it is known, within what it may see and i
 
   const limited = await bed.makeKey({ role: 'evaluate', rateLimit: 2 })
   const statuses = [1, 2, 3].map(() => `${url}?namespace=a`)
-  const answers: unknown[] = []
-  for (const one of statuses) answers.push(await shortOf(limited, one))
-  expect(answers).toEqual([
+  const responses: unknown[] = []
+  for (const one of statuses) responses.push(await shortOf(limited, one))
+  expect(responses).toEqual([
     [200, false],
     [200, false],
     [429, false],

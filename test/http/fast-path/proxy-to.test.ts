@@ -52,10 +52,10 @@ async function openResponse(type: string, stalledMs?: number) {
 test('a request waits while the deleted socket of the main thread is replaced', async () => {
   const { main, worker, listen, url } = await startWorker()
   main.on('request', (request, response) => void request.pipe(response))
-  const answer = fetch(url, { method: 'POST', body: 'a flag' })
+  const response = fetch(url, { method: 'POST', body: 'a flag' })
   await once(worker, 'request')
   await listen()
-  expect(await (await answer).text()).toBe('a flag')
+  expect(await (await response).text()).toBe('a flag')
 })
 
 test('small and large events arrive in order, before the end of their stream', async () => {

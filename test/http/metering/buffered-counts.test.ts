@@ -3,12 +3,12 @@ import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { BulkTable } from '../../../src/evaluation/compile/bulk-table.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { AnswerCounts } from '../../../src/http/metering/buffered-counts.ts'
+import { ResultCounts } from '../../../src/http/metering/buffered-counts.ts'
 import { createEvaluationMeter } from '../../../src/http/metering/evaluation-meter.ts'
 
 test('evaluations that are counted together are reported once, with their clients', () => {
   const flag = createRuleset().draft(parseFlag('default', { key: 'f', enabled: false }), 'default')
-  const counts = new AnswerCounts(new BulkTable([flag]).answers)
+  const counts = new ResultCounts(new BulkTable([flag]).answers)
   const meter = createEvaluationMeter({ outcomes: { served: () => undefined }, exists: () => true })
   const flushed = () => {
     const cells: string[] = []

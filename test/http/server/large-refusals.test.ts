@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { adminKey, createGuardedTestbed } from '../access-keys.ts'
 
-/** Sends the whole body before it reads the answer, as the HTTP clients of Python, Java and Ruby do. */
+/** Sends the whole body before it reads the response, as the HTTP clients of Python, Java and Ruby do. */
 async function sendFirst(port: number, key: string, bytes: number): Promise<string> {
   const socket = connect(port, '127.0.0.1')
   await once(socket, 'connect')
@@ -30,7 +30,7 @@ test.each([
   const { app } = await createGuardedTestbed()
   await app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = app.server.address() as { readonly port: number }
-  const answer = await sendFirst(port, key, mebibytes * 1024 * 1024)
-  expect(answer).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
-  expect(answer).toContain('"detail"')
+  const response = await sendFirst(port, key, mebibytes * 1024 * 1024)
+  expect(response).toMatch(new RegExp(`^HTTP/1\\.1 ${status} `))
+  expect(response).toContain('"detail"')
 })

@@ -44,16 +44,16 @@ async function say(port: number, text: string): Promise<{ socket: Socket; heard:
 const text = JSON.stringify('x'.repeat(198))
 
 test('a body that comes in pieces is counted until its request is answered', async () => {
-  let answerNow = () => {}
+  let respondNow = () => {}
   const answered = new Promise<void>((resolve) => {
-    answerNow = resolve
+    respondNow = resolve
   })
   const { budget, port } = await serve(1_000, () => answered)
   const { socket, heard } = await say(port, head(200) + text.slice(0, 50))
   await expect.poll(() => budget.used).toBe(50)
   socket.write(text.slice(50))
   await expect.poll(() => budget.used).toBe(200)
-  answerNow()
+  respondNow()
   await expect.poll(heard).toContain('\r\n\r\n200')
   await expect.poll(() => budget.used).toBe(0)
 })

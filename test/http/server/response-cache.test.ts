@@ -46,15 +46,15 @@ async function serve(size = 200, placesMax = 12, keptBytesMax?: number) {
 test('a document is made once a version, for all who ask while it is made and afterwards, in any encoding', async () => {
   const { get, made, budget } = await serve()
   const encodings = [undefined, 'br', 'gzip', 'br;q=0, gzip', 'identity']
-  const answers = await Promise.all([...encodings, ...encodings].map((encoding) => get('a', '1', encoding)))
+  const responses = await Promise.all([...encodings, ...encodings].map((encoding) => get('a', '1', encoding)))
   const unpack = { br: brotliDecompressSync, gzip: gunzipSync }
-  for (const { headers, rawPayload } of answers) {
+  for (const { headers, rawPayload } of responses) {
     const encoding = headers['content-encoding'] as keyof typeof unpack | undefined
     const text = encoding ? unpack[encoding](rawPayload) : rawPayload
     expect(text.toString()).toBe('a1'.padEnd(200, '.').repeat(10))
     expect(headers.vary).toBe('accept-encoding')
   }
-  const usedEncodings = answers.map(({ headers }) => headers['content-encoding'])
+  const usedEncodings = responses.map(({ headers }) => headers['content-encoding'])
   expect(usedEncodings.slice(0, 5)).toEqual([undefined, 'br', 'gzip', 'gzip', undefined])
   expect(made).toEqual(['a1'])
   await get('b')
@@ -66,9 +66,9 @@ test('a document is made once a version, for all who ask while it is made and af
 
 test('the number of concurrent documents is limited: further ones are rejected, except for the same document', async () => {
   const { get, made, budget } = await serve(200, 4)
-  const answers = await Promise.all(['a', 'b', 'c', 'a', 'b', 'd'].map((name) => get(name)))
-  expect(answers.map(({ statusCode }) => statusCode)).toEqual([200, 200, 503, 200, 200, 503])
-  expect(answers[2]?.body).toContain('maximum number of large responses')
+  const responses = await Promise.all(['a', 'b', 'c', 'a', 'b', 'd'].map((name) => get(name)))
+  expect(responses.map(({ statusCode }) => statusCode)).toEqual([200, 200, 503, 200, 200, 503])
+  expect(responses[2]?.body).toContain('maximum number of large responses')
   expect(made).toEqual(['a1', 'b1'])
   // A rejected document is not cached.
   expect((await get('c')).statusCode).toBe(200)

@@ -11,7 +11,7 @@ async function listen(app: App): Promise<number> {
   return (app.server.address() as AddressInfo).port
 }
 
-async function answerTo(port: number, request: string): Promise<string> {
+async function responseTo(port: number, request: string): Promise<string> {
   const socket = connect(port, '127.0.0.1').setEncoding('utf8')
   let text = ''
   socket.on('data', (chunk: string) => {
@@ -37,19 +37,19 @@ test.each([
   ],
 ])('%s is answered with a problem, and the connection closed', async (_what, request, status) => {
   const { app } = await createTestbed()
-  const answer = await answerTo(await listen(app), request)
-  expect(answer).toContain(`HTTP/1.1 ${status}\r\n`)
-  expect(answer).toContain('application/problem+json')
-  const [, body = ''] = answer.split('\r\n\r\n')
+  const response = await responseTo(await listen(app), request)
+  expect(response).toContain(`HTTP/1.1 ${status}\r\n`)
+  expect(response).toContain('application/problem+json')
+  const [, body = ''] = response.split('\r\n\r\n')
   expect(JSON.parse(body)).toMatchObject({ status: Number(status.slice(0, 3)), code: 'MALFORMED' })
 })
 
 test('a request that names the type of its body and sends none is answered as one without', async () => {
   const { app } = await createTestbed()
   const head = 'Host: x\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n'
-  const answer = await answerTo(await listen(app), `POST /ofrep/v1/evaluate/flags HTTP/1.1\r\n${head}`)
-  expect(answer).toContain('HTTP/1.1 200 OK')
-  expect(answer).toContain('"flags":[]')
+  const response = await responseTo(await listen(app), `POST /ofrep/v1/evaluate/flags HTTP/1.1\r\n${head}`)
+  expect(response).toContain('HTTP/1.1 200 OK')
+  expect(response).toContain('"flags":[]')
 })
 
 test('closing finishes the request in flight', async () => {

@@ -4,7 +4,7 @@ import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { answerBrokenRequest } from '../../../src/http/server/errors.ts'
+import { handleBrokenRequest } from '../../../src/http/server/errors.ts'
 import { limitSilence } from '../../../src/http/transport/limit-silence.ts'
 
 const silenceMs = 300
@@ -13,11 +13,11 @@ interface Upload {
   readonly chunks: number
   readonly gapMs: number
   readonly workMs?: number
-  readonly onError?: typeof answerBrokenRequest
+  readonly onError?: typeof handleBrokenRequest
 }
 
 /** Sends `chunks` bytes, one every `gapMs`. The server responds after `workMs`. */
-async function upload({ chunks, gapMs, workMs = 0, onError = answerBrokenRequest }: Upload) {
+async function upload({ chunks, gapMs, workMs = 0, onError = handleBrokenRequest }: Upload) {
   const server = createServer((request, response) => {
     void text(request)
       .then((body) => delay(workMs, body))
@@ -31,12 +31,12 @@ async function upload({ chunks, gapMs, workMs = 0, onError = answerBrokenRequest
   onTestFinished(() => void server.close())
   const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
   socket.write('POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 10\r\n\r\n')
-  const answer = text(socket)
+  const response = text(socket)
   for (let i = 0; i < chunks; i++) {
     await delay(gapMs)
     socket.write('x')
   }
-  return answer
+  return response
 }
 
 test('a slow upload may take longer than the limit for silence', async () => {
@@ -44,11 +44,11 @@ test('a slow upload may take longer than the limit for silence', async () => {
 })
 
 test('an upload goes on after the node was busy for longer than the limit', async () => {
-  const answer = upload({ chunks: 10, gapMs: silenceMs / 5 })
+  const response = upload({ chunks: 10, gapMs: silenceMs / 5 })
   await delay(silenceMs / 2)
   const endMs = performance.now() + 2 * silenceMs
   while (performance.now() < endMs);
-  expect(await answer).toContain('10 bytes')
+  expect(await response).toContain('10 bytes')
 })
 
 test('a client that stops sending gets 408', async () => {
@@ -56,7 +56,7 @@ test('a client that stops sending gets 408', async () => {
 })
 
 test('a response may take longer than the limit for silence', async () => {
-  const onError = vi.fn(answerBrokenRequest)
+  const onError = vi.fn(handleBrokenRequest)
   expect(await upload({ chunks: 10, gapMs: 1, workMs: 2 * silenceMs, onError })).toContain('10 bytes')
   // After an error, the node would still send the response, but then close the connection.
   expect(onError).not.toHaveBeenCalled()

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { answersBytesMax, bodiesBytesMax, framesBytesMax } from '../../../src/base/limits.ts'
+import { bodiesBytesMax, framesBytesMax, responsesBytesMax } from '../../../src/base/limits.ts'
 import { limitsFor, workersFor } from '../../../src/http/transport/memory.ts'
 import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
 
 const megabyte = 1024 * 1024
 
 test('machines with 2 GB or more have the normal limits, and smaller ones less', () => {
-  const normal = { bodies: bodiesBytesMax, answers: answersBytesMax, frames: framesBytesMax }
+  const normal = { bodies: bodiesBytesMax, answers: responsesBytesMax, frames: framesBytesMax }
   for (const gigabytes of [2, 4, 64]) expect(limitsFor(gigabytes * 1024 * megabyte)).toEqual(normal)
   for (const megabytes of [256, 512, 1024]) {
     const { bodies, answers, frames } = limitsFor(megabytes * megabyte)

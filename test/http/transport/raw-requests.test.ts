@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { pipelinedMax, requestsTurnMs } from '../../../src/base/limits.ts'
 import { createHttpServer } from '../../../src/http/transport/http-server.ts'
 import { connectionsCheckedMs } from '../../../src/http/transport/limits.ts'
-import { type AnswerWhole, handleRawRequests } from '../../../src/http/transport/raw-requests.ts'
+import { handleRawRequests, type RawHandler } from '../../../src/http/transport/raw-requests.ts'
 
 const post = (body: string, url = '/') =>
   `POST ${url} HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`
@@ -24,7 +24,7 @@ interface Wire {
 async function startServer(echo = (body: string) => body, slowEnds = Promise.resolve()): Promise<Wire> {
   const ways: string[] = []
   const noticed: string[] = []
-  const answerWhole: AnswerWhole = ({ url, body }) => {
+  const handleRaw: RawHandler = ({ url, body }) => {
     if (url === '/slow') return undefined
     ways.push('whole')
     const text = echo(body.toString())
@@ -46,7 +46,7 @@ async function startServer(echo = (body: string) => body, slowEnds = Promise.res
     },
     undefined,
     cuts,
-    { answer: answerWhole, notice },
+    { answer: handleRaw, notice },
   )
   const sockets: Socket[] = []
   server.on('connection', (socket) => sockets.push(socket))
@@ -147,9 +147,9 @@ test('a connection can send as many requests in one piece as without the short w
     heard += text
   })
   client.write(post('a').repeat(pipelinedMax))
-  const answers = () => heard.match(/(?<=\r\n\r\n)a/g)?.length ?? 0
-  while (!client.closed && answers() < pipelinedMax) await setImmediate()
-  expect(answers()).toBe(pipelinedMax)
+  const responses = () => heard.match(/(?<=\r\n\r\n)a/g)?.length ?? 0
+  while (!client.closed && responses() < pipelinedMax) await setImmediate()
+  expect(responses()).toBe(pipelinedMax)
 })
 
 test('a client that ends its connection before the body gets 400', async () => {
@@ -188,12 +188,12 @@ test('a patient request is noticed immediately, and answered when no more arrive
   const [first, second, other] = [open(), open(), open()]
   await Promise.all([first.ask(post('a')), other.ask(post('a'))])
   const startClock = stopClock()
-  const answers = [first.ask(post('b', '/stream')), second.ask(post('c', '/stream'))]
+  const responses = [first.ask(post('b', '/stream')), second.ask(post('c', '/stream'))]
   await expect.poll(() => noticed.toSorted()).toEqual(['b', 'c'])
   expect(await other.ask(post('d'))).toMatch(/d$/)
   expect(ways).toEqual(['http', 'http', 'whole'])
   startClock()
-  expect((await Promise.all(answers)).map((answer) => answer.slice(-1))).toEqual(['b', 'c'])
+  expect((await Promise.all(responses)).map((response) => response.slice(-1))).toEqual(['b', 'c'])
 })
 
 test('a patient request is answered before the next request of its connection, its end, and that of the server', async () => {
@@ -232,8 +232,8 @@ test('a server that closes answers the requests that wait for their turn', async
   server.on('connection', (socket) => sockets.push(socket))
   const clients = Array.from({ length: 10 }, open)
   await Promise.all(clients.map((client) => client.ask(post('a'))))
-  const answers = await Promise.all(clients.map((client) => client.ask(post('b'))))
-  for (const answer of answers) expect(answer).toMatch(/\r\n\r\nb$/)
+  const responses = await Promise.all(clients.map((client) => client.ask(post('b'))))
+  for (const response of responses) expect(response).toMatch(/\r\n\r\nb$/)
   expect(server.listening).toBe(false)
 })
 

@@ -76,10 +76,10 @@ test('what is read as a whole request means the same to node:http', async () => 
       heard.length = 0
       const socket = connect(port, '127.0.0.1')
       socket.write(bytes)
-      const [answer] = (await once(socket, 'data')) as [Buffer]
+      const [response] = (await once(socket, 'data')) as [Buffer]
       socket.destroy()
       const { method, url, headers, body } = request
-      expect([answer.toString().slice(0, 12), heard]).toEqual(['HTTP/1.1 200', [{ method, url, headers, body }]])
+      expect([response.toString().slice(0, 12), heard]).toEqual(['HTTP/1.1 200', [{ method, url, headers, body }]])
     }),
     { numRuns: 3_000 },
   )

@@ -4,7 +4,7 @@ import { createServer, request } from 'node:https'
 import { type AddressInfo, connect } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { answerBrokenRequest } from '../../../src/http/server/errors.ts'
+import { handleBrokenRequest } from '../../../src/http/server/errors.ts'
 import { createTestbed } from '../testbed.ts'
 import { createCertificate } from './certificate.ts'
 
@@ -63,7 +63,7 @@ test('plain HTTP sends no HSTS; what is no evaluation tells browsers to keep the
 test('a connection that does not start its TLS handshake is closed, and does not keep the server open', async () => {
   const { certFile, keyFile } = createCertificate('first')
   const pem = { cert: readFileSync(certFile), key: readFileSync(keyFile) }
-  const server = createServer({ ...pem, handshakeTimeout: 20 }).on('clientError', answerBrokenRequest)
+  const server = createServer({ ...pem, handshakeTimeout: 20 }).on('clientError', handleBrokenRequest)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const silent = connect((server.address() as AddressInfo).port, '127.0.0.1').resume()
   onTestFinished(() => void silent.destroy())

@@ -28,7 +28,7 @@ test('a peer that does not accept requests for four seconds is logged once and l
   expect(logger.info).toHaveBeenCalledExactlyOnceWith(named, 'peer accepts HTTP requests again')
 })
 
-test('a request without an answer is enough, and a peer that is gone is not listed', () => {
+test('a request without a response is enough, and a peer that is gone is not listed', () => {
   const { reach, deliver } = watch()
   deliver(0, 5_000, 'no answer within 5 s')
   expect(reach.list()).toMatchObject([{ url: peer.url, failure: 'no answer within 5 s' }])

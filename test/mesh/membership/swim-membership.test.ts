@@ -154,7 +154,7 @@ test('an announcement with the view that we hold is not answered, another one is
   expect(swim).not.toEqual([])
 })
 
-test('a stranger gets the answer to his probe alone, and cannot make a node probe or answer a third party', (context) => {
+test('a stranger gets the response to his probe alone, and cannot make a node probe or answer a third party', (context) => {
   const { membership, sent, join, clear, drops } = lone(context)
   // Creates news that swim would add to any response.
   join('10.0.0.2:1')

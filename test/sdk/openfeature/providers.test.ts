@@ -7,7 +7,7 @@ import { type Details, type Kind, type Sdk, serverSdk, webSdk } from './sdks.ts'
 const ballmer = { email: 'ballmer@macrosoft.com' }
 
 /** Columns: kind, key, default value, value, variant, reason, context. */
-const answers: readonly [Kind, string, FlagValue, FlagValue, string | undefined, string, EvaluationContext?][] = [
+const results: readonly [Kind, string, FlagValue, FlagValue, string | undefined, string, EvaluationContext?][] = [
   ['boolean', 'boolean-flag', false, true, 'on', 'STATIC'],
   ['string', 'string-flag', 'bye', 'hi', 'greeting', 'STATIC'],
   ['number', 'integer-flag', 1, 10, 'ten', 'STATIC'],
@@ -77,7 +77,7 @@ inEach('the %s SDK: every answer of the specification has its value, variant and
   await sdk.start({ urls: [bed.url] })
   expect(sdk.status()).toBe('READY')
   expect(sdk.providerName()).toBe('flags-mesh')
-  for (const [kind, key, fallback, value, variant, reason, context] of answers) {
+  for (const [kind, key, fallback, value, variant, reason, context] of results) {
     const details = await sdk.ask(kind, key, fallback, context)
     expect(details, key).toMatchObject({ flagKey: key, value, reason })
     expect([details.variant, details.errorCode, details.errorMessage], key).toEqual([variant, undefined, undefined])

@@ -3,7 +3,7 @@ import type { NodeProcess } from './launch.ts'
 import { metricsOf, sampleOf } from './metrics.ts'
 import { until } from './until.ts'
 
-export interface Answer {
+export interface ReceivedResponse {
   readonly status: number
   readonly body: Record<string, unknown>
 }
@@ -15,7 +15,7 @@ export async function ask(
   path: string,
   body?: unknown,
   key?: string,
-): Promise<Answer | null> {
+): Promise<ReceivedResponse | null> {
   try {
     const response = await fetch(`${node.url}/api/v1${path}`, {
       method,
@@ -40,17 +40,17 @@ export interface MeshMember {
   readonly lastSeenMs: number | null
 }
 
-export interface MeshAnswer {
+export interface MeshResponse {
   readonly self: { readonly id: string }
   readonly members: readonly MeshMember[]
   readonly ruleset: { readonly root: string; readonly flags: number }
 }
 
 /** Returns `GET /mesh` of a running node. */
-export async function meshOf(node: NodeProcess, key?: string): Promise<MeshAnswer> {
-  const answer = await ask(node, 'GET', '/mesh', undefined, key)
-  if (answer?.status !== 200) throw new Error(`${node.url} does not tell its mesh`)
-  return answer.body as unknown as MeshAnswer
+export async function meshOf(node: NodeProcess, key?: string): Promise<MeshResponse> {
+  const response = await ask(node, 'GET', '/mesh', undefined, key)
+  if (response?.status !== 200) throw new Error(`${node.url} does not tell its mesh`)
+  return response.body as unknown as MeshResponse
 }
 
 /**
@@ -58,7 +58,7 @@ export async function meshOf(node: NodeProcess, key?: string): Promise<MeshAnswe
  * its clock, which happens on busy machines.
  */
 export async function rootOf(node: NodeProcess): Promise<string> {
-  let last: Answer | null = null
+  let last: ReceivedResponse | null = null
   const answered = await until(`${node.url} is well`, async () => {
     last = await ask(node, 'GET', '/health')
     return last?.status === 200 ? last : null
@@ -79,7 +79,7 @@ export function convergence(nodes: readonly NodeProcess[], key?: string, deadlin
     `${nodes.length} nodes see each other and hold one ruleset`,
     async () => {
       const views = await Promise.all(nodes.map((node) => meshOf(node, key)))
-      const seesAll = ({ self, members }: MeshAnswer) =>
+      const seesAll = ({ self, members }: MeshResponse) =>
         new Set([self.id, ...members.filter(({ state }) => state === 'alive').map(({ id }) => id)]).size ===
         nodes.length
       const roots = new Set(views.map(({ ruleset }) => ruleset.root))
@@ -91,9 +91,9 @@ export function convergence(nodes: readonly NodeProcess[], key?: string, deadlin
 
 /** Returns the keys of all flags on a node. */
 export async function flagKeysOf(node: NodeProcess): Promise<Set<string>> {
-  const answer = await ask(node, 'GET', '/export')
-  if (answer?.status !== 200) throw new Error(`${node.url} does not export`)
-  return new Set((answer.body.flags as { key: string }[]).map(({ key }) => key))
+  const response = await ask(node, 'GET', '/export')
+  if (response?.status !== 200) throw new Error(`${node.url} does not export`)
+  return new Set((response.body.flags as { key: string }[]).map(({ key }) => key))
 }
 
 export interface Writers {
@@ -112,9 +112,9 @@ export function startWriters(nodes: readonly NodeProcess[], prefix: string, paus
   const write = async (node: NodeProcess, writer: string) => {
     for (let i = 0; !stopped; i++) {
       const key = `${prefix}-${writer}-${i}`
-      const answer = await ask(node, 'POST', '/flags', { key })
-      if (answer === null) return
-      if (answer.status === 201) acknowledged.push(key)
+      const response = await ask(node, 'POST', '/flags', { key })
+      if (response === null) return
+      if (response.status === 201) acknowledged.push(key)
       if (pauseMs > 0) await delay(pauseMs)
     }
   }

@@ -14,7 +14,7 @@ export interface EvaluationLoad {
 }
 
 /** Longer than any response of a running node on a busy machine, and short enough to detect a node that hangs. */
-const answerTimeoutMs = 30_000
+const responseTimeoutMs = 30_000
 
 /** Sends evaluations to each URL in a loop, pausing `pauseMs` after each response. */
 export function startEvaluations(
@@ -48,7 +48,7 @@ export function startEvaluations(
 /** Returns the reason why the evaluation failed, or null if it succeeded. */
 async function evaluate(url: string): Promise<string | null> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(answerTimeoutMs) })
+    const response = await fetch(url, { signal: AbortSignal.timeout(responseTimeoutMs) })
     const text = await response.text()
     return response.status === 200 && !text.includes('"ERROR"') ? null : `answered ${response.status} ${text}`
   } catch (error) {

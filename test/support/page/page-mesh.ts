@@ -83,9 +83,9 @@ export class PageMesh {
     body?: unknown,
     key = this.#adminKey,
   ): Promise<Record<string, unknown>> {
-    const answer = await ask(this.node(index), method, path, body, key)
-    if (!answer || answer.status >= 400) throw new Error(`${method} ${path}: ${JSON.stringify(answer)}`)
-    return answer.body
+    const response = await ask(this.node(index), method, path, body, key)
+    if (!response || response.status >= 400) throw new Error(`${method} ${path}: ${JSON.stringify(response)}`)
+    return response.body
   }
 
   /** Waits until all nodes see each other and hold the same ruleset. */

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { parseCount, type Start, talking } from '../../connection/session.ts'
 import { ago } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 
-type Key = Answer<'keys'>['keys'][number]
+type Key = ApiResponse<'keys'>['keys'][number]
 
 interface NewKeyOptions {
   readonly role: string
@@ -28,8 +28,8 @@ export function addKeyCommands(program: Command, start: Start): void {
 
   talking(keys.command('list', { isDefault: true }).description('list the API keys, without their secrets')).action(
     start(async ({ api, print }) => {
-      const answer = await api.request({ method: 'GET', path: '/keys' })
-      await print(answer, () => tableOf((answer as { keys: readonly Key[] }).keys))
+      const response = await api.request({ method: 'GET', path: '/keys' })
+      await print(response, () => tableOf((response as { keys: readonly Key[] }).keys))
     }),
   )
 
@@ -67,8 +67,8 @@ export function addKeyCommands(program: Command, start: Start): void {
         reviewed,
         expiresAt: expires,
       }
-      const answer = await api.request({ method: 'POST', path: '/keys', body: JSON.stringify(wanted) })
-      const made = answer as Key & { readonly secret: string; readonly warnings?: readonly Warning[] }
+      const response = await api.request({ method: 'POST', path: '/keys', body: JSON.stringify(wanted) })
+      const made = response as Key & { readonly secret: string; readonly warnings?: readonly Warning[] }
       // The secret goes to `out` alone, so that `> key.txt` keeps it.
       await print(made, () => {
         if (browser && namespace && environment)

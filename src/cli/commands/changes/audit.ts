@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { UsageError } from '../../../config/option-parser.ts'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { remarksOf } from '../../output/remarks.ts'
@@ -16,7 +16,7 @@ interface AuditOptions {
   readonly limit: string
 }
 
-type Entry = Answer<'entry'>
+type Entry = ApiResponse<'entry'>
 
 /** Entries per request, the maximum of the API. */
 const pageEntries = 200

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RefusedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
@@ -9,7 +9,7 @@ import { remarksOf } from '../../output/remarks.ts'
 import { formatTable } from '../../output/table.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
-type Version = Answer<'history'>['versions'][number]
+type Version = ApiResponse<'history'>['versions'][number]
 
 /** `history KEY` and `rollback KEY VERSION`. */
 export function addHistoryCommands(program: Command, start: Start): void {
@@ -47,10 +47,10 @@ export function addHistoryCommands(program: Command, start: Start): void {
     start(async ({ api, namespace, print }, key: string, version: string, { reason }: { reason?: string }) => {
       const path = pathOf('flags', key, 'rollback')
       const body = JSON.stringify({ version, reason })
-      const answer = await api.request({ method: 'POST', path, query: { namespace }, body })
-      const now = (answer as { readonly version: string }).version
+      const response = await api.request({ method: 'POST', path, query: { namespace }, body })
+      const now = (response as { readonly version: string }).version
       const text = `Restored ${key} from version ${version}. The new version is ${now}.\n`
-      await print(answer, () => `${text}${warningsOf(answer)}`)
+      await print(response, () => `${text}${warningsOf(response)}`)
     }),
   )
 }
@@ -58,10 +58,10 @@ export function addHistoryCommands(program: Command, start: Start): void {
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
 async function historyOf({ api, namespace }: Session, key: string, before?: string) {
   const path = pathOf('flags', key, 'history')
-  const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as Answer<'history'>
+  const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as ApiResponse<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
-  const log = (await api.request({ method: 'GET', path: '/audit', query })) as Answer<'audit'>
+  const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
   const changes = new Map(log.entries.map(({ version, before, after }) => [version, changeOf(before, after)]))
   return { answer, versions, table: tableOf(versions, changes) }
 }

@@ -1,11 +1,11 @@
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { CommandError } from '../../command-error.ts'
 import type { Session } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'
 
-type Verification = Answer<'verification'>
+type Verification = ApiResponse<'verification'>
 
-type Member = Answer<'mesh'>['members'][number]
+type Member = ApiResponse<'mesh'>['members'][number]
 
 interface Found extends Member {
   readonly verification: Verification

@@ -1,17 +1,17 @@
 import type { Command } from 'commander'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { ago, clockOffset } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 
-type MeshAnswer = Answer<'mesh'>
+type MeshResponse = ApiResponse<'mesh'>
 
 /** `members` and `forget`. */
 export function addMemberCommands(program: Command, start: Start): void {
   talking(program.command('members').description('list the nodes of the mesh')).action(
     start(async ({ api, print }) => {
-      const mesh = (await api.request({ method: 'GET', path: '/mesh' })) as MeshAnswer
+      const mesh = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
       await print(mesh, () => `${tableOf(mesh)}${(mesh.hints ?? []).map((hint) => `\n${hint}\n`).join('')}`)
     }),
   )
@@ -22,7 +22,7 @@ export function addMemberCommands(program: Command, start: Start): void {
     .argument('<node>', 'id, name or address from flags-mesh members')
   talking(forget).action(
     start(async ({ api, print }, node: string) => {
-      const { members } = (await api.request({ method: 'GET', path: '/mesh' })) as MeshAnswer
+      const { members } = (await api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
       const named = members.filter(({ id, name, address }) => [id, name, address].includes(node))
       // A node that restarted has a new id and its old name.
       const dead = named.filter(({ state }) => state === 'dead')
@@ -34,7 +34,7 @@ export function addMemberCommands(program: Command, start: Start): void {
   )
 }
 
-function tableOf({ self, members, ruleset: { root } }: MeshAnswer): string {
+function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
   const others = members.filter(({ id }) => id !== self.id)
   return formatTable([
     ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK'],

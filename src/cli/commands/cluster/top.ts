@@ -1,13 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Command } from 'commander'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { CommandError } from '../../command-error.ts'
 import { type Session, type Start, talking } from '../../connection/session.ts'
 import { formatTable } from '../../output/table.ts'
 
-type Member = MeshAnswer['members'][number]
+type Member = MeshResponse['members'][number]
 
-type MeshAnswer = Answer<'mesh'>
+type MeshResponse = ApiResponse<'mesh'>
 
 /** The counters of a node at one time. */
 interface Sample {
@@ -48,8 +48,8 @@ export function addTopCommand(program: Command, start: Start): void {
   )
 }
 
-async function sampleAll(session: Session): Promise<MeshAnswer & { readonly samples: ReadonlyMap<string, Sample> }> {
-  const mesh = (await session.api.request({ method: 'GET', path: '/mesh' })) as MeshAnswer
+async function sampleAll(session: Session): Promise<MeshResponse & { readonly samples: ReadonlyMap<string, Sample> }> {
+  const mesh = (await session.api.request({ method: 'GET', path: '/mesh' })) as MeshResponse
   const living = mesh.members.filter(({ state }) => state === 'alive')
   const taken = await Promise.all(living.map(async ({ id, url }) => [id, await sample(session, url)] as const))
   return { ...mesh, samples: new Map(taken.flatMap(([id, found]) => (found ? [[id, found]] : []))) }
@@ -106,7 +106,7 @@ function rowOf({ id, name = id, url, state, root, behindMs }: Member, before?: S
   }
 }
 
-function draw({ ruleset, members }: MeshAnswer, rows: readonly Row[]): string {
+function draw({ ruleset, members }: MeshResponse, rows: readonly Row[]): string {
   const living = members.filter(({ state }) => state === 'alive')
   const agreeing = living.filter(({ root }) => root === ruleset.root).length
   const summary = `${agreeing}/${living.length} have ${ruleset.root}, ${ruleset.flags} flags`

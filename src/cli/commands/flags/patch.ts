@@ -109,14 +109,14 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   const path = pathOf('flags', key)
   const query = { namespace: session.namespace, environment, reason }
   const sinceMs = performance.now()
-  const answer = await (patches.size > 1
+  const response = await (patches.size > 1
     ? change(session, Object.fromEntries(patches), { environment, reason })
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
-  const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(answer, environment)}`
-  if (!edit.wait) return session.print(answer, () => text)
+  const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(response, environment)}`
+  if (!edit.wait) return session.print(response, () => text)
   const { state = 'changed', timeout: timeoutMs = 0 } = edit
   session.terminal.err(text)
-  await printReach(session, answer, { keys: [...patches.keys()], environment, state, sinceMs, timeoutMs })
+  await printReach(session, response, { keys: [...patches.keys()], environment, state, sinceMs, timeoutMs })
 }
 
 /** True if a patch contains only properties without values for single environments, such as `owner`. */

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { isObject } from '../../../base/is-object.ts'
 import { assignedAttribute, assignedText } from '../../../evaluation/model/edits/existing-users.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../../evaluation/model/model.ts'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { CommandError, RefusedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { writeUnlessChanged } from '../access/user.ts'
@@ -60,7 +60,7 @@ export function addRenameCommand(program: Command, start: Start): void {
 /** Returns warnings about alerts, which would turn off only the former key. */
 async function alertWarnings({ api, namespace = 'default' }: Session, old: string, next: string): Promise<string[]> {
   try {
-    const { keys } = (await api.request({ method: 'GET', path: '/keys' })) as Answer<'keys'>
+    const { keys } = (await api.request({ method: 'GET', path: '/keys' })) as ApiResponse<'keys'>
     const isAbout = ({ alert, namespaces = ['default'] }: (typeof keys)[number]) =>
       alert?.flag === old && namespaces.includes(namespace)
     return keys

@@ -50,14 +50,14 @@ export function addTargetCommand(program: Command, start: Start): void {
       const targets = isLast && !isInheriting ? null : { ...overrides, [by]: isEmpty ? null : changed }
       const body = JSON.stringify({ overrides: targets })
       const query = { namespace, environment, reason }
-      const answer = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
+      const response = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
       const effect =
         serve === undefined
           ? `Removed ${users.join(', ')} from the targets of ${key}`
           : `${key} serves ${serve} to ${users.join(', ')}`
-      const off = serve === undefined ? '' : offText(session, key, answer)
-      const details = `${off}${unchangedText([answer], environment, 'overrides')}`
-      await print(answer, () => `${effect}${placeOf(environment)}.${details}\n${warningsOf(answer, environment)}`)
+      const off = serve === undefined ? '' : offText(session, key, response)
+      const details = `${off}${unchangedText([response], environment, 'overrides')}`
+      await print(response, () => `${effect}${placeOf(environment)}.${details}\n${warningsOf(response, environment)}`)
     }),
   )
 }

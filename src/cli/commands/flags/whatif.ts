@@ -7,7 +7,7 @@ import { formatTable } from '../../output/table.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { isSharedByAll, typeOfChanged } from './patch.ts'
 
-interface WhatIfAnswer {
+interface WhatIfResponse {
   readonly changed: number
   readonly fault?: string
   readonly results: readonly {
@@ -37,14 +37,14 @@ export function addWhatIfCommand(program: Command, start: Start): void {
       const settled = patchFrom(settings, await typeOfChanged(session, key, settings), session.warn)
       const patch = isSharedByAll(settled) ? settled : patchIn(environment, settled)
       const body = JSON.stringify({ key, patch, contexts: await readContexts(file) })
-      const answer = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
-      await print(answer, () => describe(answer as WhatIfAnswer))
+      const response = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
+      await print(response, () => describe(response as WhatIfResponse))
     }),
   )
 }
 
-function describe(answer: WhatIfAnswer): string {
-  const { changed, results, fault } = answer
+function describe(response: WhatIfResponse): string {
+  const { changed, results, fault } = response
   const shown = ({ value, reason }: Outcome) => `${JSON.stringify(value)} (${reason})`
   const rows = results
     .filter(({ changes }) => changes)
@@ -55,5 +55,5 @@ function describe(answer: WhatIfAnswer): string {
     ])
   const table = rows.length === 0 ? '' : formatTable([['SUBJECT', 'NOW', 'THEN'], ...rows])
   const faulty = fault === undefined ? '' : `Cannot evaluate the changed flag: ${fault}\n`
-  return `${table}${changed} of ${results.length} users would get another variation.\n${faulty}${warningsOf(answer)}`
+  return `${table}${changed} of ${results.length} users would get another variation.\n${faulty}${warningsOf(response)}`
 }

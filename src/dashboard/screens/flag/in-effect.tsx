@@ -1,12 +1,12 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { Answer } from '../../../schemas/answers.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
 import { lasting } from '../../components/format.ts'
 import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.inEffect
-type Reach = Answer<'reach'>
+type Reach = ApiResponse<'reach'>
 const askEveryMs = 1_000
 /** Milliseconds after which the page asks rarely. Most SDKs have polled by then. */
 const askOftenMs = 60_000

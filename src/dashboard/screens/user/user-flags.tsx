@@ -5,15 +5,15 @@ import { Variation } from '../../flags/variation.tsx'
 import { flags } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { flagPath } from '../paths.ts'
-import { differenceOf, reasonOf, segmentsOf, type UserAnswer } from './answers.ts'
+import { differenceOf, reasonOf, segmentsOf, type UserResult } from './results.ts'
 
 const t = texts.user
 
-/** The answers for a user, now and at the place or time to compare with. */
+/** The results for a user, now and at the place or time to compare with. */
 export interface Found {
   readonly environment: string
-  readonly now: ReadonlyMap<string, UserAnswer>
-  readonly before: ReadonlyMap<string, UserAnswer>
+  readonly now: ReadonlyMap<string, UserResult>
+  readonly before: ReadonlyMap<string, UserResult>
   /** The heading of the other answers. */
   readonly beforeLabel: string
 }
@@ -21,9 +21,9 @@ export interface Found {
 interface Row {
   readonly key: string
   readonly flag: Flag
-  readonly now: UserAnswer
-  readonly before: UserAnswer | undefined
-  /** 0 for the same answer, 1 for a new flag, and 2 for another answer. */
+  readonly now: UserResult
+  readonly before: UserResult | undefined
+  /** 0 for the same result, 1 for a new flag, and 2 for another result. */
   readonly difference: number
 }
 
@@ -67,10 +67,10 @@ export function UserFlags({ found }: { readonly found: Found }) {
 }
 
 function rowsOf({ now, before }: Found): readonly Row[] {
-  const rows = [...now].flatMap(([key, answer]) => {
+  const rows = [...now].flatMap(([key, result]) => {
     const flag = flags.value.get(key)
     const then = before.get(key)
-    return flag ? [{ key, flag, now: answer, before: then, difference: differenceOf(flag, answer, then) }] : []
+    return flag ? [{ key, flag, now: result, before: then, difference: differenceOf(flag, result, then) }] : []
   })
   return rows.sort((a, b) => b.difference - a.difference || (a.key < b.key ? -1 : 1))
 }

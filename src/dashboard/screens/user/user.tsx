@@ -10,7 +10,7 @@ import { isLoaded } from '../../state/flags.ts'
 import { environment, environments, flags, namespace } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 import { userPath } from '../paths.ts'
-import { answersFor } from './answers.ts'
+import { resultsFor } from './results.ts'
 import { type Found, UserFlags } from './user-flags.tsx'
 
 const t = texts.user
@@ -40,7 +40,7 @@ export function UserScreen() {
     setQuestion(linked)
     setAsked(key === '' ? undefined : linked)
   }, [key])
-  const { found, problem } = useAnswers(asked)
+  const { found, problem } = useResults(asked)
   return (
     <Screen heading={texts.screens.user} head={<span class="quiet">{t.question}</span>}>
       <form
@@ -85,22 +85,22 @@ function otherEnvironments(): Readonly<Record<string, string>> {
   return Object.fromEntries(names.map((name) => [`/${name}`, name]))
 }
 
-/** Returns the answers for the last question in the selected environment. */
-function useAnswers(asked: Question | undefined): { readonly found?: Found; readonly problem?: Error } {
-  const [answer, setAnswer] = useState<{ readonly found?: Found; readonly problem?: Error }>({})
+/** Returns the results for the last question in the selected environment. */
+function useResults(asked: Question | undefined): { readonly found?: Found; readonly problem?: Error } {
+  const [result, setResult] = useState<{ readonly found?: Found; readonly problem?: Error }>({})
   const [name, space, isReady] = [environment.value, namespace.value, isLoaded.value]
   useEffect(() => {
     if (!asked || !isReady) return
     let isWanted = true
     look(asked, space, name).then(
-      (found) => isWanted && setAnswer({ found }),
-      (problem: Error) => isWanted && setAnswer({ problem }),
+      (found) => isWanted && setResult({ found }),
+      (problem: Error) => isWanted && setResult({ problem }),
     )
     return () => {
       isWanted = false
     }
   }, [asked, name, space, isReady])
-  return asked ? answer : {}
+  return asked ? result : {}
 }
 
 async function look(asked: Question, namespace: string, environment: string): Promise<Found> {
@@ -110,8 +110,8 @@ async function look(asked: Question, namespace: string, environment: string): Pr
   const atMs = versus === 'time' ? Date.parse(time) : Date.now() - Number(versus) * hourMs
   const other = isPlace ? { environment: versus.slice(1) } : { environment, at: new Date(atMs).toISOString() }
   const [now, before] = await Promise.all([
-    answersFor(user, keys, { namespace, environment }),
-    answersFor(user, keys, { namespace, ...other }),
+    resultsFor(user, keys, { namespace, environment }),
+    resultsFor(user, keys, { namespace, ...other }),
   ])
   rememberUser(user)
   return { environment, now, before, beforeLabel: isPlace ? versus.slice(1) : exactTime(atMs) }

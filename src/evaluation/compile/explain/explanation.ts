@@ -8,7 +8,7 @@ interface TracedFlag {
   evaluate(context: EvaluationContext, nowMs: number, decisions: undefined, trace: Trace): Evaluation
 }
 
-/** An answer with its steps. */
+/** A result with its steps. */
 export interface Explanation {
   readonly evaluation: Evaluation
   readonly steps: readonly Step[]

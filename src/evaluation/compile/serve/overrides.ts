@@ -1,15 +1,15 @@
 import type { Evaluation, EvaluationContext, Overrides } from '../../model/model.ts'
-import { type Answer, type Compilation, compilePart } from '../compilation.ts'
+import { type Compilation, compilePart, type Evaluator } from '../compilation.ts'
 import { compileAttribute, subjectText } from '../conditions/attribute.ts'
 import type { HideId } from '../conditions/hidden-ids.ts'
 import type { Trace } from '../explain/trace.ts'
 import { type FlagParts, serveVariation } from './serve.ts'
 
-/** Returns the override for a context, or undefined. Throws EvaluationError like `Answer`. */
+/** Returns the override for a context, or undefined. Throws EvaluationError like `Evaluator`. */
 export type Override = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation | undefined
 
 interface Entry {
-  readonly answer: Answer
+  readonly answer: Evaluator
   readonly variation: string
 }
 

@@ -3,9 +3,9 @@ import { bucketsCount } from '../../model/names.ts'
 
 /** A result that depends only on the subject. */
 export interface ServeTable {
-  /** Salt for the hash of the targeting key. Undefined if there is only one answer. */
+  /** Salt for the hash of the targeting key. Undefined if there is only one result. */
   readonly salt: string | undefined
-  /** The bucket at which the range of each answer ends. The last is 10,000. */
+  /** The bucket at which the range of each result ends. The last is 10,000. */
   readonly ends: readonly number[]
   readonly evaluations: readonly Evaluation[]
 }
@@ -18,6 +18,6 @@ export function servedToAll(evaluation: Evaluation): ServeTable {
  * Returns a function that always returns this answer. A separate function, because a closure inside a compiler would
  * keep the whole compilation in memory.
  */
-export function answering(evaluation: Evaluation): () => Evaluation {
+export function evaluatorOf(evaluation: Evaluation): () => Evaluation {
   return () => evaluation
 }

@@ -22,7 +22,7 @@ type Serving = (context: EvaluationContext, nowMs: number, trace: Trace | undefi
 
 export interface CompiledServe {
   readonly serve: Serving
-  /** The same as data, if `serve` always returns an answer and only the subject decides which. */
+  /** The same as data, if `serve` always returns a result and only the subject decides which. */
   readonly data: ServeTable | undefined
 }
 
@@ -34,7 +34,7 @@ export interface FlagParts {
   readonly hideId: HideId
 }
 
-/** The path of a serve, and the properties of its answers. */
+/** The path of a serve, and the properties of its results. */
 export interface ServeFrame {
   readonly at: string
   /** The reason for a fixed variation. Rollouts use SPLIT. */
@@ -42,7 +42,7 @@ export interface ServeFrame {
   readonly ruleId?: string
 }
 
-/** Creates the answer for a variation. Throws CompileError if the flag does not have it. */
+/** Creates the result for a variation. Throws CompileError if the flag does not have it. */
 export function serveVariation(
   flag: FlagParts,
   variation: string,
@@ -106,13 +106,13 @@ function compileExpression(
   }
 }
 
-/** The answer for one range of a rollout. */
+/** The result for one range of a rollout. */
 interface Share {
   readonly variation: string
   /** Undefined if the share is invalid. `fail` then throws the reason. */
   readonly evaluation: Evaluation | undefined
   readonly fail: (() => never) | undefined
-  /** The answer for contexts without a subject. Created on first use, because most rollouts never need it. */
+  /** The result for contexts without a subject. Created on first use, because most rollouts never need it. */
   subjectMissing: Evaluation | undefined
 }
 
@@ -123,8 +123,8 @@ function compileShare(
   flag: FlagParts,
   compilation: Compilation,
 ): Share {
-  const answer = compilePart(compilation, at, () => serveVariation(flag, variation, 'SPLIT', ruleId, '.variation'))
-  const [evaluation, fail] = typeof answer === 'function' ? [undefined, answer] : [answer, undefined]
+  const result = compilePart(compilation, at, () => serveVariation(flag, variation, 'SPLIT', ruleId, '.variation'))
+  const [evaluation, fail] = typeof result === 'function' ? [undefined, result] : [result, undefined]
   return { variation, evaluation, fail, subjectMissing: undefined }
 }
 

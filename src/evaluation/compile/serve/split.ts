@@ -11,7 +11,7 @@ export interface SplitRange {
   readonly endAfter: number
 }
 
-/** How a rollout assigned the subject of an answer with the reason SPLIT. Used to compare variations. */
+/** How a rollout assigned the subject of a result with the reason SPLIT. Used to compare variations. */
 export interface Split {
   /** Returns undefined if the context has no subject, or if the rollout is random for each evaluation. */
   subject(context: EvaluationContext, nowMs: number): string | undefined

@@ -5,7 +5,7 @@ import { Card } from '../../../dashboard/components/layout.tsx'
 import { Empty, NotLoaded, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Entry } from '../../../dashboard/flags/entry.tsx'
 import { paths } from '../../../dashboard/screens/paths.ts'
-import { useAnswer, useAudit } from '../../../dashboard/state/use-answer.ts'
+import { useAudit, useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { Opinion } from './decision.tsx'
 import { StateBadge } from './state-badge.tsx'
@@ -16,7 +16,7 @@ const aroundMs = 2_000
 
 /** Shows a proposal that is no longer stored, from the audit log: who decided, when, and the applied changes. */
 export function ClosedProposal({ id }: { readonly id: string }) {
-  const { body, problem } = useAnswer<Audit>('/audit', { key: id, limit: 100 })
+  const { body, problem } = useResponse<Audit>('/audit', { key: id, limit: 100 })
   if (problem) return <NotLoaded what="changes" problem={problem} />
   if (!body) return <Skeleton />
   const entries = body.entries.filter(({ kind }) => kind === 'proposal')

@@ -17,8 +17,8 @@ import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { usersOf } from '../../../dashboard/state/segment-users.ts'
 import { show } from '../../../dashboard/state/toast.ts'
 import { undoWrite } from '../../../dashboard/state/undo.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { ClosedProposal } from './closed.tsx'
@@ -32,7 +32,7 @@ export function ProposalScreen() {
   const { id = '' } = useRoute().params
   const moveOn = useMoveOn()
   const path = `/proposals/${encodeURIComponent(id)}`
-  const { body: proposal, problem, again } = useAnswer<Proposal>(path, {}, mesh.value?.ruleset.root)
+  const { body: proposal, problem, again } = useResponse<Proposal>(path, {}, mesh.value?.ruleset.root)
   const [refusal, setRefusal] = useState<Error>()
   async function send(action: string, options: Options = {}): Promise<void> {
     setRefusal(undefined)

@@ -4,7 +4,7 @@ import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.ts
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { proposalPath } from '../../../dashboard/screens/paths.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
@@ -13,7 +13,7 @@ import { proposalTexts as t } from './texts.ts'
 /** Summarizes the first change of a proposal: `Everyone else: 50% → 75% on`. */
 export function ProposedChange({ proposal: { id, environments } }: { readonly proposal: Proposal }) {
   // The content of a proposal never changes.
-  const { body, problem } = useAnswer<Proposal>(`/proposals/${id}`)
+  const { body, problem } = useResponse<Proposal>(`/proposals/${id}`)
   const [change] = body?.changes ?? []
   if (!change) return <NotLoaded what="changes" problem={problem} />
   const [first, ...more] = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []

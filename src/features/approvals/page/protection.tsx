@@ -8,7 +8,7 @@ import { Fault } from '../../../dashboard/components/states.tsx'
 import { environments, may, namespace } from '../../../dashboard/state/scope.ts'
 import { provider, readProvider } from '../../../dashboard/state/session.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import type { ProtectionList } from '../schemas.ts'
 import { protectionTexts as t } from './texts.ts'
 
@@ -17,7 +17,7 @@ const choices = [0, 1, 2, 3]
 /** Sets how many people must approve a change of an environment. Hidden on nodes without sign-in. */
 export function Protection() {
   const query = { namespace: namespace.value }
-  const { body, problem, again } = useAnswer<ProtectionList>('/protections', query)
+  const { body, problem, again } = useResponse<ProtectionList>('/protections', query)
   useEffect(() => void readProvider(), [])
   const required = new Map(body?.protections.map(({ environment, approvals }) => [environment, approvals]))
   if (required.size === 0 && !provider.value?.issuer) return null
@@ -25,8 +25,8 @@ export function Protection() {
     const path = `/protections/${encodeURIComponent(environment)}`
     try {
       const options = approvals === 0 ? { method: 'DELETE', query } : { method: 'PUT', query, body: { approvals } }
-      const answer = await ask(path, { ...options, warnings: 'caller' })
-      show({ text: withWarnings(t.saved(environment), warningsOf(answer)) })
+      const response = await ask(path, { ...options, warnings: 'caller' })
+      show({ text: withWarnings(t.saved(environment), warningsOf(response)) })
     } catch (error) {
       showProblem(error)
     }

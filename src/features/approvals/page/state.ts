@@ -11,7 +11,7 @@ import type { ProposalList, ProtectionList } from '../schemas.ts'
 export const proposals = signal<readonly Proposal[] | undefined>(undefined)
 
 /**
- * Whether the mesh uses approvals. Starts with the answer of the last visit, so that the menu does not move while the
+ * Whether the mesh uses approvals. Starts with the response of the last visit, so that the menu does not move while the
  * page loads.
  */
 const usesApprovals = stored('flags.approvals', '')
@@ -50,7 +50,7 @@ async function readApprovals(space: string): Promise<void> {
     })
   } catch (error) {
     if (isWanted()) noteLoad('proposals', error)
-    // Without an answer, reviewers would see no proposal.
+    // Without a response, reviewers would see no proposal.
     const waitMs = retryMsOf(error)
     if (waitMs !== undefined) setTimeout(() => turn < asked || readApprovals(space), waitMs)
   }

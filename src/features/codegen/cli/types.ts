@@ -25,9 +25,9 @@ export function addTypesCommand(program: Command, start: Start): void {
   talking(command, 'namespace').action(
     start(
       async ({ api, namespace, print, terminal }, file: string, { check = false, prefix = '', tag }: TypesOptions) => {
-        const answer = await api.request({ method: 'GET', path: '/ruleset', query: { namespace, prefix, tag } })
-        const all = (answer as { readonly flags: readonly (DeclaredFlag & Pick<FlagDefinition, 'tags'>)[] }).flags
-        // The answer also contains the flags on which the others depend.
+        const response = await api.request({ method: 'GET', path: '/ruleset', query: { namespace, prefix, tag } })
+        const all = (response as { readonly flags: readonly (DeclaredFlag & Pick<FlagDefinition, 'tags'>)[] }).flags
+        // The response also contains the flags on which the others depend.
         const flags = all.filter((flag) => flag.key.startsWith(prefix) && (tag === undefined || hasTag(flag, tag)))
         const declared = declareFlags(flags)
         if (file === '-') return terminal.out(declared)

@@ -7,7 +7,7 @@ import { Fault } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { DifferenceBar } from './difference-bar.tsx'
@@ -45,7 +45,7 @@ interface Report {
 export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isPart?: boolean }) {
   const query = { namespace: namespace.value, environment: environment.value }
   const path = `${pathOf('flags', flag.key)}/experiment`
-  const { body, problem } = useAnswer<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
+  const { body, problem } = useResponse<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
   const [isEditing, setEditing] = useState(false)
   const hasNone = flag.experiment === undefined || (problem instanceof Problem && problem.status === 404)
   if (problem && !hasNone) return <Fault problem={problem} />

@@ -1,9 +1,9 @@
 import { count } from '../../../dashboard/components/format.ts'
-import type { GuardsAnswer } from '../schemas.ts'
+import type { GuardsResponse } from '../schemas.ts'
 import { guardTexts as t } from './texts.ts'
 
 /** The evidence that a variation is worse than the control of a guard. */
-export type Evidence = GuardsAnswer['guards'][number]
+export type Evidence = GuardsResponse['guards'][number]
 
 /** Returns the state of a guard as text, with the class of its badge. */
 export function guardState({

@@ -10,11 +10,11 @@ import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { defaultControl } from '../../../evaluation/model/edits/default-control.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import type { GuardsAnswer } from '../schemas.ts'
+import type { GuardsResponse } from '../schemas.ts'
 import { EventField } from './events.tsx'
 import { type Evidence, guardState } from './guard-state.ts'
 import { experimentTexts, guardTexts as t } from './texts.ts'
@@ -76,7 +76,7 @@ export function Guards({ flag }: { readonly flag: Flag }) {
   const { fallthrough } = settingsIn(flag, name).targeting
   const rollout = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
   const guards = rollout?.guards ?? []
-  const { body, problem } = useAnswer<GuardsAnswer>(
+  const { body, problem } = useResponse<GuardsResponse>(
     `${pathOf('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
     `${flag.version} ${Math.floor(now.value / minuteMs)}`,

@@ -30,7 +30,7 @@ const changes = {
   disable: z.boolean().nullish(),
 }
 
-/** What GO Feature Flag reads of a flag that decides an answer; what only steers its exports, we ignore. */
+/** What GO Feature Flag reads of a flag that decides a result; what only steers its exports, we ignore. */
 const flag = z.object({
   ...changes,
   variations: z.record(z.string(), json, {

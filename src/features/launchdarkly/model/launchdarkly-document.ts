@@ -175,7 +175,7 @@ function purposeOf(described: LdDescription | undefined): LdFlag['purpose'] {
   return purpose === 'migration' || purpose === 'holdout' ? purpose : undefined
 }
 
-/** Since version 20240415, the REST API answers with pages. */
+/** Since version 20240415, the REST API responds with pages. */
 function pageWarnings(read: number, all: number): readonly Warning[] {
   if (read >= all) return []
   const message = `has ${read} of ${all} flags, one page of the response: use flags-mesh import --from launchdarkly`

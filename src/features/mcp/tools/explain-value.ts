@@ -26,9 +26,9 @@ export const explainValue = readingTool({
   list: 'steps',
   async read({ key, context, ...query }, api) {
     const body = { flagKey: key, context }
-    const answer = await api.request({ method: 'POST', path: '/evaluate', query: { ...query, explain: 'true' }, body })
-    const reason = answer.reason as Reason
+    const result = await api.request({ method: 'POST', path: '/evaluate', query: { ...query, explain: 'true' }, body })
+    const reason = result.reason as Reason
     const next = 'targetingKey' in context || reason === 'DISABLED' ? nextSteps[reason] : withoutId
-    return { ...answer, next }
+    return { ...result, next }
   },
 })

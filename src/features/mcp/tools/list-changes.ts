@@ -21,8 +21,8 @@ export const listChanges = readingTool({
   }),
   list: 'changes',
   async read({ since, ...query }, api) {
-    const answer = await api.request({ method: 'GET', path: '/audit', query: { ...query, from: since, limit: '50' } })
-    const changes = (answer.entries as Entry[]).map(
+    const result = await api.request({ method: 'GET', path: '/audit', query: { ...query, from: since, limit: '50' } })
+    const changes = (result.entries as Entry[]).map(
       ({ at, actor, kind, key, change, reason, approval, before, after, usersLeftOut }) => ({
         at,
         by: actor.name,
@@ -36,6 +36,6 @@ export const listChanges = readingTool({
         differences: after ? describeChanges(before, after).map(changeText) : undefined,
       }),
     )
-    return { more: answer.nextCursor === undefined ? undefined : 'Older changes exist.', changes }
+    return { more: result.nextCursor === undefined ? undefined : 'Older changes exist.', changes }
   },
 })

@@ -17,8 +17,8 @@ export const previewChange = readingTool({
   list: 'results',
   async read({ key, patch, contexts = [], ...query }, api) {
     const body = { key, patch: patchIn(query.environment, patch), contexts }
-    const answer = await api.request({ method: 'POST', path: '/whatif', query, body })
-    const results = (answer.results as Preview[]).filter(({ changes }) => changes)
-    return { ...answer, contexts: contexts.length, results }
+    const result = await api.request({ method: 'POST', path: '/whatif', query, body })
+    const results = (result.results as Preview[]).filter(({ changes }) => changes)
+    return { ...result, contexts: contexts.length, results }
   },
 })

@@ -11,7 +11,7 @@ import { Fault } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { ListedGrant as Grant, PeopleList } from '../grant-schemas.ts'
 import { peopleTexts as t } from './texts.ts'
@@ -117,7 +117,7 @@ type Person = PeopleList['people'][number]
 
 /** Lists who has signed in, and ends their sessions. */
 function People({ grants }: { readonly grants: readonly Grant[] }) {
-  const { body, problem, again } = useAnswer<PeopleList>('/sessions', {}, grants)
+  const { body, problem, again } = useResponse<PeopleList>('/sessions', {}, grants)
   const [ending, setEnding] = useState<Person>()
   async function end({ id, name }: Person, reason: string): Promise<void> {
     try {

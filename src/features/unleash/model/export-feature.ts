@@ -17,7 +17,7 @@ import { type Case, overrideCases } from '../../../formats/override-cases.ts'
 import { type Clause, Clauses, product, tooMany } from './clauses.ts'
 import { type FeatureNotes, notesOf } from './feature-tags.ts'
 import type { UnleashDependency, UnleashStrategy, UnleashVariant } from './unleash-document.ts'
-import { answerOfVariation, type VariantAnswer } from './variant-answer.ts'
+import { resultOfVariation, type VariantResult } from './variant-result.ts'
 
 /** A feature in the format that server SDKs fetch. */
 export interface ExportedFeature extends FeatureNotes {
@@ -70,13 +70,13 @@ export function exportFeature(flag: Flag, scope: ExportScope, source: ExportSour
 /** Per feature. Each strategy repeats the negated conditions of earlier rules. */
 const constraintsMax = 10_000
 
-type Answers = (variation: string | undefined) => VariantAnswer
+type Results = (variation: string | undefined) => VariantResult
 
-function answersOf({ variations }: FlagDefinition): Answers {
+function resultsOf({ variations }: FlagDefinition): Results {
   return (name) =>
     name === undefined || !Object.hasOwn(variations, name)
       ? { enabled: false }
-      : answerOfVariation(name, variations[name])
+      : resultOfVariation(name, variations[name])
 }
 
 function strategiesOf(
@@ -84,8 +84,8 @@ function strategiesOf(
   { overrides = {}, rules = [], fallthrough, offVariation, prerequisites }: Targeting,
   source: ExportSource,
 ) {
-  const answers = answersOf(flag)
-  if (prerequisites?.length && answers(offVariation).enabled)
+  const results = resultsOf(flag)
+  if (prerequisites?.length && results(offVariation).enabled)
     throw new Inexpressible('it serves a variation other than off if its prerequisites are not satisfied')
   const cases: Case[] = [
     ...overrideCases(overrides, offVariation),
@@ -99,13 +99,13 @@ function strategiesOf(
   const excluded: Condition[] = []
   for (const { if: condition, serve } of cases) {
     if ('jsonLogic' in serve) throw new Inexpressible('it serves by JsonLogic')
-    if ('variation' in serve && !answers(serve.variation).enabled) {
+    if ('variation' in serve && !results(serve.variation).enabled) {
       excluded.push(condition)
       continue
     }
     const clauses = product([condition, ...excluded].map((one, i) => asClauses.of(one, i === 0)))
     for (const clause of clauses) {
-      strategies.push(strategyOf(clause, servedAt(serve, source.nowMs), answers, flag.key))
+      strategies.push(strategyOf(clause, servedAt(serve, source.nowMs), results, flag.key))
       constraints += clause.constraints.length
       if (constraints > constraintsMax) throw tooMany('constraints', constraintsMax)
     }
@@ -120,20 +120,20 @@ function servedAt(serve: Serve, nowMs: number): Serve {
   return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
 }
 
-function strategyOf({ constraints, bucket }: Clause, serve: Serve, answers: Answers, key: string): UnleashStrategy {
+function strategyOf({ constraints, bucket }: Clause, serve: Serve, results: Results, key: string): UnleashStrategy {
   const strategy = { constraints: [...constraints] }
   if ('variation' in serve)
-    return { ...strategy, ...drawnBy(bucket?.salt ?? key, bucket, variantAlone(serve.variation, answers)) }
+    return { ...strategy, ...drawnBy(bucket?.salt ?? key, bucket, variantAlone(serve.variation, results)) }
   const { rollout } = serve as { rollout: Rollout }
   if (rollout.coverage !== undefined || rollout.schedule)
     throw new Inexpressible('its rollout has a gradual schedule or a coverage')
   const salt = rollout.salt ?? key
   if (rollout.algorithm === 'unleashVariants') {
     if (bucket && bucket.salt !== salt) throw new Inexpressible('its percentages have different salts')
-    return { ...strategy, ...drawnBy(salt, bucket, variantsOf(rollout, answers)) }
+    return { ...strategy, ...drawnBy(salt, bucket, variantsOf(rollout, results)) }
   }
   if (bucket) throw new Inexpressible('it has a percentage within a percentage')
-  return { ...strategy, ...onShare(rollout, salt, answers) }
+  return { ...strategy, ...onShare(rollout, salt, results) }
 }
 
 /**
@@ -156,18 +156,18 @@ function drawnBy(
 type Variants = UnleashVariant[]
 
 /** Returns the variant for all users of a strategy, or no variant for plain `on`. */
-function variantAlone(variation: string, answers: Answers): UnleashVariant[] {
-  const { variant } = answers(variation) as { variant?: UnleashVariant }
+function variantAlone(variation: string, results: Results): UnleashVariant[] {
+  const { variant } = results(variation) as { variant?: UnleashVariant }
   return variant ? [{ ...variant, weight: 1_000, stickiness: 'default' }] : []
 }
 
 /** Matches a rollout between one variation and `off`, which is a percentage in Unleash. */
-function onShare({ algorithm, bucketBy, weights }: Rollout, salt: string, answers: Answers) {
+function onShare({ algorithm, bucketBy, weights }: Rollout, salt: string, results: Results) {
   // Contexts without a subject get the last variation, even if its weight is 0.
   const [first, ...others] = weights.filter(({ weight }, index) => weight > 0 || index === weights.length - 1)
   const isForAll = others.length === 0
-  const isOn = first !== undefined && answers(first.variation).enabled
-  const isSplit = others.some(({ variation }) => answers(variation).enabled)
+  const isOn = first !== undefined && results(first.variation).enabled
+  const isSplit = others.some(({ variation }) => results(variation).enabled)
   if (algorithm === 'flagd' || algorithm === 'goff')
     throw new Inexpressible('contexts without a subject are excluded from its rollout, and Unleash would include them')
   if (algorithm !== 'unleash' && !(isForAll && isOn)) {
@@ -178,20 +178,20 @@ function onShare({ algorithm, bucketBy, weights }: Rollout, salt: string, answer
   if (isSplit) throw new Inexpressible('its rollout has several variations, which need the algorithm "unleashVariants"')
   if (first.weight % 100 !== 0) throw new Inexpressible('its percentage is not a whole number')
   const share = isForAll ? undefined : { ...(bucketBy !== undefined && { bucketBy }), below: first.weight }
-  return drawnBy(salt, share, variantAlone(first.variation, answers))
+  return drawnBy(salt, share, variantAlone(first.variation, results))
 }
 
 /** Restores the parts of `buckets` from which `weightsOfParts` calculated the weights. */
-function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, answers: Answers): UnleashVariant[] {
+function variantsOf({ weights, buckets = 1_000, bucketBy }: Rollout, results: Results): UnleashVariant[] {
   const partAt = (bucket: number) => Math.ceil((bucket * buckets) / bucketsCount)
   let start = 0
   return weights.map(({ variation, weight }) => {
-    const answer = answers(variation)
-    if (!answer.enabled || !answer.variant)
+    const result = results(variation)
+    if (!result.enabled || !result.variant)
       throw new Inexpressible('its rollout mixes plain on or off with other variations')
     const parts = partAt(start + weight) - partAt(start)
     start += weight
-    return { payload: undefined, ...answer.variant, weight: parts, stickiness: stickinessOf(bucketBy) }
+    return { payload: undefined, ...result.variant, weight: parts, stickiness: stickinessOf(bucketBy) }
   })
 }
 
@@ -211,16 +211,16 @@ function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, so
   const { targeting } = settingsIn(parent, scope.environment)
   const { prerequisites, offVariation, fallthrough } = targeting
   if (prerequisites?.length) throw new Inexpressible(`it depends on "${flag}", which depends on others`)
-  const answers = answersOf(parent)
-  if (answers(offVariation).enabled)
+  const results = resultsOf(parent)
+  if (results(offVariation).enabled)
     throw new Inexpressible(`it depends on "${flag}", which serves a variation other than off while it is disabled`)
   const wanted = new Set(variations)
   const names = Object.keys(parent.variations)
-  const enabled = names.filter((name) => answers(name).enabled)
+  const enabled = names.filter((name) => results(name).enabled)
   const isWanted = (name: string) => wanted.has(name)
   if (
-    names.filter(isWanted).every((name) => !answers(name).enabled) &&
-    names.filter((name) => !answers(name).enabled).every(isWanted)
+    names.filter(isWanted).every((name) => !results(name).enabled) &&
+    names.filter((name) => !results(name).enabled).every(isWanted)
   ) {
     // A parent without a value, or with an error, is off in Unleash and satisfies no prerequisite here.
     if (offVariation === undefined || fallthrough === undefined)
@@ -228,12 +228,12 @@ function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, so
     strategiesOf(parent, targeting, source)
     return { feature: flag, enabled: false }
   }
-  if (enabled.every(isWanted) && names.filter(isWanted).every((name) => answers(name).enabled))
+  if (enabled.every(isWanted) && names.filter(isWanted).every((name) => results(name).enabled))
     return { feature: flag, enabled: true }
-  const variantName = (name: string) => (answers(name) as { variant?: UnleashVariant }).variant?.name ?? 'disabled'
+  const variantName = (name: string) => (results(name) as { variant?: UnleashVariant }).variant?.name ?? 'disabled'
   const chosen = new Set(names.filter(isWanted).map(variantName))
   const ambiguous = names.some((name) => !isWanted(name) && chosen.has(variantName(name)))
-  if (ambiguous || names.some((name) => isWanted(name) && !answers(name).enabled))
+  if (ambiguous || names.some((name) => isWanted(name) && !results(name).enabled))
     throw new Inexpressible(`it depends on some variations of "${flag}" that Unleash does not distinguish`)
   return { feature: flag, enabled: true, variants: [...chosen] }
 }

@@ -37,7 +37,7 @@ export class UnleashVariations {
 
   /** Returns the variation for a variant. */
   nameOf(variant: UnleashVariant): string {
-    return this.#names.get(JSON.stringify(answerOf(variant))) ?? on
+    return this.#names.get(JSON.stringify(resultOf(variant))) ?? on
   }
 
   /** Returns the variations whose variant has one of these names. */
@@ -58,16 +58,16 @@ export class UnleashVariations {
   }
 
   #add(variant: UnleashVariant): void {
-    const answer = answerOf(variant)
-    const text = JSON.stringify(answer)
+    const result = resultOf(variant)
+    const text = JSON.stringify(result)
     if (this.#names.has(text)) return
     let name = variant.name
     for (let next = 2; this.#values.has(name); next++) name = `${variant.name}#${next}`
     this.#names.set(text, name)
-    this.#values.set(name, answer)
+    this.#values.set(name, result)
   }
 }
 
-function answerOf({ name, payload }: UnleashVariant): { [property: string]: Json } {
+function resultOf({ name, payload }: UnleashVariant): { [property: string]: Json } {
   return { name, ...(payload ? { payload } : {}), enabled: true, feature_enabled: true }
 }

@@ -11,7 +11,7 @@ interface ListedFlag extends StaleFlag {
   readonly source?: readonly SourceReference[]
 }
 
-interface StaleAnswer extends Omit<StaleReport, 'flags'> {
+interface StaleResponse extends Omit<StaleReport, 'flags'> {
   readonly flags: readonly ListedFlag[]
 }
 
@@ -37,20 +37,20 @@ export function addStaleCommand(program: Command, start: Start): void {
         method: 'GET',
         path: '/reports/stale',
         query: { namespace, days },
-      })) as StaleAnswer
-      const answer = source ? withSource(stale, source) : stale
-      await print(answer, () => describe(answer))
-      const { length } = answer.flags
+      })) as StaleResponse
+      const response = source ? withSource(stale, source) : stale
+      await print(response, () => describe(response))
+      const { length } = response.flags
       if (fail && length > 0) throw new CommandError(length === 1 ? '1 flag is stale.' : `${length} flags are stale.`)
     }),
   )
 }
 
-function withSource(answer: StaleAnswer, folders: readonly string[]): StaleAnswer {
-  const keys = answer.flags.map(({ key }) => key)
+function withSource(response: StaleResponse, folders: readonly string[]): StaleResponse {
+  const keys = response.flags.map(({ key }) => key)
   const found = folders.map((folder) => findInSource(folder, keys))
   const source = (key: string) => found.flatMap((references) => references.get(key) ?? [])
-  return { ...answer, flags: answer.flags.map((flag) => ({ ...flag, source: source(flag.key) })) }
+  return { ...response, flags: response.flags.map((flag) => ({ ...flag, source: source(flag.key) })) }
 }
 
 /** Names the first lines of source code. Without any, the flag can be deleted. */
@@ -60,7 +60,7 @@ function sourceText(source: readonly SourceReference[]): string {
   return `${first.file}:${first.line}${others.length > 0 ? ` and ${others.length} more` : ''}`
 }
 
-function describe({ days, countedSince, flags }: StaleAnswer): string {
+function describe({ days, countedSince, flags }: StaleResponse): string {
   const hasSource = flags.some(({ source }) => source !== undefined)
   const rows = flags.map(({ namespace, key, lastEvaluatedAt, owner = '', blockedBy, source = [], ...flag }) => [
     namespace === 'default' ? key : `${namespace} ${key}`,

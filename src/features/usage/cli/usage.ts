@@ -20,8 +20,8 @@ export function addUsageCommand(program: Command, start: Start): void {
       const path = pathOf('flags', key, 'usage')
       if (days === 0) throw new UsageError('--days must be at least 1.')
       const from = new Date(Math.max(0, Date.now() - days * dayMs)).toISOString()
-      const answer = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
-      await print(answer, () => describeUsage(answer as FlagUsage, days))
+      const response = await api.request({ method: 'GET', path, query: { namespace, environment, from } })
+      await print(response, () => describeUsage(response as FlagUsage, days))
     }),
   )
 }

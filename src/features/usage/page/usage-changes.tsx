@@ -4,7 +4,7 @@ import { clockTime, dayOf } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment } from '../../../dashboard/state/scope.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { Bar } from './usage-bars.ts'
 
@@ -15,7 +15,7 @@ const markersMax = 12
 export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bars: readonly Bar[] }) {
   const [startMs, endMs] = [bars[0]?.fromMs ?? 0, bars.at(-1)?.toMs ?? 0]
   const from = new Date(startMs).toISOString()
-  const { body, problem } = useAnswer<Audit>(
+  const { body, problem } = useResponse<Audit>(
     '/audit',
     { namespace: flag.namespace, key: flag.key, from, limit: 100 },
     flag.version,

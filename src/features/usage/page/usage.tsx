@@ -10,7 +10,7 @@ import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment, namespace } from '../../../dashboard/state/scope.ts'
 import { lookOf } from '../../../dashboard/state/served.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { usageTexts as t } from './texts.ts'
 import { type Bar, barsOf, boundariesOf, type Counted } from './usage-bars.ts'
@@ -32,7 +32,7 @@ export function Usage({ flag }: { readonly flag: Flag }) {
   const boundaries = boundariesOf(hours, minute * minuteMs)
   const scope = { namespace: namespace.value, environment: environment.value }
   const query = { ...scope, from: new Date((boundaries[0] as number) + 1).toISOString(), by: 'hourAndVariation' }
-  const { body, problem } = useAnswer<FlagUsage>(`${pathOf('flags', flag.key)}/usage`, query, minute)
+  const { body, problem } = useResponse<FlagUsage>(`${pathOf('flags', flag.key)}/usage`, query, minute)
   if (problem) return <Fault problem={problem} />
   if (!body) return <div class="card waiting" aria-busy="true" />
   const bars = barsOf(body.counts, boundaries)

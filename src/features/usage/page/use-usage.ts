@@ -2,7 +2,7 @@ import { pathOf } from '../../../dashboard/api/client.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import type { UsageSource } from '../../../dashboard/page-feature.ts'
 import { namespace } from '../../../dashboard/state/scope.ts'
-import { type Asked, useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { type Asked, useResponse } from '../../../dashboard/state/use-response.ts'
 import type { AllUsage, FlagUsage, StaleReport } from '../schemas.ts'
 
 const minuteMs = 60_000
@@ -13,16 +13,20 @@ const staleDays = 30
 /** Updates every minute. */
 export const useDay: UsageSource['useDay'] = (environment) => {
   const query = { namespace: namespace.value, environment, hours: 24 }
-  const { body, problem } = useAnswer<AllUsage>('/usage', query, Math.floor(now.value / minuteMs))
+  const { body, problem } = useResponse<AllUsage>('/usage', query, Math.floor(now.value / minuteMs))
   return { body: body && new Map(body.flags.map(({ key, hours }) => [key, hours])), problem, partial: body?.partial }
 }
 
 export const useFlagUsage: UsageSource['useFlagUsage'] = ({ namespace, key }, query, version) =>
-  useAnswer<FlagUsage>(`${pathOf('flags', key)}/usage`, { namespace, ...query }, version)
+  useResponse<FlagUsage>(`${pathOf('flags', key)}/usage`, { namespace, ...query }, version)
 
 /** Returns the stale flags of the namespace. Updates every hour. */
 export function useStale(days: number): Asked<StaleReport> {
-  return useAnswer<StaleReport>('/reports/stale', { namespace: namespace.value, days }, Math.floor(now.value / hourMs))
+  return useResponse<StaleReport>(
+    '/reports/stale',
+    { namespace: namespace.value, days },
+    Math.floor(now.value / hourMs),
+  )
 }
 
 export const useStaleFlags: UsageSource['useStaleFlags'] = () => {

@@ -5,9 +5,9 @@ import { Table } from '../../../dashboard/components/item-table.tsx'
 import { Fault, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
-import { useAnswer } from '../../../dashboard/state/use-answer.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import type { DeliveriesAnswer, SendAnswer } from '../schemas.ts'
+import type { DeliveriesResponse, SendResponse } from '../schemas.ts'
 import { webhookTexts } from './texts.ts'
 
 const t = webhookTexts
@@ -15,7 +15,7 @@ const t = webhookTexts
 /** Sends a message to the receiver, and shows its response. */
 export async function send(path: string): Promise<void> {
   try {
-    const { body } = await ask<SendAnswer>(path, { method: 'POST', warnings: 'toast' })
+    const { body } = await ask<SendResponse>(path, { method: 'POST', warnings: 'toast' })
     show({ text: t.tested(body), isBad: !body.delivered })
   } catch (error) {
     showProblem(error)
@@ -30,7 +30,7 @@ interface DeliveriesProps {
 /** Lists the last messages of a webhook, and sends one again. */
 export function Deliveries({ hook: { id, url }, onClose }: DeliveriesProps) {
   const path = `/hooks/${encodeURIComponent(id)}/deliveries`
-  const { body, problem, again } = useAnswer<DeliveriesAnswer>(path)
+  const { body, problem, again } = useResponse<DeliveriesResponse>(path)
   const resend = (message: string) => send(`${path}/${encodeURIComponent(message)}/again`).then(again)
   return (
     <Dialog heading={t.deliveriesOf(url)} isWide onClose={onClose}>

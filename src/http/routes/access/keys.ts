@@ -77,7 +77,7 @@ export function keyRoutes(
     url: '/keys',
     config: {
       access: administering,
-      operation: { tag: 'Keys', summary: 'List API keys', answers: { 200: 'keys' } },
+      operation: { tag: 'Keys', summary: 'List API keys', responses: { 200: 'keys' } },
     },
     handler(request) {
       const listed = keys.list().filter((held) => request.view.covers(held))
@@ -101,7 +101,7 @@ export function keyRoutes(
         summary: 'Create an API key',
         example: { name: 'the shop', role: 'evaluate', environments: ['prod'], rateLimit: 60_000 },
         refusals: invalid,
-        answers: { 201: 'madeKey' },
+        responses: { 201: 'madeKey' },
       },
     },
     schema: { querystring: keysQuery, body: newKeyBody },
@@ -131,7 +131,7 @@ export function keyRoutes(
     url: '/keys/:id',
     config: {
       access: administering,
-      operation: { tag: 'Keys', summary: 'Revoke an API key', refusals: missing, answers: { 204: null } },
+      operation: { tag: 'Keys', summary: 'Revoke an API key', refusals: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: keysQuery },
     async handler(request, reply) {

@@ -9,7 +9,7 @@ export function whoAmIRoute(app: App, { catalog, keyed }: Pick<RouteServices, 'c
     url: '/whoami',
     config: {
       access: identifying,
-      operation: { tag: 'Keys', summary: 'Read the rights of the API key', answers: { 200: 'whoAmI' } },
+      operation: { tag: 'Keys', summary: 'Read the rights of the API key', responses: { 200: 'whoAmI' } },
     },
     handler(request) {
       const { id, name, role, environments, expiresAt } = request.caller ?? {

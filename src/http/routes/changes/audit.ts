@@ -47,7 +47,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       operation: {
         tag: 'History',
         summary: 'List the changes of flags, segments and API keys',
-        answers: { 200: 'audit' },
+        responses: { 200: 'audit' },
       },
     },
     schema: { querystring: auditQuery },
@@ -79,7 +79,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       operation: {
         tag: 'History',
         summary: 'Save the audit log',
-        answers: { 200: { type: 'text/plain', description: 'A line with a JSON object for each entry' } },
+        responses: { 200: { type: 'text/plain', description: 'A line with a JSON object for each entry' } },
       },
     },
     async handler(_request, reply) {
@@ -95,7 +95,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       operation: {
         tag: 'History',
         summary: 'Verify the audit log of this node',
-        answers: { 200: 'verification' },
+        responses: { 200: 'verification' },
       },
     },
     async handler() {

@@ -14,7 +14,7 @@ import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { summaryOf, wholeOf } from '../../views/log-entry-view.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
-import { answerWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
 const historyQuery = z.strictObject({
   namespace,
@@ -69,7 +69,7 @@ function historyRoutesOf<T extends Resource>(
         tag: 'History',
         summary: `List the versions of a ${kind}`,
         refusals: missing,
-        answers: { 200: 'history' },
+        responses: { 200: 'history' },
       },
     },
     schema: { params: keyParams, querystring: historyQuery },
@@ -88,7 +88,7 @@ function historyRoutesOf<T extends Resource>(
     url: `${url}/history/:version`,
     config: {
       access: readingShared,
-      operation: { tag: 'History', summary: 'Read a version', refusals: missingVersion, answers: { 200: 'entry' } },
+      operation: { tag: 'History', summary: 'Read a version', refusals: missingVersion, responses: { 200: 'entry' } },
     },
     schema: { params: keyParams.extend({ version: z.string() }), querystring: z.strictObject({ namespace }) },
     async handler(request) {
@@ -122,14 +122,14 @@ function historyWritesOf<T extends Resource>(
         headers: ifMatch,
         example: { reason: 'disk full' },
         refusals: { ...missingVersion, ...stale },
-        answers: { 200: kind },
+        responses: { 200: kind },
       },
     },
     schema: { params: keyParams.extend({ version: z.string() }), querystring: writeQuery, body: reasonBody },
     async handler(request, reply) {
       const { key, version } = request.params
       const options = writeOptions(request, request.query, request.body.reason)
-      return answerWritten(reply, await resources.explain(request.query.namespace, key, version, options), warn)
+      return sendWritten(reply, await resources.explain(request.query.namespace, key, version, options), warn)
     },
   })
 
@@ -143,7 +143,7 @@ function historyWritesOf<T extends Resource>(
         summary: 'Restore an earlier version',
         headers: ifMatch,
         refusals: { ...missingVersion, ...stale, ...invalid },
-        answers: { 200: kind, 201: kind },
+        responses: { 200: kind, 201: kind },
       },
     },
     schema: { params: keyParams, querystring: writeQuery, body: rollbackBody },
@@ -151,7 +151,7 @@ function historyWritesOf<T extends Resource>(
       const { version, reason } = request.body
       const options = writeOptions(request, request.query, reason)
       const written = await resources.rollback(request.query.namespace, request.params.key, version, options)
-      return answerWritten(reply, written, warn)
+      return sendWritten(reply, written, warn)
     },
   })
 }

@@ -13,7 +13,7 @@ import type { ReachQuestion } from '../../stream/reach.ts'
 import type { App } from '../../types.ts'
 
 type Reach = z.infer<typeof reach>
-/** A node with its answer. undefined if it is silent. */
+/** A node with its response. undefined if it is silent. */
 type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answer: NodeReach | undefined]
 
 const reachQuery = z.strictObject({
@@ -29,21 +29,21 @@ export function reachRoute(
 ): void {
   async function ask(member: MeshMember, question: ReachQuestion): Promise<Asked> {
     if (member.state === 'dead') return [member, undefined]
-    const answer = nodeReach.safeParse(await askNode?.(member.address, question))
-    return [member, answer.data]
+    const response = nodeReach.safeParse(await askNode?.(member.address, question))
+    return [member, response.data]
   }
 
   app.route({
     method: 'GET',
     url: '/flags/:key/reach',
     config: {
-      // The answer names clients of all environments.
+      // The response names clients of all environments.
       access: readingAll,
       operation: {
         tag: 'Flags',
         summary: 'Read where a version of a flag is in effect',
         refusals: missing,
-        answers: { 200: 'reach' },
+        responses: { 200: 'reach' },
       },
     },
     schema: { params: keyParams, querystring: reachQuery },
@@ -54,7 +54,7 @@ export function reachRoute(
       // Other environments inherit from `default`.
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
       const all = await Promise.all([
-        reachHere(question).then((answer): Asked => [{ name: node.name, url: node.url, state: 'alive' }, answer]),
+        reachHere(question).then((response): Asked => [{ name: node.name, url: node.url, state: 'alive' }, response]),
         ...otherNodes(node).map((member) => ask(member, question)),
       ])
       return { key, namespace, version, ...summaryOf(all) }
@@ -63,16 +63,16 @@ export function reachRoute(
 }
 
 function summaryOf(all: readonly Asked[]): Pick<Reach, 'nodes' | 'clients' | 'waitingFor'> {
-  const answers = all.flatMap(([, answer]) => answer ?? [])
-  const sum = (count: (one: NodeReach) => number) => answers.reduce((total, one) => total + count(one), 0)
+  const responses = all.flatMap(([, response]) => response ?? [])
+  const sum = (count: (one: NodeReach) => number) => responses.reduce((total, one) => total + count(one), 0)
   const [confirmed, expected, unknown] = [
     sum((one) => one.confirmed),
     sum((one) => one.expected),
     sum((one) => one.unknown),
   ]
-  const served = answers.filter(({ hasVersion }) => hasVersion)
+  const served = responses.filter(({ hasVersion }) => hasVersion)
   const servedForMs = Math.min(...served.map((one) => one.servedForMs ?? Number.POSITIVE_INFINITY))
-  const expectedInMs = Math.max(...answers.map((one) => one.expectedInMs))
+  const expectedInMs = Math.max(...responses.map((one) => one.expectedInMs))
   return {
     nodes: {
       total: all.length,
@@ -87,11 +87,11 @@ function summaryOf(all: readonly Asked[]): Pick<Reach, 'nodes' | 'clients' | 'wa
       unknown,
     },
     waitingFor: {
-      nodes: all.flatMap(([{ name, url, state }, answer]) =>
-        answer?.hasVersion ? [] : [{ name, url, reason: answer ? 'earlier version' : silenceOf(state) }],
+      nodes: all.flatMap(([{ name, url, state }, response]) =>
+        response?.hasVersion ? [] : [{ name, url, reason: response ? 'earlier version' : silenceOf(state) }],
       ),
       clients: all
-        .flatMap(([{ name }, answer]) => answer?.missing.map((client) => ({ ...client, node: name })) ?? [])
+        .flatMap(([{ name }, response]) => response?.missing.map((client) => ({ ...client, node: name })) ?? [])
         .slice(0, clientsNamedMax),
     },
   }

@@ -10,8 +10,8 @@ import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
-import { answerGet, sendAnswer } from '../../evaluation/flag-answers.ts'
-import { isoTime } from '../../evaluation/get-answer.ts'
+import { handleGet, sendResponse } from '../../evaluation/flag-responses.ts'
+import { isoTime } from '../../evaluation/get-response-json.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { usualGet } from '../../fast-path/fast-handlers.ts'
 import { missing } from '../../openapi/operation.ts'
@@ -51,10 +51,10 @@ export function evaluateByGetRoute(app: App, parts: EvaluateByGetParts): void {
         summary: 'Evaluate a flag for the context in the query',
         querystring: contextQuery,
         refusals: missing,
-        answers: { 200: 'evaluationByGet' },
+        responses: { 200: 'evaluationByGet' },
       },
     },
-    handler: (request, reply) => answer(request.params.key, reply, request.query, parts),
+    handler: (request, reply) => respond(request.params.key, reply, request.query, parts),
   })
 }
 
@@ -70,13 +70,13 @@ export function evaluateUnencodedRoute(app: App, parts: EvaluateByGetParts): voi
     },
     handler(request, reply) {
       const path = keyWithSlash(request.params['*'])
-      if (path.endsWith(evaluateSuffix)) answer(path.slice(0, -evaluateSuffix.length), reply, request.query, parts)
+      if (path.endsWith(evaluateSuffix)) respond(path.slice(0, -evaluateSuffix.length), reply, request.query, parts)
       else reply.callNotFound()
     },
   })
 }
 
-function answer(key: string, reply: FastifyReply, query: Query, parts: EvaluateByGetParts): FastifyReply {
+function respond(key: string, reply: FastifyReply, query: Query, parts: EvaluateByGetParts): FastifyReply {
   const { catalog, meter } = parts
   const scope = scopeOf(query)
   const { context, warning } = contextFromQuery(query)
@@ -85,15 +85,15 @@ function answer(key: string, reply: FastifyReply, query: Query, parts: EvaluateB
   if (!flag) {
     meter.countMissing({ ...scope, key })
     reply.header('flags-version', catalog.root())
-    return answerUnknown(reply, key, query, context.targetingKey, nodeTime.wallMs())
+    return handleUnknown(reply, key, query, context.targetingKey, nodeTime.wallMs())
   }
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
   const requester = { headers: reply.request.headers, trust: meter.askerOf(reply.request).trust }
-  return sendAnswer(reply, answerGet(parts, flag, context, requester, warning))
+  return sendResponse(reply, handleGet(parts, flag, context, requester, warning))
 }
 
 /** Answers for a missing flag: with the `default` of the caller, otherwise 404. */
-function answerUnknown(
+function handleUnknown(
   reply: FastifyReply,
   key: string,
   query: Query,

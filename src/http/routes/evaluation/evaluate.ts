@@ -9,15 +9,15 @@ import { evaluating } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { addWarning } from '../../add-warning.ts'
-import { answerPost, sendAnswer } from '../../evaluation/flag-answers.ts'
+import { handlePost, sendResponse } from '../../evaluation/flag-responses.ts'
 import {
   contextOf,
   evaluateBody,
   flagKeyOf,
-  type NativeAnswer,
   type NativeOptions,
   type NativeRequest,
-  nativeAnswer,
+  type NativeResponse,
+  nativeResponse,
 } from '../../evaluation/native-evaluation.ts'
 import { warnOfScope } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
@@ -57,7 +57,7 @@ function partsFor({ catalog, meter }: EvaluateParts, { caller }: FastifyRequest)
   return { ruleset: rulesetFor(catalog.ruleset, caller), meter }
 }
 
-/** Adds `POST /evaluate` and `POST /evaluate/batch`. Each request of a batch has its own answer or problem. */
+/** Adds `POST /evaluate` and `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
 export function evaluateRoutes(app: App, parts: EvaluateParts): void {
   evaluateRoute(app, parts)
   batchRoute(app, parts)
@@ -77,7 +77,7 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
         summary: 'Evaluate a flag',
         example: { flagKey: examples.newFlag.key, context: examples.context, default: false },
         refusals: missing,
-        answers: { 200: 'evaluation' },
+        responses: { 200: 'evaluation' },
       },
     },
     schema: { querystring: evaluateQuery, body: evaluateBody },
@@ -86,13 +86,13 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
       const context = contextOf(body)
       addWarning(reply, subjectWarning(context))
       const options = begin(parts, request.query, reply)
-      if (options.isPast) return pastAnswer(catalog, body, options)
+      if (options.isPast) return pastResponse(catalog, body, options)
       const own = partsFor(parts, request)
       const flag = own.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(body))
       if (!flag || options.explain) return reply.send(evaluate(own, body, options))
-      return sendAnswer(
+      return sendResponse(
         reply,
-        answerPost(parts, flag, context, { headers: request.headers, trust: options.trust }, body),
+        handlePost(parts, flag, context, { headers: request.headers, trust: options.trust }, body),
       )
     },
   })
@@ -108,7 +108,7 @@ function batchRoute(app: App, parts: EvaluateParts): void {
         tag: 'Evaluation',
         summary: 'Evaluate up to 1,000 requests at once',
         example: { requests: [{ flagKey: examples.newFlag.key, context: examples.context }] },
-        answers: { 200: 'evaluations' },
+        responses: { 200: 'evaluations' },
       },
     },
     schema: { querystring: evaluateQuery, body: batchBody },
@@ -118,10 +118,10 @@ function batchRoute(app: App, parts: EvaluateParts): void {
       const results: string[] = []
       const own = partsFor(parts, request)
       for (const one of request.body.requests) {
-        const answer = options.isPast
-          ? await pastAnswer(parts.catalog, one, options, work).catch(toProblem)
-          : answerOrProblem(own, one, options, work)
-        results.push(textOf(answer, work))
+        const response = options.isPast
+          ? await pastResponse(parts.catalog, one, options, work).catch(toProblem)
+          : responseOrProblem(own, one, options, work)
+        results.push(textOf(response, work))
         const pause = work.pause()
         if (pause) await pause
       }
@@ -130,7 +130,7 @@ function batchRoute(app: App, parts: EvaluateParts): void {
   })
 }
 
-/** Checks the role for special options, and sets the headers that apply to the whole answer. */
+/** Checks the role for special options, and sets the headers that apply to the whole response. */
 function begin({ catalog, meter }: EvaluateParts, query: z.infer<typeof evaluateQuery>, reply: FastifyReply): Options {
   const { explain, at, ...scope } = query
   const isPast = at !== undefined
@@ -146,38 +146,38 @@ interface Options extends NativeOptions, Pick<Asking, 'userAgent' | 'trust'> {
 }
 
 /** Evaluates with the ruleset that was in force at `nowMs`. */
-async function pastAnswer(
+async function pastResponse(
   catalog: Catalog,
   body: unknown,
   options: NativeOptions,
   work?: WorkBudget,
-): Promise<NativeAnswer> {
+): Promise<NativeResponse> {
   const request = parsed(evaluateBody, body)
   const { scope, nowMs } = options
   const key = flagKeyOf(request)
   const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs: nowMs })
   work?.spendSteps(past.find(scope.namespace, scope.environment, key)?.steps ?? 0)
-  return nativeAnswer(past, request, contextOf(request), options)
+  return nativeResponse(past, request, contextOf(request), options)
 }
 
-function evaluate({ ruleset, meter }: OwnParts, request: NativeRequest, options: Options): NativeAnswer {
+function evaluate({ ruleset, meter }: OwnParts, request: NativeRequest, options: Options): NativeResponse {
   const key = flagKeyOf(request)
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
   // An explanation is for a person or an agent. Counted, it would keep a flag in use, and add a user to experiments.
   const isCounted = !options.explain
   if (!flag && isCounted) meter.countMissing({ ...options.scope, key })
   const context = contextOf(request)
-  const answer = nativeAnswer(ruleset, request, context, options)
-  if (flag && isCounted) meter.count(flag, answer, { context, ...options })
-  return answer
+  const response = nativeResponse(ruleset, request, context, options)
+  if (flag && isCounted) meter.count(flag, response, { context, ...options })
+  return response
 }
 
-function answerOrProblem(
+function responseOrProblem(
   parts: OwnParts,
   request: unknown,
   options: Options,
   work: WorkBudget,
-): NativeAnswer | Problem {
+): NativeResponse | Problem {
   try {
     const one = parsed(evaluateBody, request)
     const flag = parts.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(one))
@@ -192,9 +192,9 @@ function toProblem(error: unknown): Problem {
   return problemOf(toFlagsError(error))
 }
 
-/** Returns the JSON of an answer. Answers and problems count towards the size of the response. */
-function textOf(answer: NativeAnswer | Problem, work: WorkBudget): string {
-  const text = JSON.stringify(answer)
+/** Returns the JSON of a response. Answers and problems count towards the size of the response. */
+function textOf(response: NativeResponse | Problem, work: WorkBudget): string {
+  const text = JSON.stringify(response)
   try {
     work.spendBytes(text.length)
     return text

@@ -5,7 +5,7 @@ import { explaining } from '../../access/access.ts'
 import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
-import { answerOf, withDefault } from '../../evaluation/native-evaluation.ts'
+import { responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import type { EvaluationMeter } from '../../metering/evaluation-meter.ts'
 import type { Query } from '../../query.ts'
@@ -34,7 +34,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
           at: instant.optional().describe('Evaluate with the flags and segments of this time'),
         }),
         refusals: { 404: 'The key does not exist, or its history does not go back that far' },
-        answers: { 200: 'explanation' },
+        responses: { 200: 'explanation' },
       },
     },
     async handler(request, reply) {
@@ -50,8 +50,8 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       const compiled = rules.find(namespace, environment, key)
       if (!compiled) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
       warnOfEnvironment(reply, meter, scope, compiled.environment)
-      const answer = answerOf(compiled, context, { nowMs: atMs ?? nodeTime.wallMs(), explain: true })
-      const { steps, ...result } = withDefault(answer, undefined)
+      const response = responseOf(compiled, context, { nowMs: atMs ?? nodeTime.wallMs(), explain: true })
+      const { steps, ...result } = withDefault(response, undefined)
       return reply.send({
         flag: request.view.flag(rules.flag(namespace, key) ?? {}),
         environment,

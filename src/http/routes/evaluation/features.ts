@@ -33,7 +33,7 @@ export function featureRoutes(app: App, { catalog, meter }: { catalog: Catalog; 
       operation: {
         tag: 'Evaluation',
         summary: 'List the boolean flags that are on for a context',
-        answers: { 200: 'features' },
+        responses: { 200: 'features' },
       },
     },
     schema: { querystring: featuresQuery },

@@ -6,10 +6,10 @@ import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOfRequest } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
-import { answerOfrep, sendAnswer } from '../../evaluation/flag-answers.ts'
-import { lacksContext, ofrepContext } from '../../evaluation/ofrep-answers.ts'
-import { bulkAnswer, openBulk } from '../../evaluation/ofrep-bulk.ts'
+import { handleOfrep, sendResponse } from '../../evaluation/flag-responses.ts'
+import { bulkResponse, openBulk } from '../../evaluation/ofrep-bulk.ts'
 import { ofrepErrors } from '../../evaluation/ofrep-errors.ts'
+import { lacksContext, ofrepContext } from '../../evaluation/ofrep-responses.ts'
 import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import { usualOfrep, usualOfrepBulk } from '../../fast-path/fast-handlers.ts'
@@ -70,11 +70,11 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
       operation: {
         ...described,
         summary: 'Evaluate a flag',
-        answers: { 200: 'ofrepSuccess', 400: 'ofrepFailure', 404: 'ofrepFailure', 500: 'ofrepFailure' },
+        responses: { 200: 'ofrepSuccess', 400: 'ofrepFailure', 404: 'ofrepFailure', 500: 'ofrepFailure' },
       },
     },
     schema: { querystring: ofrepQuery, params: keyParams },
-    handler: (request, reply) => answer(request, reply, request.params.key),
+    handler: (request, reply) => respond(request, reply, request.params.key),
   })
 
   // The published providers for Python, Java and JavaScript do not encode a "/" in a key.
@@ -83,10 +83,10 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
     url: '/evaluate/flags/*',
     config: { access: evaluatingOfrep, undocumented: 'the same route for keys with an unencoded "/"' },
     schema: { querystring: ofrepQuery, params: z.object({ '*': z.string() }) },
-    handler: (request, reply) => answer(request, reply, keyWithSlash(request.params['*'])),
+    handler: (request, reply) => respond(request, reply, keyWithSlash(request.params['*'])),
   })
 
-  function answer(request: OfrepRequest, reply: FastifyReply, key: string): FastifyReply {
+  function respond(request: OfrepRequest, reply: FastifyReply, key: string): FastifyReply {
     const scope = scopeOfRequest(request)
     reply.header('flags-version', catalog.root())
     const context = ofrepContext(request.body)
@@ -97,8 +97,8 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
       return reply.code(404).send({ key, errorCode: 'FLAG_NOT_FOUND', errorDetails: `There is no flag "${key}".` })
     }
     const asker = meter.askerOf(request)
-    const result = answerOfrep(parts, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
-    if (!('failure' in result)) return sendAnswer(reply, result)
+    const result = handleOfrep(parts, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
+    if (!('failure' in result)) return sendResponse(reply, result)
     meter.count(flag, result.evaluation, { context, nowMs: result.nowMs, ...asker })
     return reply.code(400).send(result.failure)
   }
@@ -117,11 +117,11 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
       operation: {
         ...described,
         summary: 'Evaluate all flags, or some of them',
-        answers: { 200: 'ofrepBulk', 304: null, 400: 'ofrepFailure', 500: 'ofrepFailure' },
+        responses: { 200: 'ofrepBulk', 304: null, 400: 'ofrepFailure', 500: 'ofrepFailure' },
       },
     },
     schema: { querystring: bulkQuery },
-    handler: answer,
+    handler: respond,
   })
 
   app.route({
@@ -129,10 +129,10 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
     url: '/evaluate/flags/',
     config: { access: evaluatingOfrep, client: 'OpenFeature', undocumented: 'the same route with a trailing slash' },
     schema: { querystring: bulkQuery },
-    handler: answer,
+    handler: respond,
   })
 
-  async function answer(request: OfrepBulkRequest, reply: FastifyReply): Promise<FastifyReply> {
+  async function respond(request: OfrepBulkRequest, reply: FastifyReply): Promise<FastifyReply> {
     const scope = scopeOfRequest(request)
     const context = ofrepContext(request.body)
     warn({ catalog, meter }, { scope, context }, reply)
@@ -155,7 +155,7 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
     reply.header('flags-version', bulk.root).header('etag', etag)
     if (question !== undefined) reply.raw.once('finish', () => clients.answer(question))
     if (knows(request, etag)) return reply.code(304).send()
-    return sendJson(reply, await bulkAnswer({ ruleset, meter }, bulk, new WorkBudget(request)))
+    return sendJson(reply, await bulkResponse({ ruleset, meter }, bulk, new WorkBudget(request)))
   }
 }
 

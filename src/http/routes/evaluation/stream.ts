@@ -32,7 +32,7 @@ export function streamRoute(app: App, parts: StreamParts): void {
     url: '',
     config: {
       access: streaming,
-      operation: { tag: 'Live updates', summary: 'Stream changes as they happen', answers: { 200: eventStream } },
+      operation: { tag: 'Live updates', summary: 'Stream changes as they happen', responses: { 200: eventStream } },
     },
     schema: {
       querystring: z.strictObject({ ...scopeFields, token, definitions, private: privately, ...selectionFields }),
@@ -77,7 +77,7 @@ export function confirmRoute(
         tag: 'Live updates',
         summary: 'Confirm the changes of a stream',
         example: { confirm: 'from-the-event' },
-        answers: { 200: () => confirmed },
+        responses: { 200: () => confirmed },
       },
     },
     schema: { querystring: scopeQuery, body: confirmation },
@@ -98,7 +98,7 @@ export function ofrepStreamRoute(app: App, parts: StreamParts): void {
       operation: {
         tag: 'OFREP',
         summary: 'Notify OpenFeature clients of changes',
-        answers: { 200: eventStream, 400: 'ofrepFailure', 500: 'ofrepFailure' },
+        responses: { 200: eventStream, 400: 'ofrepFailure', 500: 'ofrepFailure' },
       },
     },
     schema: { querystring: z.object({ namespace: z.string().default('default'), token }) },

@@ -46,7 +46,7 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
     url: '/reports/diff',
     config: {
       access: overviewing,
-      operation: { tag: 'History', summary: 'Compare environments', answers: { 200: 'diff' } },
+      operation: { tag: 'History', summary: 'Compare environments', responses: { 200: 'diff' } },
     },
     schema: { querystring: diffQuery },
     async handler(request) {
@@ -77,7 +77,7 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
       operation: {
         tag: 'History',
         summary: 'List the flags and segments that changed since a time',
-        answers: { 200: 'changes' },
+        responses: { 200: 'changes' },
       },
     },
     schema: { querystring: changesQuery },

@@ -24,7 +24,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
     url: '/environments',
     config: {
       access: reading,
-      operation: { tag: 'Flags', summary: 'List the environments', answers: { 200: 'environments' } },
+      operation: { tag: 'Flags', summary: 'List the environments', responses: { 200: 'environments' } },
     },
     schema: { querystring: z.strictObject({ namespace, environment: key.optional().describe('Default: all') }) },
     handler({ view, query }) {
@@ -46,7 +46,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         summary:
           'Create an environment in which all flags are disabled until they are enabled there. If flags have settings for it, existing flags keep their state',
         refusals: invalid,
-        answers: { 200: 'environment' },
+        responses: { 200: 'environment' },
       },
     },
     schema: { params, querystring: writeQuery },
@@ -83,7 +83,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         tag: 'Flags',
         summary: 'Delete an environment with the settings of all flags for it. Its programs then get those of default',
         refusals: { 404: 'There is no such environment' },
-        answers: { 204: null },
+        responses: { 204: null },
       },
     },
     schema: { params, querystring: writeQuery },

@@ -9,7 +9,7 @@ import { key, keyParams, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../writes/environment-writes.ts'
-import { answerWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
 export const flagWriteQuery = writeQuery.extend({
   environment: key.optional().describe('Change only the settings of this environment'),
@@ -37,7 +37,7 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
         body: flagDocumentSchema.partial({ key: true }),
         example: examples.flag,
         refusals: { 404: 'The flag does not exist. Only with `environment`', ...stale, ...invalid },
-        answers: { 200: 'flag', 201: 'flag' },
+        responses: { 200: 'flag', 201: 'flag' },
       },
     },
     schema,
@@ -48,12 +48,12 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
       const environment = viewedIn(body, query.environment)
       if (environment !== undefined) {
         const written = await flags.revise(namespace, params.key, environmentReplaced(environment, body), options)
-        return answerWritten(reply, written, warn, environment)
+        return sendWritten(reply, written, warn, environment)
       }
       const written = await (view.environments && flags.get(namespace, params.key)
         ? flags.revise(namespace, params.key, () => body, options)
         : flags.put(namespace, params.key, body, options))
-      return answerWritten(reply, written, warn)
+      return sendWritten(reply, written, warn)
     },
   })
 
@@ -69,7 +69,7 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
         body: patchBody,
         example: { enabled: false },
         refusals: { ...missing, ...stale, ...invalid },
-        answers: { 200: 'flag' },
+        responses: { 200: 'flag' },
       },
     },
     schema,
@@ -77,7 +77,7 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
       const { namespace, environment } = request.query
       const patch = environmentPatch(environment, request.body)
       const written = await flags.patch(namespace, request.params.key, patch, writeOptions(request, request.query))
-      return answerWritten(reply, written, warn, environment)
+      return sendWritten(reply, written, warn, environment)
     },
   })
 }

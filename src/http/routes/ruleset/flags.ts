@@ -12,7 +12,7 @@ import { sendPacked } from '../../server/response-cache.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { type InEnvironment, inEnvironment } from '../../views/environment-view.ts'
-import { answerRead } from '../../writes/writing.ts'
+import { sendRead } from '../../writes/writing.ts'
 import { flagWriteRoutes } from './flag-writes.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
 import { rolloutRoute } from './rollout.ts'
@@ -49,7 +49,7 @@ export function flagRoutes(app: App, { catalog, warner: { ofFlag: warn } }: Flag
     url: '/flags',
     config: {
       access: reading,
-      operation: { tag: 'Flags', summary: 'List flags', answers: { 200: 'flags' } },
+      operation: { tag: 'Flags', summary: 'List flags', responses: { 200: 'flags' } },
     },
     schema: { querystring: listQuery },
     async handler(request, reply) {
@@ -83,14 +83,14 @@ export function flagRoutes(app: App, { catalog, warner: { ofFlag: warn } }: Flag
         summary: 'Read a flag',
         headers: ifNoneMatch,
         refusals: missing,
-        answers: { 200: 'flag', 304: null },
+        responses: { 200: 'flag', 304: null },
       },
     },
     schema: { params: keyParams, querystring: readQuery },
     async handler(request, reply) {
       const { namespace, environment } = request.query
       const flag = existing(catalog, namespace, request.params.key)
-      return answerRead(request, reply, shown(request, flag, environment), catalog.ruleset.startingOff(namespace))
+      return sendRead(request, reply, shown(request, flag, environment), catalog.ruleset.startingOff(namespace))
     },
   })
 

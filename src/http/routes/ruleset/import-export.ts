@@ -16,7 +16,7 @@ import { acceptYaml, createYamlParser } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import { yieldEvery } from '../../transport/in-turns.ts'
 import type { App } from '../../types.ts'
-import { answerChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges, writeOptions } from '../../writes/writing.ts'
 import { checkReady } from '../health.ts'
 import { warnOfExport } from './export-warnings.ts'
 
@@ -74,7 +74,7 @@ export function importExportRoutes(app: App, parts: RouteServices): void {
           example: { flags: [examples.newFlag], segments: [examples.newSegment] },
           headers: ifMatch,
           refusals: { 412: 'It would not change what the dry run said whose `plan` If-Match names', ...invalid },
-          answers: { 200: 'importReport' },
+          responses: { 200: 'importReport' },
         },
       },
       schema: { querystring: importQuery, body: z.unknown() },
@@ -87,7 +87,7 @@ export function importExportRoutes(app: App, parts: RouteServices): void {
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
         const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, skipInvalid }
         const written = await catalog.importDocument(document, mode, namespace, options)
-        return answerChanges(reply, { ...written, value: { format, ...written.value } }, warner)
+        return sendChanges(reply, { ...written, value: { format, ...written.value } }, warner)
       },
     })
   }
@@ -101,7 +101,7 @@ export function importExportRoutes(app: App, parts: RouteServices): void {
       operation: {
         tag: 'Flags',
         summary: 'Export flags and segments as a document',
-        answers: { 200: 'exported' },
+        responses: { 200: 'exported' },
       },
     },
     schema: { querystring: exportQuery },

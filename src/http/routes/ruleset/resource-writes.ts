@@ -9,7 +9,7 @@ import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operatio
 import { keyParams, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
-import { answerWritten, etagOf, tellReplicated, writeOptions } from '../../writes/writing.ts'
+import { etagOf, sendWritten, tellReplicated, writeOptions } from '../../writes/writing.ts'
 
 interface Resource {
   readonly key: string
@@ -42,7 +42,7 @@ export function createAndDeleteRoutes<T extends Resource>(
         body,
         example,
         refusals: { ...exists, ...invalid },
-        answers: { 201: kind },
+        responses: { 201: kind },
       },
     },
     schema: { querystring: writeQuery, body: z.unknown() },
@@ -54,7 +54,7 @@ export function createAndDeleteRoutes<T extends Resource>(
         writeOptions(request, request.query),
       )
       reply.header('location', locationOf(request, written.value))
-      return answerWritten(reply, written, warn)
+      return sendWritten(reply, written, warn)
     },
   })
 
@@ -72,7 +72,7 @@ export function createAndDeleteRoutes<T extends Resource>(
           ...stale,
           422: 'Other flags or segments refer to it, so it was not deleted. `errors` lists them',
         },
-        answers: { 204: null },
+        responses: { 204: null },
       },
     },
     schema: { params: keyParams, querystring: writeQuery },

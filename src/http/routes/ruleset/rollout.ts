@@ -8,7 +8,7 @@ import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { key, keyParams, reason } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import { rolloutPatch } from '../../writes/rollout-patch.ts'
-import { answerWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
 import { type FlagWriteParts, flagWriteQuery } from './flag-writes.ts'
 
@@ -73,7 +73,7 @@ export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWritePa
         body: rolloutBody,
         example: { percentage: 50, reason: 'no complaints so far' },
         refusals: { ...missing, ...stale, ...invalid },
-        answers: { 200: 'flag' },
+        responses: { 200: 'flag' },
       },
     },
     schema: { params: keyParams, querystring: flagWriteQuery, body: anyRolloutBody },
@@ -87,7 +87,7 @@ export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWritePa
         (held) => applyMergePatch(held, rolloutPatch(held, { ...rollout, environment }, nodeTime.now().wallMs)),
         options,
       )
-      return answerWritten(reply, written, warn)
+      return sendWritten(reply, written, warn)
     },
   })
 }

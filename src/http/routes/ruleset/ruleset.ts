@@ -22,7 +22,7 @@ const rulesetQuery = z.strictObject({
 
 /**
  * Adds `GET /ruleset`, which returns everything that a client needs for local evaluation. With `since`, it returns only
- * changes and deleted keys if this node remembers that root; the answer then contains `since`. Answers are cached,
+ * changes and deleted keys if this node remembers that root; the response then contains `since`. Responses are cached,
  * because all clients request the same one after a change.
  */
 export function rulesetRoute(
@@ -45,7 +45,7 @@ export function rulesetRoute(
         tag: 'Live updates',
         summary: 'Read the ruleset for clients that evaluate locally',
         headers: ifNoneMatch,
-        answers: { 200: 'ruleset', 304: null },
+        responses: { 200: 'ruleset', 304: null },
       },
     },
     schema: { querystring: rulesetQuery },

@@ -10,7 +10,7 @@ import * as examples from '../../openapi/examples.ts'
 import { ifMatch, ifNoneMatch, invalid, missing, patchBody, stale } from '../../openapi/operation.ts'
 import { keyParams, namespace, pageFields, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
-import { answerRead, answerWritten, writeOptions } from '../../writes/writing.ts'
+import { sendRead, sendWritten, writeOptions } from '../../writes/writing.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
 
 const listQuery = z.strictObject({ namespace, ...pageFields })
@@ -25,7 +25,7 @@ export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void
     url: '/segments',
     config: {
       access: readingShared,
-      operation: { tag: 'Segments', summary: 'List segments', answers: { 200: 'segments' } },
+      operation: { tag: 'Segments', summary: 'List segments', responses: { 200: 'segments' } },
     },
     schema: { querystring: listQuery },
     async handler(request) {
@@ -45,14 +45,14 @@ export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void
         summary: 'Read a segment',
         headers: ifNoneMatch,
         refusals: missing,
-        answers: { 200: 'segment', 304: null },
+        responses: { 200: 'segment', 304: null },
       },
     },
     schema: { params: keyParams, querystring: readQuery },
     async handler(request, reply) {
       const segment = catalog.segments.get(request.query.namespace, request.params.key)
       if (!segment) throw new FlagsError('NOT_FOUND', `There is no segment "${request.params.key}".`)
-      return answerRead(request, reply, segment)
+      return sendRead(request, reply, segment)
     },
   })
 
@@ -76,7 +76,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
         body: segmentDocumentSchema.partial({ key: true }),
         example: examples.segment,
         refusals: { ...stale, ...invalid },
-        answers: { 200: 'segment', 201: 'segment' },
+        responses: { 200: 'segment', 201: 'segment' },
       },
     },
     schema,
@@ -84,7 +84,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
     async handler(request, reply) {
       const options = writeOptions(request, request.query)
       const written = await catalog.segments.put(request.query.namespace, request.params.key, request.body, options)
-      return answerWritten(reply, written, segmentWarningsOf)
+      return sendWritten(reply, written, segmentWarningsOf)
     },
   })
 
@@ -100,7 +100,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
         body: patchBody,
         example: { included: ['user-7', 'user-8'] },
         refusals: { ...missing, ...stale, ...invalid },
-        answers: { 200: 'segment' },
+        responses: { 200: 'segment' },
       },
     },
     schema,
@@ -108,7 +108,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
     async handler(request, reply) {
       const options = writeOptions(request, request.query)
       const written = await catalog.segments.patch(request.query.namespace, request.params.key, request.body, options)
-      return answerWritten(reply, written, segmentWarningsOf)
+      return sendWritten(reply, written, segmentWarningsOf)
     },
   })
 
@@ -123,7 +123,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
         headers: ifMatch,
         example: { add: ['user-7'], remove: ['user-8'] },
         refusals: { ...missing, ...stale, ...invalid },
-        answers: { 200: 'segment' },
+        responses: { 200: 'segment' },
       },
     },
     schema: { params: keyParams, querystring: writeQuery, body: usersBody },
@@ -137,7 +137,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
       }
       const options = writeOptions(request, request.query)
       const written = await catalog.segments.revise(request.query.namespace, request.params.key, next, options)
-      return answerWritten(reply, written, segmentWarningsOf)
+      return sendWritten(reply, written, segmentWarningsOf)
     },
   })
 }

@@ -16,11 +16,11 @@ import { key, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { environmentPatch } from '../../writes/environment-writes.ts'
-import { answerChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges, writeOptions } from '../../writes/writing.ts'
 import { flagWriteQuery } from './flag-writes.ts'
 
 const count = z.int().min(0)
-/** The answer of routes that change several flags and segments. */
+/** The response of routes that change several flags and segments. */
 export const severalReport = z.object({
   created: count,
   updated: count,
@@ -67,7 +67,7 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
         headers: ifMatch,
         example: { 'new-checkout': { enabled: false } },
         refusals: { ...stale, ...invalid },
-        answers: { 200: () => report },
+        responses: { 200: () => report },
       },
     },
     schema: { querystring: severalQuery, body: patches },
@@ -108,7 +108,7 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
       const value = dryRun ? { ...report, ...shownChanges(written.changes, view) } : report
-      return answerChanges(reply, { ...written, value }, warner)
+      return sendChanges(reply, { ...written, value }, warner)
     },
   })
 }

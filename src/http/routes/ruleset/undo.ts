@@ -4,7 +4,7 @@ import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { answerChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges, writeOptions } from '../../writes/writing.ts'
 import { severalReport } from './several-flags.ts'
 
 const undoQuery = z.strictObject({
@@ -41,7 +41,7 @@ export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'ca
           412: 'Later writes changed the same settings, or the current versions do not match If-Match or If-None-Match',
           ...invalid,
         },
-        answers: { 200: () => severalReport },
+        responses: { 200: () => severalReport },
       },
     },
     schema: { querystring: undoQuery, body: undoBody },
@@ -54,7 +54,7 @@ export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'ca
         reason ?? request.query.reason,
       )
       const written = await catalog.undo({ ...undone, namespace }, options)
-      return answerChanges(reply, written, warner)
+      return sendChanges(reply, written, warner)
     },
   })
 }

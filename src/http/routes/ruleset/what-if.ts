@@ -10,7 +10,7 @@ import { newWarnings } from '../../../evaluation/model/warnings/warning.ts'
 import { explaining } from '../../access/access.ts'
 import { actorOf } from '../../access/guard.ts'
 import { checkContext } from '../../evaluation/context.ts'
-import { answerOf, type NativeAnswer, withDefault } from '../../evaluation/native-evaluation.ts'
+import { type NativeResponse, responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -52,7 +52,7 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfParts): 
         body: z.strictObject({ flag: flagDocumentSchema.partial({ key: true }).optional(), ...patched, contexts }),
         example: { flag: examples.newFlag, contexts: [examples.context] },
         refusals: { ...missing, ...invalid },
-        answers: { 200: 'whatIf' },
+        responses: { 200: 'whatIf' },
       },
     },
     schema: { querystring: scopeQuery, body: whatIfBody },
@@ -70,10 +70,10 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfParts): 
       warnOfEnvironment(reply, meter, request.query, draft.environment)
       const nowMs = nodeTime.wallMs()
 
-      function ask(flag: typeof draft | undefined, context: EvaluationContext): Omit<NativeAnswer, 'version'> | null {
+      function ask(flag: typeof draft | undefined, context: EvaluationContext): Omit<NativeResponse, 'version'> | null {
         if (!flag) return null
-        const { version: _, ...answer } = withDefault(answerOf(flag, context, { nowMs, explain: false }), undefined)
-        return answer
+        const { version: _, ...response } = withDefault(responseOf(flag, context, { nowMs, explain: false }), undefined)
+        return response
       }
 
       const work = new WorkBudget(request)
@@ -124,10 +124,11 @@ function faultText(compiled: string, faults: readonly InputFault[]): string | un
   return [...known, ...others.map(({ path, message }) => `${path} ${message}`)].join('; ') || undefined
 }
 
-type Outcome = Pick<NativeAnswer, 'value' | 'variation' | 'errorCode'>
+type Outcome = Pick<NativeResponse, 'value' | 'variation' | 'errorCode'>
 
 /** True if both results are equal for the client, even if different rules return them. */
 function sameOutcome(before: Outcome | null, after: Outcome | null): boolean {
-  const outcome = (answer: Outcome | null) => JSON.stringify([answer?.value, answer?.variation, answer?.errorCode])
+  const outcome = (response: Outcome | null) =>
+    JSON.stringify([response?.value, response?.variation, response?.errorCode])
   return before !== null && outcome(before) === outcome(after)
 }

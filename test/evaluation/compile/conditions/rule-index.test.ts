@@ -90,7 +90,7 @@ const context = fc.record(
   { requiredKeys: [] },
 )
 
-test('an index changes no answer: asking every rule in turn, as a trace does, gives the same', () => {
+test('an index changes no result: asking every rule in turn, as a trace does, gives the same', () => {
   fc.assert(
     fc.property(rules, fc.array(context, { minLength: 1, maxLength: 5 }), (list, contexts) => {
       const flag = { key: 'f', enabled: true, rules: list, fallthrough: { variation: 'off' } }

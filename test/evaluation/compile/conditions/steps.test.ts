@@ -82,8 +82,8 @@ test('what is asked on several ways counts once', () => {
 test('a flag over the budget is rejected in writes, but evaluates if a merge or an earlier release created it', () => {
   const segment = (count: number) => ({ key: 's', if: { attribute: 'path', op: 'matches', values: patterns(count) } })
   const ruleset = rulesetOf([asking('f', 's')], [segment(600)])
-  const answer = () => ruleset.find('default', 'default', 'f')?.evaluate({ path: 'part-7' }, 0)
-  expect(answer()).toMatchObject({ value: true })
+  const evaluate = () => ruleset.find('default', 'default', 'f')?.evaluate({ path: 'part-7' }, 0)
+  expect(evaluate()).toMatchObject({ value: true })
 
   const both = parseFlag('default', {
     ...asking('g', 's'),
@@ -98,12 +98,12 @@ test('a flag over the budget is rejected in writes, but evaluates if a merge or 
   expect(checkReferences(ruleset, [], [heavier])).toEqual([])
 
   ruleset.apply(createdSegment(heavier, stamp(2)))
-  expect(answer()).toMatchObject({ value: true })
+  expect(evaluate()).toMatchObject({ value: true })
   expect(ruleset.find('default', 'default', 'f')?.fault).toContain('can take')
 
   ruleset.apply(createdSegment(parseSegment('default', segment(21_000)), stamp(3)))
-  expect(answer()).toMatchObject({ reason: 'ERROR', errorCode: 'PARSE_ERROR' })
-  expect(answer()?.errorDetails).toContain(`The limit is ${storedStepsMax}`)
+  expect(evaluate()).toMatchObject({ reason: 'ERROR', errorCode: 'PARSE_ERROR' })
+  expect(evaluate()?.errorDetails).toContain(`The limit is ${storedStepsMax}`)
 })
 
 test('a segment in several rules is evaluated once per evaluation, including its error', () => {

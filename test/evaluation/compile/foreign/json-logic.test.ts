@@ -140,9 +140,9 @@ test.each<[expression: Json, value: Json]>([
 ])('the expression %j reads own properties alone', (expression, value) => {
   const variations = { yes: true, no: false }
   const jsonLogic = { if: [{ '==': [expression, value] }, 'yes', 'no'] }
-  const answer = evaluate(
+  const result = evaluate(
     { key: 'f', enabled: true, variations, fallthrough: { jsonLogic } },
     { name: 'n', tags: ['a', 'b'] },
   )
-  expect(answer).toMatchObject({ variation: 'yes' })
+  expect(result).toMatchObject({ variation: 'yes' })
 })

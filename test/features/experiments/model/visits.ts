@@ -10,14 +10,14 @@ export const ids = (from: number, to: number) => Array.from({ length: to - from 
 /** Creates a node without a mesh, and functions that send it subjects through its API. */
 export async function createVisited() {
   const { send } = await createTestbed()
-  async function call<Answer = unknown>(
+  async function call<Result = unknown>(
     method: Parameters<Testbed['send']>[0],
     path: string,
     body?: object,
-  ): Promise<Answer> {
+  ): Promise<Result> {
     const { status, json } = await send(method, path, body)
     if (status >= 300) throw new Error(`${method} ${path} answers ${status}: ${JSON.stringify(json)}`)
-    return json as Answer
+    return json as Result
   }
 
   /**

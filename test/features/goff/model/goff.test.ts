@@ -7,25 +7,25 @@ import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 
 type Context = EvaluationContext & { readonly gofeatureflag: { readonly currentDateTime: string } }
-type Answers = Readonly<Record<string, readonly (string | null)[]>>
+type Results = Readonly<Record<string, readonly (string | null)[]>>
 
 interface Vectors {
   readonly contexts: readonly Context[]
   readonly flags: Readonly<Record<string, object>>
-  readonly answers: Answers
+  readonly answers: Results
   readonly subjects: readonly Context[]
-  readonly splitAnswers: Answers
+  readonly splitAnswers: Results
   readonly progressive: Readonly<Record<string, object>>
-  readonly progressiveAnswers: Answers
+  readonly progressiveAnswers: Results
 }
 
 const vectors: Vectors = JSON.parse(readFileSync(new URL('../../../data/goff-vectors.json', import.meta.url), 'utf8'))
 
 /** Returns the contexts for which imported GO Feature Flag flags differ from the original evaluation. */
-function differences(document: Readonly<Record<string, object>>, answers: Answers, contexts: readonly Context[]) {
+function differences(document: Readonly<Record<string, object>>, results: Results, contexts: readonly Context[]) {
   const { document: imported } = foreignToDocument('goff', document, 'default')
   const ruleset = rulesetOf(imported.flags as object[])
-  return Object.entries(answers).flatMap(([key, theirs]) =>
+  return Object.entries(results).flatMap(([key, theirs]) =>
     contexts.flatMap((context, index) => {
       const nowMs = Date.parse(context.gofeatureflag.currentDateTime)
       const { variation = null, errorCode } = ruleset.find('default', 'default', key)?.evaluate(context, nowMs) ?? {}

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { UnleashContext } from '../../../../scripts/unleash/sdk.ts'
-import { isEnabled, importUnleash as rulesOf } from '../../../conformance/unleash/unleash-answers.ts'
+import { isEnabled, importUnleash as rulesOf } from '../../../conformance/unleash/unleash-results.ts'
 
 const startMs = Date.UTC(2026, 0, 1)
 

@@ -14,7 +14,7 @@ import { SelectField, TextField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { Suggestions } from '../../../components/suggestions.tsx'
-import { useSegments } from '../../../state/use-answer.ts'
+import { useSegments } from '../../../state/use-response.ts'
 import { texts } from '../../../texts.ts'
 import { WindowFields } from '../schedule/window-fields.tsx'
 

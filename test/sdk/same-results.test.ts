@@ -73,7 +73,7 @@ const byOneClock: typeof fetch = async (...asked) => {
   return new Response(response.body, { status: response.status, headers })
 }
 
-interface Answer {
+interface Result {
   readonly value?: unknown
   readonly variation?: string | undefined
   readonly reason?: string
@@ -81,7 +81,7 @@ interface Answer {
   readonly errorCode?: string | undefined
 }
 
-function comparable({ value = null, variation, reason, ruleId, errorCode }: Answer): Answer {
+function comparable({ value = null, variation, reason, ruleId, errorCode }: Result): Result {
   return { value, variation, reason, ruleId, errorCode }
 }
 
@@ -97,7 +97,7 @@ async function compare(
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ requests }),
   })
-  const { results } = (await response.json()) as { results: Answer[] }
+  const { results } = (await response.json()) as { results: Result[] }
   const own = requests.map((one) => comparable(client.evaluate(one.flagKey, one.context)))
   expect(own).toEqual(results.map(comparable))
   return own.length

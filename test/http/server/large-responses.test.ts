@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { fastify } from 'fastify'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { answerStalledMs } from '../../../src/base/limits.ts'
-import { limitAnswers } from '../../../src/http/server/large-answers.ts'
+import { responseStalledMs } from '../../../src/base/limits.ts'
+import { limitResponses } from '../../../src/http/server/large-responses.ts'
 import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
 import type { App } from '../../../src/http/types.ts'
 
@@ -20,7 +20,7 @@ async function serve(budgetBytes: number) {
   const app = fastify()
   app.decorateRequest('caller', null)
   const cuts = { unread: 0 }
-  limitAnswers(app as unknown as App, budget, cuts)
+  limitResponses(app as unknown as App, budget, cuts)
   app.get('/shared', async () => sharedBytes)
   app.get('/own', async () => 'own '.repeat(4 * megabyte))
   app.get('/euro', async () => '€'.repeat(megabyte))
@@ -49,9 +49,9 @@ test('answers arrive whole, large and small, with their length, to HEAD as well'
     ['/euro', '€'.repeat(megabyte)],
     ['/small', 'small'],
   ] as const) {
-    const answer = await fetch(url + path)
-    expect(answer.headers.get('content-length')).toBe(String(Buffer.byteLength(text)))
-    expect((await answer.text()) === text).toBe(true)
+    const response = await fetch(url + path)
+    expect(response.headers.get('content-length')).toBe(String(Buffer.byteLength(text)))
+    expect((await response.text()) === text).toBe(true)
     const head = await fetch(url + path, { method: 'HEAD' })
     expect([head.status, head.headers.get('content-length')]).toEqual([200, String(Buffer.byteLength(text))])
   }
@@ -89,7 +89,7 @@ test('a client that reads nothing for a while is disconnected, and a slow reader
   const [idle, slow] = [await askUnread(port, '/own'), await askUnread(port, '/own')]
   await expect.poll(() => budget.used).toBe(2 * 16 * megabyte)
   const closed = once(idle.socket, 'close')
-  for (let waitedMs = 0; waitedMs < answerStalledMs; waitedMs += 1_000) {
+  for (let waitedMs = 0; waitedMs < responseStalledMs; waitedMs += 1_000) {
     vi.advanceTimersByTime(1_000)
     const before = slow.socket.bytesRead
     slow.socket.resume()

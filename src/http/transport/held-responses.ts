@@ -1,6 +1,6 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import { answerStalledMs } from '../../base/limits.ts'
+import { responseStalledMs } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
 import { forEachInTurns } from './in-turns.ts'
@@ -13,40 +13,40 @@ export interface RawResponse {
   readonly onRead?: (() => void) | undefined
 }
 
-/** A connection with its answer until this is sent. */
-interface Answered extends Socket {
+/** A connection with its response until this is sent. */
+interface Served extends Socket {
   flagsAnswer?: RawResponse | undefined
 }
 
 /**
- * Sends the answers of one turn of the event loop together. A client on the same machine then wakes up once for many
- * answers, and not for each, which takes longer than an evaluation. Connections have at most one answer here.
+ * Sends the responses of one turn of the event loop together. A client on the same machine then wakes up once for many
+ * responses, and not for each, which takes longer than an evaluation. Connections have at most one response here.
  */
-export class HeldAnswers {
-  readonly #sockets = new Queue<Answered>()
+export class HeldResponses {
+  readonly #sockets = new Queue<Served>()
   readonly #server: Pick<Server, 'keepAliveTimeout'>
 
   constructor(server: Pick<Server, 'keepAliveTimeout'>) {
     this.#server = server
   }
 
-  add(socket: Answered, answer: RawResponse): void {
-    // Large answers would only fill the memory.
-    if (answer.onRead) {
-      write(socket, answer, this.#server.keepAliveTimeout)
+  add(socket: Served, response: RawResponse): void {
+    // Large responses would only fill the memory.
+    if (response.onRead) {
+      write(socket, response, this.#server.keepAliveTimeout)
       return
     }
     if (this.#sockets.length === 0) setImmediate(() => this.#sendInTurns())
-    socket.flagsAnswer = answer
+    socket.flagsAnswer = response
     this.#sockets.push(socket)
   }
 
-  /** Sends the answer of a connection, if there is one. Must precede its next answer and its end. */
-  send(socket: Answered): void {
-    const answer = socket.flagsAnswer
-    if (!answer) return
+  /** Sends the response of a connection, if there is one. Must precede its next response and its end. */
+  send(socket: Served): void {
+    const response = socket.flagsAnswer
+    if (!response) return
     socket.flagsAnswer = undefined
-    if (socket.writable) write(socket, answer, this.#server.keepAliveTimeout)
+    if (socket.writable) write(socket, response, this.#server.keepAliveTimeout)
   }
 
   sendAll(): void {
@@ -70,7 +70,7 @@ function write(socket: Socket, { status, headers, body, onRead }: RawResponse, k
     return
   }
   const idleMs = socket.timeout ?? 0
-  socket.setTimeout(answerStalledMs)
+  socket.setTimeout(responseStalledMs)
   socket.write(text, encoding, () => {
     onRead()
     socket.setTimeout(idleMs)

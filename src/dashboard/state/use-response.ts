@@ -64,14 +64,14 @@ function useLoaded<T>(
  * Returns the response to a GET request. Repeats the request when the path, query or `version` changes. Keeps the last
  * response until the next one arrives.
  */
-export function useAnswer<T>(path: string, query: Options['query'] = {}, version: unknown = undefined): Asked<T> {
-  const [answer, setAnswer] = useState<Omit<Asked<T>, 'again'>>({})
+export function useResponse<T>(path: string, query: Options['query'] = {}, version: unknown = undefined): Asked<T> {
+  const [response, setResponse] = useState<Omit<Asked<T>, 'again'>>({})
   const [count, setCount] = useState(0)
   useLoaded(() => get<T>(path, query), [JSON.stringify([path, query]), version, count], {
-    take: (body) => setAnswer({ body }),
-    fail: (problem) => setAnswer({ problem }),
+    take: (body) => setResponse({ body }),
+    fail: (problem) => setResponse({ problem }),
   })
-  return { ...answer, again: () => setCount((held) => held + 1) }
+  return { ...response, again: () => setCount((held) => held + 1) }
 }
 
 /** Ignores a 403 response. Use it for optional details that restricted keys cannot read. */
@@ -91,13 +91,13 @@ export interface Entries {
 export function useAudit(query: Options['query']): Entries {
   const name = JSON.stringify(query)
   const [wanted, setWanted] = useState({ name, pages: 1 })
-  const [answer, setAnswer] = useState<Partial<Audit> & Pick<Entries, 'problem'>>({})
+  const [response, setResponse] = useState<Partial<Audit> & Pick<Entries, 'problem'>>({})
   const pages = wanted.name === name ? wanted.pages : 1
   useLoaded(() => loadAudit(query, pages), [name, pages, mesh.value?.ruleset.root], {
-    take: setAnswer,
-    fail: (problem) => setAnswer((held) => ({ ...held, problem })),
+    take: setResponse,
+    fail: (problem) => setResponse((held) => ({ ...held, problem })),
   })
-  const { entries, problem, nextCursor } = answer
+  const { entries, problem, nextCursor } = response
   return { entries, problem, more: nextCursor ? () => setWanted({ name, pages: pages + 1 }) : undefined }
 }
 
@@ -114,13 +114,13 @@ async function loadAudit(query: Options['query'], pages: number): Promise<Audit>
 
 /** Returns all segments of the namespace. Loads them again when `version` changes. */
 export function useSegments(version?: unknown): Pick<Asked<readonly Segment[]>, 'body' | 'problem'> {
-  const [answer, setAnswer] = useState<Omit<Asked<readonly Segment[]>, 'again'>>({})
+  const [response, setResponse] = useState<Omit<Asked<readonly Segment[]>, 'again'>>({})
   const space = namespace.value
   useLoaded(() => loadSegments(space), [space, version], {
-    take: (body) => setAnswer({ body }),
-    fail: (problem) => setAnswer({ problem }),
+    take: (body) => setResponse({ body }),
+    fail: (problem) => setResponse({ problem }),
   })
-  return answer
+  return response
 }
 
 interface SegmentPage {

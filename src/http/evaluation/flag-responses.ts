@@ -8,16 +8,16 @@ import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { addWarning } from '../add-warning.ts'
 import type { Asking, EvaluationMeter } from '../metering/evaluation-meter.ts'
 import { sendJson } from '../writes/writing.ts'
-import { getAnswer, userWarning } from './get-answer.ts'
+import { getResponseJson, userWarning } from './get-response-json.ts'
 import { type NativeRequest, nativeResult, nativeText } from './native-evaluation.ts'
-import { type OfrepFailure, ofrepFailure, ofrepSuccess } from './ofrep-answers.ts'
+import { type OfrepFailure, ofrepFailure, ofrepSuccess } from './ofrep-responses.ts'
 
 /*
  * One function for each route that evaluates one flag. The handler and the fast handler of the route both call it. It
  * evaluates, counts, and returns JSON and headers. The handler adds errors, missing flags and warnings about the scope.
  */
 
-export interface FlagAnswerParts {
+export interface FlagResponseParts {
   readonly catalog: Pick<Catalog, 'root'>
   readonly meter: Pick<EvaluationMeter, 'count'>
 }
@@ -27,14 +27,14 @@ interface Requester extends Pick<Asking, 'trust'> {
   readonly headers: IncomingHttpHeaders
 }
 
-/** An answer with status 200. */
-export interface FlagAnswer {
+/** A response with status 200. */
+export interface FlagResponse {
   readonly json: string
-  /** A new object for each answer, so the caller can add headers. */
+  /** A new object for each response, so the caller can add headers. */
   readonly headers: Record<string, string>
 }
 
-/** An evaluation that OFREP answers with status 400. Only the handler answers and counts it. */
+/** An evaluation that OFREP responds with status 400. Only the handler answers and counts it. */
 interface FailedEvaluation {
   readonly evaluation: Evaluation
   readonly failure: OfrepFailure
@@ -42,29 +42,29 @@ interface FailedEvaluation {
 }
 
 /** Answers `GET /flags/:key/evaluate`. */
-export function answerGet(
-  { catalog, meter }: FlagAnswerParts,
+export function handleGet(
+  { catalog, meter }: FlagResponseParts,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,
   queryWarning: string | undefined,
-): FlagAnswer {
+): FlagResponse {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
   meter.count(flag, evaluation, { context, nowMs, userAgent: headers['user-agent'], trust })
-  const json = getAnswer(flag, evaluation, { userId: context.targetingKey, nowMs })
+  const json = getResponseJson(flag, evaluation, { userId: context.targetingKey, nowMs })
   // A misspelled parameter is the likely reason for a missing user.
   return { json, headers: evaluationHeaders(catalog.root(), queryWarning ?? userWarning(evaluation)) }
 }
 
 /** Answers `POST /evaluate`. */
-export function answerPost(
-  { catalog, meter }: FlagAnswerParts,
+export function handlePost(
+  { catalog, meter }: FlagResponseParts,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,
   request: NativeRequest,
-): FlagAnswer {
+): FlagResponse {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
   const isPlain = request.as === undefined && (evaluation.value ?? undefined) !== undefined
@@ -75,13 +75,13 @@ export function answerPost(
 }
 
 /** Answers an OFREP evaluation of one flag. `stale` is true if the node is isolated. */
-export function answerOfrep(
-  { catalog, meter }: FlagAnswerParts,
+export function handleOfrep(
+  { catalog, meter }: FlagResponseParts,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,
   stale: boolean,
-): FlagAnswer | FailedEvaluation {
+): FlagResponse | FailedEvaluation {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
   const failure = ofrepFailure(flag, evaluation)
@@ -91,12 +91,12 @@ export function answerOfrep(
   return { json, headers: evaluationHeaders(catalog.root(), subjectWarning(context)) }
 }
 
-export function evaluationHeaders(version: string, warning: string | undefined): FlagAnswer['headers'] {
+export function evaluationHeaders(version: string, warning: string | undefined): FlagResponse['headers'] {
   return warning === undefined ? { 'flags-version': version } : { 'flags-version': version, 'flags-warning': warning }
 }
 
-/** Sends an answer from a handler. Its warning follows those that the handler has added. */
-export function sendAnswer(reply: FastifyReply, { json, headers }: FlagAnswer): FastifyReply {
+/** Sends a response from a handler. Its warning follows those that the handler has added. */
+export function sendResponse(reply: FastifyReply, { json, headers }: FlagResponse): FastifyReply {
   const { 'flags-warning': warning, ...others } = headers
   addWarning(reply, warning)
   return sendJson(reply.headers(others), json)

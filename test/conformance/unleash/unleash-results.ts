@@ -5,7 +5,7 @@ import { foreignToDocument } from '../../../src/formats/foreign-import.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 
 /** The result of Unleash's `getVariant`. */
-export interface VariantAnswer {
+export interface VariantResult {
   readonly name: string
   readonly payload?: { readonly type: string; readonly value: string }
   readonly enabled: boolean
@@ -25,16 +25,16 @@ export function contextOf({ userId, properties, ...fields }: UnleashContext): Ev
 }
 
 export function isEnabled(rules: Ruleset, feature: string, context: UnleashContext, nowMs: number): boolean {
-  return Boolean(answerOf(rules, feature, context, nowMs))
+  return Boolean(resultOf(rules, feature, context, nowMs))
 }
 
-export function getVariant(rules: Ruleset, feature: string, context: UnleashContext, nowMs: number): VariantAnswer {
-  const answer = answerOf(rules, feature, context, nowMs)
-  if (typeof answer === 'object') return answer as unknown as VariantAnswer
-  return { name: 'disabled', enabled: false, feature_enabled: answer }
+export function getVariant(rules: Ruleset, feature: string, context: UnleashContext, nowMs: number): VariantResult {
+  const result = resultOf(rules, feature, context, nowMs)
+  if (typeof result === 'object') return result as unknown as VariantResult
+  return { name: 'disabled', enabled: false, feature_enabled: result }
 }
 
-function answerOf(rules: Ruleset, feature: string, context: UnleashContext, nowMs: number): boolean | object {
+function resultOf(rules: Ruleset, feature: string, context: UnleashContext, nowMs: number): boolean | object {
   const flag = rules.find('default', 'default', feature)
   if (!flag) return false
   const { value, errorCode } = flag.evaluate(contextOf(context), nowMs)

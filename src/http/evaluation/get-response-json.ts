@@ -2,8 +2,8 @@ import type { Evaluation } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { preparedTexts } from './prepared-texts.ts'
 
-/** Returns the JSON answer of `GET /flags/:key/evaluate`. */
-export function getAnswer(
+/** Returns the JSON response of `GET /flags/:key/evaluate`. */
+export function getResponseJson(
   flag: CompiledFlag,
   evaluation: Evaluation,
   { userId, nowMs }: { readonly userId: string | undefined; readonly nowMs: number },

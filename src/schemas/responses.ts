@@ -19,10 +19,10 @@ import { importReport, proposal } from './planned-changes.ts'
 import { reach } from './reach.ts'
 
 /**
- * Schemas of the answers of the core, keyed by the names that the routes use. They serve only the API document and the
- * types. The tests compare them with the actual answers.
+ * Schemas of the responses of the core, keyed by the names that the routes use. They serve only the API document and
+ * the types. The tests compare them with the actual answers.
  */
-export const answers = {
+export const responses = {
   flag,
   segment,
   flags,
@@ -56,5 +56,5 @@ export const answers = {
   reach,
 }
 
-/** A JSON answer of a node, such as `Answer<'mesh'>`. */
-export type Answer<Name extends keyof typeof answers> = z.infer<(typeof answers)[Name]>
+/** A JSON response of a node, such as `ApiResponse<'mesh'>`. */
+export type ApiResponse<Name extends keyof typeof responses> = z.infer<(typeof responses)[Name]>

@@ -1,28 +1,28 @@
 import { serversOnly } from '../evaluation/model/available-to.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 
-interface AskedAnswer {
-  readonly flag: Pick<Answering, 'recordsExposure' | 'exposedSubject'> & { readonly key: string }
+interface AskedResult {
+  readonly flag: Pick<Evaluable, 'recordsExposure' | 'exposedSubject'> & { readonly key: string }
   readonly evaluation: Evaluation
 }
 
 /** The part of `CompiledFlag` that a client uses. */
-export interface Answering {
+export interface Evaluable {
   readonly version: string
   readonly metadata: FlagDefinition['metadata']
   readonly recordsExposure: boolean
   /** Identifies the subjects of rollouts that record exposures. */
   exposedSubject(context: EvaluationContext, nowMs: number): string
   /** Returns the flags that an evaluation also evaluates. */
-  askedFlags(context: EvaluationContext, nowMs: number): readonly AskedAnswer[]
+  askedFlags(context: EvaluationContext, nowMs: number): readonly AskedResult[]
   /** False for flags for servers only. */
   readonly isForPages: boolean
   /** `forced` marks the variation of an override. */
   evaluate(context: EvaluationContext, nowMs: number): Evaluation & { readonly forced?: true }
 }
 
-/** Returns a flag that has the same answer for every context. */
-export function answering(evaluation: Evaluation, version = '', metadata?: FlagDefinition['metadata']): Answering {
+/** Returns a flag that has the same result for every context. */
+export function evaluable(evaluation: Evaluation, version = '', metadata?: FlagDefinition['metadata']): Evaluable {
   const isForPages = metadata?.availableTo !== serversOnly
   return {
     version,

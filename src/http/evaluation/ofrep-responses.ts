@@ -15,7 +15,7 @@ export interface OfrepFailure {
 
 /**
  * Returns the failure, if any. Without a required subject, OpenFeature clients must receive an error; native clients
- * receive an answer.
+ * receive a response.
  */
 export function ofrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepFailure | undefined {
   const { errorCode, errorDetails, subjectMissing } = evaluation
@@ -26,7 +26,8 @@ export function ofrepFailure(flag: CompiledFlag, evaluation: Evaluation): OfrepF
 }
 
 /**
- * The OpenFeature reason for a value that may be outdated. Isolated nodes set it as `metadata.reason` of every answer.
+ * The OpenFeature reason for a value that may be outdated. Isolated nodes set it as `metadata.reason` of every
+ * response.
  */
 export const staleReason = 'STALE'
 
@@ -36,7 +37,7 @@ export function ofrepSuccess(flag: CompiledFlag, evaluation: Evaluation, stale: 
 }
 
 const success = preparedTexts((flag, evaluation) => successWith(flag, evaluation, {}))
-/** Adds `metadata.reason`. The `reason` of the answer still explains the value. */
+/** Adds `metadata.reason`. The `reason` of the response still explains the value. */
 const staleSuccess = preparedTexts((flag, evaluation) => successWith(flag, evaluation, { reason: staleReason }))
 
 /** Metadata of the flag takes precedence over ours, except over `more`. */

@@ -2,15 +2,15 @@ import type { ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
-import { answerSliceBytes, answerStalledMs, largeAnswerBytesMin } from '../../base/limits.ts'
+import { largeResponseBytesMin, responseSliceBytes, responseStalledMs } from '../../base/limits.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import { networkOf } from '../transport/network-of.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
 
-/** Frequent routes with small answers, where a hook would cost too much. */
+/** Frequent routes with small responses, where a hook would cost too much. */
 const small = /\/(evaluate|ofrep\/v1\/evaluate\/flags\/:key)$/
-/** Milliseconds between checks for unread answers. */
+/** Milliseconds between checks for unread responses. */
 const lookMs = 5_000
 /** The budget holder of documents that several clients share. */
 const allCallers = 'all callers'
@@ -29,7 +29,7 @@ class SlicedBody extends Readable {
 
   override _read(): void {
     this.readMs = performance.now()
-    const end = Math.min(this.#at + answerSliceBytes, this.#bytes.length)
+    const end = Math.min(this.#at + responseSliceBytes, this.#bytes.length)
     this.push(this.#bytes.subarray(this.#at, end))
     if (end === this.#bytes.length) this.push(null)
     this.#at = end
@@ -37,19 +37,19 @@ class SlicedBody extends Readable {
 }
 
 /**
- * Limits the total size of large answers that clients have not read yet. Rejects more with OVERLOADED. A Buffer that
- * several answers share counts once. Closes connections that have read nothing for `answerStalledMs`. Applies to routes
- * that are registered later.
+ * Limits the total size of large responses that clients have not read yet. Rejects more with OVERLOADED. A Buffer that
+ * several responses share counts once. Closes connections that have read nothing for `responseStalledMs`. Applies to
+ * routes that are registered later.
  */
-export function limitAnswers(app: App, budget: SharedBudget, cuts: Pick<ConnectionCuts, 'unread'>): void {
+export function limitResponses(app: App, budget: SharedBudget, cuts: Pick<ConnectionCuts, 'unread'>): void {
   const held = new HeldBuffers(budget)
   const unread = new Map<ServerResponse, { readonly readMs: number }>()
   const look = setInterval(() => {
-    const longAgoMs = performance.now() - answerStalledMs
-    for (const [answer, { readMs }] of unread) {
+    const longAgoMs = performance.now() - responseStalledMs
+    for (const [response, { readMs }] of unread) {
       if (readMs >= longAgoMs) continue
       cuts.unread++
-      answer.destroy()
+      response.destroy()
     }
   }, lookMs).unref()
   app.addHook('onClose', (_app, done) => {
@@ -58,7 +58,7 @@ export function limitAnswers(app: App, budget: SharedBudget, cuts: Pick<Connecti
   })
 
   const onSend: onSendHookHandler = (request, reply, payload, done) => {
-    const isLarge = (typeof payload === 'string' || Buffer.isBuffer(payload)) && payload.length >= largeAnswerBytesMin
+    const isLarge = (typeof payload === 'string' || Buffer.isBuffer(payload)) && payload.length >= largeResponseBytesMin
     if (!isLarge || request.method === 'HEAD') {
       done(null, payload)
       return
@@ -70,7 +70,7 @@ export function limitAnswers(app: App, budget: SharedBudget, cuts: Pick<Connecti
       return
     }
     // A single slice needs no stream, which costs more than sending it.
-    const body = bytes.length <= answerSliceBytes ? bytes : new SlicedBody(bytes)
+    const body = bytes.length <= responseSliceBytes ? bytes : new SlicedBody(bytes)
     unread.set(reply.raw, body instanceof SlicedBody ? body : { readMs: performance.now() })
     reply.raw.once('close', () => {
       unread.delete(reply.raw)
@@ -86,7 +86,7 @@ export function limitAnswers(app: App, budget: SharedBudget, cuts: Pick<Connecti
   })
 }
 
-/** Counts each buffer once, regardless of how many answers share it. */
+/** Counts each buffer once, regardless of how many responses share it. */
 class HeldBuffers {
   readonly #budget: SharedBudget
   readonly #uses = new Map<Buffer, number>()

@@ -1,13 +1,13 @@
-import type { Answered, AnsweredEvaluations } from '../../http/fast-path/worker-api.ts'
-import { type AnswerCounts, BufferedCounts } from '../../http/metering/buffered-counts.ts'
+import type { Served, ServedEvaluations } from '../../http/fast-path/worker-api.ts'
+import { BufferedCounts, type ResultCounts } from '../../http/metering/buffered-counts.ts'
 import type { Asking, CountedEvaluation, EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
 import type { CountedFlag } from '../../http/metering/flag-tally.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
 
-type Count = { -readonly [Name in keyof AnsweredEvaluations]: AnsweredEvaluations[Name] }
+type Count = { -readonly [Name in keyof ServedEvaluations]: ServedEvaluations[Name] }
 
 /** Evaluations of a worker since its last report. */
-export class AnsweredCounts {
+export class ServedCounts {
   readonly cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   readonly #evaluations = new Map<CountedFlag, Count[]>()
   #requests = 0
@@ -21,7 +21,7 @@ export class AnsweredCounts {
   count = (flag: CountedFlag, evaluation: CountedEvaluation, { userAgent }: Asking): void =>
     this.#add(flag, evaluation, { times: 1, userAgent })
 
-  countAll = (counts: AnswerCounts, numbers: Int32Array, { userAgent }: Asking): void => {
+  countAll = (counts: ResultCounts, numbers: Int32Array, { userAgent }: Asking): void => {
     this.#untold.count(counts, numbers, userAgent)
   }
 
@@ -41,7 +41,7 @@ export class AnsweredCounts {
   readonly #untold = new BufferedCounts(this.#add)
 
   /** Returns undefined if there were none. */
-  drain(): Omit<Answered, 'keys'> | undefined {
+  drain(): Omit<Served, 'keys'> | undefined {
     this.#untold.tell()
     const cuts = { ...this.cuts }
     const evaluations = [...this.#evaluations.values()].flat()

@@ -12,7 +12,7 @@ const t = texts.user
 const batchMax = 1_000
 
 /** What a user gets from a flag, or why the node does not know it. */
-export interface UserAnswer {
+export interface UserResult {
   readonly value?: Json
   readonly variation?: string
   readonly reason?: string
@@ -31,31 +31,31 @@ interface Place {
 }
 
 /** Evaluates flags for a user, without counting the evaluations. */
-export async function answersFor(
+export async function resultsFor(
   user: AskedUser,
   keys: readonly string[],
   place: Place,
-): Promise<ReadonlyMap<string, UserAnswer>> {
+): Promise<ReadonlyMap<string, UserResult>> {
   const context = { ...attributesOf(user), targetingKey: user.key }
-  const found = new Map<string, UserAnswer>()
+  const found = new Map<string, UserResult>()
   for (let from = 0; from < keys.length; from += batchMax) {
     const batch = keys.slice(from, from + batchMax)
-    const { body } = await ask<{ readonly results: readonly UserAnswer[] }>('/evaluate/batch', {
+    const { body } = await ask<{ readonly results: readonly UserResult[] }>('/evaluate/batch', {
       method: 'POST',
       query: { ...place, explain: 'true' },
       body: { requests: batch.map((flagKey) => ({ flagKey, context })) },
       warnings: 'none',
     })
-    for (const [index, answer] of body.results.entries()) found.set(batch[index] as string, answer)
+    for (const [index, result] of body.results.entries()) found.set(batch[index] as string, result)
   }
   return found
 }
 
 /**
- * Returns 2 if the user gets something else than before, 1 if the flag is new, and 0 for the same answer. A new flag
+ * Returns 2 if the user gets something else than before, 1 if the flag is new, and 0 for the same result. A new flag
  * changes nothing while it serves the off variation.
  */
-export function differenceOf(flag: Flag, now: UserAnswer, before: UserAnswer | undefined): 0 | 1 | 2 {
+export function differenceOf(flag: Flag, now: UserResult, before: UserResult | undefined): 0 | 1 | 2 {
   if (before?.code === 'FLAG_NOT_FOUND') return now.variation === flag.offVariation ? 0 : 1
   // The audit log may not go back that far.
   if (!before || before.code !== undefined) return 0
@@ -63,8 +63,8 @@ export function differenceOf(flag: Flag, now: UserAnswer, before: UserAnswer | u
 }
 
 /** Names the deciding step: `Rule 2: country is one of DE, AT`, or `In the first 35%`. */
-export function reasonOf(flag: Flag, environment: string, answer: UserAnswer): string {
-  const { steps = [], reason = '', errorDetails, detail } = answer
+export function reasonOf(flag: Flag, environment: string, result: UserResult): string {
+  const { steps = [], reason = '', errorDetails, detail } = result
   if (detail ?? errorDetails) return detail ?? errorDetails ?? ''
   const unmet = steps.find(({ kind, outcome }) => kind === 'prerequisite' && outcome === false)
   if (unmet) return `${texts.tryIt.kinds.prerequisite}: ${stepWords(unmet)}`
@@ -87,9 +87,9 @@ function shareWords(split: Step): string {
 }
 
 /** Returns the segments of the user that the flags refer to. */
-export function segmentsOf(answers: Iterable<UserAnswer>): readonly string[] {
+export function segmentsOf(results: Iterable<UserResult>): readonly string[] {
   const names = new Set<string>()
-  for (const { steps = [] } of answers)
+  for (const { steps = [] } of results)
     for (const { kind, subject, outcome } of steps)
       if (kind === 'segment' && outcome === true && subject) names.add(subject)
   return [...names].sort()

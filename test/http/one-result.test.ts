@@ -110,10 +110,10 @@ function queryOf(asked: Context, userName: string): string {
 }
 
 /** Returns the result of each API. */
-async function answers({ send, catalog }: Testbed, asked: Context): Promise<Record<string, string>> {
+async function results({ send, catalog }: Testbed, asked: Context): Promise<Record<string, string>> {
   const { targetingKey, ...attributes } = asked
   const query = queryOf(asked, 'user_id')
-  const answerOf = async (from: ReturnType<typeof send>, of: (json: never) => object) => {
+  const resultOf = async (from: ReturnType<typeof send>, of: (json: never) => object) => {
     const { variation, variant = variation, reason } = of((await from).json as never) as Record<string, string>
     return `${variant} ${reason}`
   }
@@ -122,19 +122,19 @@ async function answers({ send, catalog }: Testbed, asked: Context): Promise<Reco
   const whole = (json: object) => json
   return {
     library: `${direct?.variation} ${direct?.reason}`,
-    get: await answerOf(send('GET', `/flags/f/evaluate?${query}`), whole),
-    audit: await answerOf(send('GET', `/flags/f/audit?${query}`), ({ result }: { result: object }) => result),
-    post: await answerOf(send('POST', '/evaluate', body), whole),
-    tutorial: await answerOf(
+    get: await resultOf(send('GET', `/flags/f/evaluate?${query}`), whole),
+    audit: await resultOf(send('GET', `/flags/f/audit?${query}`), ({ result }: { result: object }) => result),
+    post: await resultOf(send('POST', '/evaluate', body), whole),
+    tutorial: await resultOf(
       send('POST', '/evaluate', { flag_key: 'f', user_context: { id: targetingKey, attributes } }),
       whole,
     ),
-    batch: await answerOf(
+    batch: await resultOf(
       send('POST', '/evaluate/batch', { requests: [body] }),
       ({ results }: { results: [object] }) => results[0],
     ),
-    ofrep: await answerOf(send('POST', '/ofrep/v1/evaluate/flags/f', { context: asked }), whole),
-    bulk: await answerOf(
+    ofrep: await resultOf(send('POST', '/ofrep/v1/evaluate/flags/f', { context: asked }), whole),
+    bulk: await resultOf(
       send('POST', '/ofrep/v1/evaluate/flags', { context: asked }),
       ({ flags }: { flags: [object] }) => flags[0],
     ),
@@ -149,7 +149,7 @@ test('GET, audit, POST, batch, OFREP and the library answer alike, texts in a qu
       const put = await bed.send('PUT', '/flags/f', definition)
       expect(put.status, put.text).toBeLessThan(300)
       for (const asked of contexts) {
-        const all = await answers(bed, asked)
+        const all = await results(bed, asked)
         const [first, ...others] = new Set(Object.values(all))
         expect(others, JSON.stringify(all)).toEqual([])
         if (first?.endsWith('TARGETING_MATCH')) varied++

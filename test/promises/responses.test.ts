@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { changedAnswers } from './compare.ts'
+import { changedResponses } from './compare.ts'
 import { askAll, askStored } from './questions.ts'
-import { answersOf, readRecorded, recordingOf, releases } from './recordings.ts'
+import { readRecorded, recordingOf, releases, responsesOf } from './recordings.ts'
 import { openData } from './releases.ts'
 
 const yearMs = 365 * 86_400_000
@@ -16,15 +16,15 @@ const nodes = releases.map((release) => {
 
 test.concurrent.each(nodes)('a node answers on the data of $release as that release did', async (opened) => {
   const { release, recording, then } = opened
-  expect(changedAnswers(answersOf(release), await askAll((await then).url, recording))).toEqual([])
+  expect(changedResponses(responsesOf(release), await askAll((await then).url, recording))).toEqual([])
 })
 
 test.concurrent.each(nodes)('flags and segments of $release are complete years later', async (opened) => {
   const { release, recording, later } = opened
   const stored = await askStored((await later).url, recording)
-  const recorded = Object.entries(answersOf(release)).filter(([question]) => question in stored)
+  const recorded = Object.entries(responsesOf(release)).filter(([question]) => question in stored)
   expect(recorded.length).toBeGreaterThan(10)
-  expect(changedAnswers(Object.fromEntries(recorded), stored)).toEqual([])
+  expect(changedResponses(Object.fromEntries(recorded), stored)).toEqual([])
 })
 
 test.concurrent.each(nodes)('a node has each metric of $release', async ({ release, recording, later }) => {

@@ -1,11 +1,11 @@
 import type { FlagDefinition, SegmentDefinition } from '../evaluation/model/model.ts'
-import type { Answering } from './answering.ts'
+import type { Evaluable } from './evaluable.ts'
 import type { Listeners } from './listeners.ts'
 import type { ClientEvents, ClientStatus } from './reports/client-events.ts'
 import type { Reporter } from './reports/reporter.ts'
 
 /** The source of a client's answers. */
-export interface AnswerSource {
+export interface ResultSource {
   readonly listeners: Listeners<ClientEvents>
   readonly status: ClientStatus
   readonly namespace: string
@@ -16,7 +16,7 @@ export interface AnswerSource {
   refuseEvent?(event: string): void
   /** True if there is a ruleset or a snapshot to answer from. */
   readonly hasRuleset: boolean
-  find(key: string): Answering | undefined
+  find(key: string): Evaluable | undefined
   /** Returns the flags and segments with their rules. Missing if a node evaluates them. */
   definitions?(): {
     readonly flags: readonly FlagDefinition[]

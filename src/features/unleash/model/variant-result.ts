@@ -6,14 +6,14 @@ export interface Variant {
 }
 
 /** The result in a client of Unleash: off, on, or on with a variant. */
-export type VariantAnswer = { readonly enabled: false } | { readonly enabled: true; readonly variant?: Variant }
+export type VariantResult = { readonly enabled: false } | { readonly enabled: true; readonly variant?: Variant }
 
 /**
  * Translates a variation. `false` and a missing value are off, `true` is on, and every other value is on with a variant
  * that has the name of the variation and the value as payload. Features from Unleash store the original result as value
  * (see `UnleashVariations`).
  */
-export function answerOfVariation(name: string, value: Json | undefined): VariantAnswer {
+export function resultOfVariation(name: string, value: Json | undefined): VariantResult {
   if (value === undefined || value === null || value === false) return { enabled: false }
   if (value === true) return { enabled: true }
   if (typeof value === 'object' && !Array.isArray(value) && value.feature_enabled === true) {
@@ -31,6 +31,6 @@ export function answerOfVariation(name: string, value: Json | undefined): Varian
 }
 
 /** A disabled flag is off in Unleash, even if it serves another variation. */
-export function answerOfEvaluation({ variation = '', value, reason }: Evaluation): VariantAnswer {
-  return reason === 'DISABLED' ? { enabled: false } : answerOfVariation(variation, value)
+export function resultOfEvaluation({ variation = '', value, reason }: Evaluation): VariantResult {
+  return reason === 'DISABLED' ? { enabled: false } : resultOfVariation(variation, value)
 }

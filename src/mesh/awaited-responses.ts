@@ -1,0 +1,36 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Address } from '../replica/ports.ts'
+
+/** Repeats questions to members until their responses arrive, because datagrams can be lost. */
+export class AwaitedResponses<Reply> {
+  /** Milliseconds until each repetition, and from the last one until the member counts as silent. */
+  readonly #patienceMs: readonly number[]
+  /** Maps member and question to the function that receives the response. */
+  readonly #waiting = new Map<string, (response: Reply) => void>()
+
+  constructor(patienceMs: readonly number[]) {
+    this.#patienceMs = patienceMs
+  }
+
+  /** Resolves with undefined if the member does not answer. `send` sends the question with this id. */
+  async ask(member: Address, id: string, send: () => void): Promise<Reply | undefined> {
+    const { promise, resolve } = Promise.withResolvers<Reply>()
+    const asked = `${member} ${id}`
+    this.#waiting.set(asked, resolve)
+    try {
+      for (const waitMs of this.#patienceMs) {
+        send()
+        const response = await Promise.race([promise, delay(waitMs, undefined, { ref: false })])
+        if (response !== undefined) return response
+      }
+      return undefined
+    } finally {
+      this.#waiting.delete(asked)
+    }
+  }
+
+  /** Must be called with each response. Ignores those that no question awaits. */
+  take(member: Address, id: string, response: Reply): void {
+    this.#waiting.get(`${member} ${id}`)?.(response)
+  }
+}
