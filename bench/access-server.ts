@@ -1,5 +1,5 @@
 import { createApp } from '../src/http/app.ts'
-import { benchOptions, evaluatePath, fullAppParts, originOf, tellDriver } from './support/http-served.ts'
+import { benchOptions, evaluatePath, fullAppDeps, originOf, tellDriver } from './support/http-served.ts'
 
 /**
  * Serves bench/access.ts: one catalog behind two APIs. One is open, the other has an admin key, a rate limit and a
@@ -8,19 +8,19 @@ import { benchOptions, evaluatePath, fullAppParts, originOf, tellDriver } from '
 
 const keysCount = 100
 
-const parts = await fullAppParts()
+const deps = await fullAppDeps()
 const secrets: string[] = []
 for (let i = 0; i < keysCount; i++) {
-  const made = await parts.catalog.keys.create(
+  const made = await deps.catalog.keys.create(
     { name: `key ${i}`, role: 'evaluate', namespaces: ['default'], environments: ['default'], rateLimit: 10_000_000 },
     benchOptions,
   )
   secrets.push(made.secret)
 }
 
-const open = await createApp({ ...parts, settings: {} })
+const open = await createApp({ ...deps, settings: {} })
 const guarded = await createApp({
-  ...parts,
+  ...deps,
   settings: { adminKey: 'an-admin-key-for-the-bench', rateLimitPerMinute: 1_000 },
 })
 await open.listen({ host: '127.0.0.1', port: 0 })

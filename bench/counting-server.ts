@@ -19,15 +19,15 @@ if (process.argv[2] === 'uncounted') {
 }
 
 const { createApp } = await import('../src/http/app.ts')
-const { evaluatePath, fullAppParts, originOf, tellDriver } = await import('./support/http-served.ts')
+const { evaluatePath, fullAppDeps, originOf, tellDriver } = await import('./support/http-served.ts')
 
 /** The flush interval of a node without budget limits. */
 const flushMs = 5_000
 
-const parts = await fullAppParts()
-const app = await createApp({ ...parts, settings: {} })
+const deps = await fullAppDeps()
+const app = await createApp({ ...deps, settings: {} })
 setInterval(() => {
-  parts.evaluations.flush({ monotonicMs: performance.now(), wallMs: Date.now() }, false)
+  deps.evaluations.flush({ monotonicMs: performance.now(), wallMs: Date.now() }, false)
 }, flushMs)
 await app.listen({ host: '127.0.0.1', port: 0 })
 tellDriver({ url: originOf(app.server) + evaluatePath })

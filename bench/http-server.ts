@@ -1,10 +1,10 @@
 import { fastify } from 'fastify'
 import { createApp } from '../src/http/app.ts'
-import { evaluatePath, fullAppParts, originOf, tellDriver } from './support/http-served.ts'
+import { evaluatePath, fullAppDeps, originOf, tellDriver } from './support/http-served.ts'
 
 /** Serves bench/http.ts: our API, and bare Fastify routes that send an object of the same size. */
 
-const app = await createApp({ ...(await fullAppParts()), settings: {} })
+const app = await createApp({ ...(await fullAppDeps()), settings: {} })
 const answer: unknown = (await app.inject(evaluatePath)).json()
 const bare = fastify()
 for (const path of ['/api/v1/flags/:key/evaluate', '/bare'])

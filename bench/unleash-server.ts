@@ -1,7 +1,7 @@
 import { fastify } from 'fastify'
 import { foreignToDocument } from '../src/formats/foreign-import.ts'
 import { createApp } from '../src/http/app.ts'
-import { benchOptions, fullAppParts, originOf, tellDriver } from './support/http-served.ts'
+import { benchOptions, fullAppDeps, originOf, tellDriver } from './support/http-served.ts'
 import { makeFeatures } from './support/unleash-features.ts'
 
 /**
@@ -10,10 +10,10 @@ import { makeFeatures } from './support/unleash-features.ts'
  */
 
 const path = '/api/client/features'
-const parts = await fullAppParts()
+const deps = await fullAppDeps()
 const { document } = foreignToDocument('unleash', { features: makeFeatures(1_000) }, 'default')
-await parts.catalog.importDocument(document, 'replace', 'default', benchOptions)
-const app = await createApp({ ...parts, settings: {} })
+await deps.catalog.importDocument(document, 'replace', 'default', benchOptions)
+const app = await createApp({ ...deps, settings: {} })
 const { etag } = (await app.inject(path)).headers as { etag: string }
 const bare = fastify()
 bare.get(path, (_request, reply) => {

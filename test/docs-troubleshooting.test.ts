@@ -15,7 +15,7 @@ function explainedIn(heading: string): readonly string[] {
 
 test('the manual explains every hint about missing peers', () => {
   const lost = { id: '00000000000000cc', name: 'pi-3', address: '10.0.0.7:7946', url: 'http://10.0.0.7:8080' }
-  const parts = {
+  const deps = {
     incompatibleHosts: () => ['10.0.0.9'],
     seeds: (): readonly SeedState[] => [
       { seed: 'pi-1:7946', state: 'unresolved' },
@@ -33,7 +33,7 @@ test('the manual explains every hint about missing peers', () => {
     self: () => '10.0.0.4:7946',
     logger: { warn: () => undefined },
   }
-  const hints = [false, true].flatMap((isOffline) => new Hints({ ...parts, isOffline: () => isOffline }).list())
+  const hints = [false, true].flatMap((isOffline) => new Hints({ ...deps, isOffline: () => isOffline }).list())
   const explained = explainedIn('Hints').map((hint) => hint.split('…').map((part) => part.trim()))
   expect(hints).toHaveLength(10)
   expect(hints.filter((hint) => !explained.some((parts) => parts.every((part) => hint.includes(part))))).toEqual([])

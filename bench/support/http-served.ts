@@ -1,7 +1,7 @@
 import type { AddressInfo, Server } from 'node:net'
 import { pino } from 'pino'
 import type { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'
-import type { AppParts } from '../../src/http/shared-parts.ts'
+import type { AppDeps } from '../../src/http/shared-deps.ts'
 import { createMemoryCatalog } from '../../test/support/in-memory/catalog.ts'
 import { createMemoryFeatures } from '../../test/support/in-memory/features.ts'
 import { loneNode } from '../../test/support/in-memory/node-view.ts'
@@ -15,9 +15,7 @@ const flagsCount = 1_000
 process.on('disconnect', () => process.exit())
 
 /** Returns the parts of an app with a healthy node without peers and a full catalog. */
-export async function fullAppParts(): Promise<
-  Omit<AppParts, 'settings'> & { readonly evaluations: EvaluationCounter }
-> {
+export async function fullAppDeps(): Promise<Omit<AppDeps, 'settings'> & { readonly evaluations: EvaluationCounter }> {
   const { catalog } = createMemoryCatalog()
   const flags = Array.from({ length: flagsCount }, (_, i) => ({
     key: `flag-${i}`,

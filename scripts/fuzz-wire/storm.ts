@@ -8,7 +8,7 @@ import type { Inputs, Kind } from './inputs.ts'
 import type { PacedSocket } from './paced-socket.ts'
 import { agreement } from './traffic.ts'
 
-export interface StormParts {
+export interface StormDeps {
   readonly node: NodeProcess
   readonly peer: RawPeer
   readonly socket: PacedSocket
@@ -66,7 +66,7 @@ const lostConnection: readonly unknown[] = ['EPIPE', 'ECONNRESET', 'UND_ERR_SOCK
 
 /** A run against one node. */
 export class Storm {
-  readonly #parts: StormParts
+  readonly #deps: StormDeps
   readonly #faults: string[] = []
   readonly #resident: ResidentBytes = { warm: 0, most: 0, last: 0 }
   #sent = 0
@@ -74,12 +74,12 @@ export class Storm {
   #bodiesBegun = 0
   #bodiesAnswered = 0
 
-  constructor(parts: StormParts) {
-    this.#parts = parts
+  constructor(deps: StormDeps) {
+    this.#deps = deps
   }
 
   async run(): Promise<WireFuzzReport> {
-    const { node, inputs, socket } = this.#parts
+    const { node, inputs, socket } = this.#deps
     const startedMs = performance.now()
     const [before, root] = [await lookAt(node), await rootOf(node)]
     const load = startEvaluations([node], 'theirs-0')
@@ -108,7 +108,7 @@ export class Storm {
   }
 
   async #sendDatagrams(before: Metrics): Promise<void> {
-    const { node, peer, socket, inputs, datagrams } = this.#parts
+    const { node, peer, socket, inputs, datagrams } = this.#deps
     const peerBefore = peer.mesh.counters().datagramsSent
     while (this.#reached < datagrams && this.#goesOn()) {
       if (this.#sent > attemptsMax * datagrams) return this.#fault('too many datagrams were lost on their way')
@@ -125,7 +125,7 @@ export class Storm {
   }
 
   async #sendBodies(): Promise<void> {
-    const { node, inputs, bodies } = this.#parts
+    const { node, inputs, bodies } = this.#deps
     while (this.#bodiesBegun < bodies && this.#goesOn()) {
       this.#bodiesBegun++
       const headers = { 'content-type': 'application/octet-stream' }
@@ -151,7 +151,7 @@ export class Storm {
   }
 
   #look(metrics: Metrics): void {
-    const { datagrams, bodies, log } = this.#parts
+    const { datagrams, bodies, log } = this.#deps
     const bytes = metrics.get('process_resident_memory_bytes') ?? 0
     const resident = this.#resident
     const done = (this.#reached + this.#bodiesAnswered) / (datagrams + bodies)
@@ -164,7 +164,7 @@ export class Storm {
   }
 
   async #checkAfterwards(root: string): Promise<void> {
-    const { node, peer } = this.#parts
+    const { node, peer } = this.#deps
     const { warm, last } = this.#resident
     if (last - warm > growthBytesMax) this.#fault(`memory grew from ${megabytes(warm)} to ${megabytes(last)} MB`)
     try {

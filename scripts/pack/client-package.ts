@@ -17,7 +17,7 @@ const entries = {
 /** Peer dependencies, because an application and its provider must share one copy. */
 const peers = ['@openfeature/server-sdk', '@openfeature/web-sdk'] as const
 
-export interface ClientPackageParts {
+export interface ClientPackageDeps {
   readonly root: string
   readonly dist: string
   /** The folder with the declarations of `src/sdk` and what it imports. */
@@ -28,7 +28,7 @@ export interface ClientPackageParts {
  * Writes the package `flags-mesh-client` and returns its folder. It contains only the client. Its dependencies are
  * bundled, so it has none. Code that only some rulesets need is in separate files, which the client loads on demand.
  */
-export async function writeClientPackage({ root, dist, compiled }: ClientPackageParts): Promise<string> {
+export async function writeClientPackage({ root, dist, compiled }: ClientPackageDeps): Promise<string> {
   const folder = join(dist, 'flags-mesh-client')
   const chunks = await bundle(root, join(folder, 'lib'), 'es')
   writeDeclarations(join(compiled, 'src'), join(folder, 'types'))

@@ -1,6 +1,6 @@
 import { usageRegistersMax } from '../base/limits.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
-import type { CollectionDeclaration } from '../replica/collection-parts.ts'
+import type { CollectionDeclaration } from '../replica/collection-deps.ts'
 import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
 import type { Retention } from '../replica/retention.ts'

@@ -43,7 +43,7 @@ export interface Work {
   readonly evaluations: number
 }
 
-export interface NodeVitalsParts {
+export interface NodeVitalsDeps {
   readonly run: RunId
   readonly version: string
   readonly publicUrl: string | null
@@ -53,7 +53,7 @@ export interface NodeVitalsParts {
 
 /** Version, load and shared settings of all nodes. Each run has one register. */
 export class NodeVitals implements CounterSource {
-  readonly #parts: NodeVitalsParts
+  readonly #deps: NodeVitalsDeps
   #key: string
   /** By the part of the node's id in the run id. The newest of several runs is valid. */
   readonly #heard = new Map<string, { readonly stamp: string; readonly vitals: Vitals }>()
@@ -61,10 +61,10 @@ export class NodeVitals implements CounterSource {
   #before: (Work & { readonly atMs: number }) | undefined
   #dueAfterMs = firstLoadMs
 
-  constructor(parts: NodeVitalsParts) {
-    this.#parts = parts
-    this.#key = counterKey({ kind, run: parts.run, name: '' })
-    this.#own = { version: parts.version, load: null, publicUrl: parts.publicUrl, settings: parts.settings }
+  constructor(deps: NodeVitalsDeps) {
+    this.#deps = deps
+    this.#key = counterKey({ kind, run: deps.run, name: '' })
+    this.#own = { version: deps.version, load: null, publicUrl: deps.publicUrl, settings: deps.settings }
   }
 
   get own(): Vitals {
@@ -86,14 +86,14 @@ export class NodeVitals implements CounterSource {
   }
 
   flush({ monotonicMs }: Now): readonly RegisterChange[] {
-    const work = { ...this.#parts.work(), atMs: monotonicMs }
+    const work = { ...this.#deps.work(), atMs: monotonicMs }
     const before = this.#before
     if (before === undefined) {
       this.#before = work
       return [this.#publish(null)]
     }
     if (work.atMs - before.atMs < this.#dueAfterMs) return []
-    this.#dueAfterMs = this.#own.load ? nextLoadMs : nextLoadMs * (1 + shareOf(this.#parts.run))
+    this.#dueAfterMs = this.#own.load ? nextLoadMs : nextLoadMs * (1 + shareOf(this.#deps.run))
     this.#before = work
     const load = loadBetween(before, work)
     return isAlike(this.#own.load, load) ? [] : [this.#publish(load)]
@@ -105,7 +105,7 @@ export class NodeVitals implements CounterSource {
   }
 
   #publish(load: Load | null): RegisterChange {
-    const { version, publicUrl, settings } = this.#parts
+    const { version, publicUrl, settings } = this.#deps
     this.#own = { version, load, publicUrl, settings }
     return { key: this.#key, value: writeJson(publicUrl === null ? { version, load, settings } : this.#own) }
   }

@@ -24,7 +24,7 @@ import { noteMethods } from './server/method-guard.ts'
 import { logRequests } from './server/request-log.ts'
 import { zodValidator } from './server/zod-validator.ts'
 import type { RouteServices } from './services.ts'
-import { type AppParts, createSharedParts } from './shared-parts.ts'
+import { type AppDeps, createSharedDeps } from './shared-deps.ts'
 import { noteClients } from './stream/note-clients.ts'
 import { respondToNodes } from './stream/reach.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
@@ -41,23 +41,23 @@ import { warnOfReplication } from './writes/replication-warnings.ts'
  * Creates the HTTP API. `inject` sends a request in process, `listen` opens the port. Closing completes the requests in
  * flight.
  */
-export async function createApp(parts: AppParts): Promise<App> {
-  const { node, logger } = parts
+export async function createApp(deps: AppDeps): Promise<App> {
+  const { node, logger } = deps
   const logError = createErrorLog(logger)
   const cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
-  const shared = createSharedParts(parts, { logError, cuts })
+  const shared = createSharedDeps(deps, { logError, cuts })
   const { budgets, callers, freshness, meter } = shared
   const times = createRequestTimes(shared.registry)
   const fastRouter = new FastRouter()
   // Traces and the log level `debug` cover every request, so none may use a fast handler.
-  const isWatched = parts.instrument || logger.isLevelEnabled('debug')
+  const isWatched = deps.instrument || logger.isLevelEnabled('debug')
 
-  async function addRoutes(app: App, routesOf: (scope: App, parts: RouteServices) => Promise<void>): Promise<void> {
-    await parts.instrument?.(app as unknown as FastifyInstance)
+  async function addRoutes(app: App, routesOf: (scope: App, services: RouteServices) => Promise<void>): Promise<void> {
+    await deps.instrument?.(app as unknown as FastifyInstance)
     acceptJson(app, budgets.bodies)
     limitResponses(app, budgets.answers, cuts)
-    guard(app, callers, parts.catalog.keys)
-    if (!callers) rejectForeignPages(app, node, parts.settings)
+    guard(app, callers, deps.catalog.keys)
+    if (!callers) rejectForeignPages(app, node, deps.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
     if (!isWatched) addFastHandlers(app, fastRouter, { callers, isOutdated: node.isolated, times })
@@ -70,13 +70,13 @@ export async function createApp(parts: AppParts): Promise<App> {
   }
 
   const lateRoutes = new LateRoutes(async () => {
-    const complete = createFastify(parts, logError, createServer)
+    const complete = createFastify(deps, logError, createServer)
     handleErrors(complete, noteMethods(complete), logError)
     await addRoutes(complete, allRoutes)
     return complete
   })
-  const app = createFastify(parts, logError, (handler) =>
-    createListener(parts, cuts, lateRoutes.before(handler), { fastRouter, clients: shared.clients }),
+  const app = createFastify(deps, logError, (handler) =>
+    createListener(deps, cuts, lateRoutes.before(handler), { fastRouter, clients: shared.clients }),
   )
   lateRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
@@ -96,7 +96,7 @@ function withEvents(handler: RequestListener, events: EventSink | undefined): Re
 
 /** Creates an app with our limits, errors and validators, but without routes. */
 function createFastify(
-  { settings }: AppParts,
+  { settings }: AppDeps,
   logError: ErrorLog,
   serverFactory: (handler: RequestListener) => Server,
 ): App {
@@ -122,7 +122,7 @@ function createFastify(
 
 /** Creates the server of the node, which answers common evaluations before `handler`. */
 function createListener(
-  { logger, settings, events }: AppParts,
+  { logger, settings, events }: AppDeps,
   cuts: ConnectionCuts,
   handler: RequestListener,
   { fastRouter, clients }: { readonly fastRouter: FastRouter } & Pick<RouteServices, 'clients'>,

@@ -10,7 +10,7 @@ const keepersOfEach = 2
 /** Delays before the question to a member is repeated. It is skipped after 1.5 s. */
 const patienceMs = [50, 100, 200, 400, 800]
 
-export interface ClaimsParts {
+export interface ClaimsDeps {
   /** All live members, including this node. */
   readonly members: () => readonly Pick<MemberView, 'id' | 'address'>[]
   readonly self: () => Address
@@ -28,14 +28,14 @@ export interface ClaimsParts {
  *     answer     [attempt, 1 for the first]        never with 16 hex digits in third place
  */
 export class Claims {
-  readonly #parts: ClaimsParts
+  readonly #deps: ClaimsDeps
   readonly #book = new ClaimTable()
   /** True if the node is the first. */
   readonly #responses = new AwaitedResponses<boolean>(patienceMs)
   readonly counters = { claimsUnanswered: 0 }
 
-  constructor(parts: ClaimsParts) {
-    this.#parts = parts
+  constructor(deps: ClaimsDeps) {
+    this.#deps = deps
   }
 
   /** Returns false if `number` or a greater one was claimed before. Skips members that do not answer. */
@@ -44,7 +44,7 @@ export class Claims {
     const attempt = randomBytes(8).toString('hex')
     for (const keeper of this.#keepersOf(name)) {
       const isFirst =
-        keeper === this.#parts.self()
+        keeper === this.#deps.self()
           ? this.#book.take(name, number, attempt)
           : await this.#ask(keeper, [name, number, attempt])
       if (!isFirst) return false
@@ -62,7 +62,7 @@ export class Claims {
   }
 
   #keepersOf(name: string): readonly Address[] {
-    return this.#parts
+    return this.#deps
       .members()
       .map(({ id, address }) => ({ address, rank: murmur32Joined(name, id) }))
       .sort((a, b) => b.rank - a.rank)
@@ -77,6 +77,6 @@ export class Claims {
   }
 
   #send(to: Address, fields: readonly unknown[]): void {
-    this.#parts.send(to, Buffer.from(JSON.stringify(fields)))
+    this.#deps.send(to, Buffer.from(JSON.stringify(fields)))
   }
 }

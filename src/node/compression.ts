@@ -1,5 +1,5 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import type { CatalogParts } from '../catalog/catalog.ts'
+import type { CatalogDeps } from '../catalog/catalog.ts'
 
 /**
  * With a window of 8 KB and little memory, zlib does not allocate 256 KB of tables for each audit log entry.
@@ -7,7 +7,7 @@ import type { CatalogParts } from '../catalog/catalog.ts'
  */
 const options = { level: 3, windowBits: 13, memLevel: 5 }
 
-export const compression: CatalogParts['compression'] = {
+export const compression: CatalogDeps['compression'] = {
   deflate: (bytes, dictionary) => deflateRawSync(bytes, { ...options, dictionary }),
   inflate: (bytes, dictionary, bytesMax) => inflateRawSync(bytes, { dictionary, maxOutputLength: bytesMax }),
 }

@@ -13,7 +13,7 @@ import type { StorageThread } from '../storage/storage-thread.ts'
 import { secrets } from './crypto.ts'
 import { collectionEffects } from './replica-effects.ts'
 
-export interface CountingParts {
+export interface CountingDeps {
   readonly config: Pick<Config, 'dataDir' | 'cluster' | 'renameMesh' | 'usageBytesPerSecond' | 'usageInMemory'>
   /** The thread that writes to disk, or null if nothing is stored. */
   readonly thread: StorageThread | null
@@ -30,7 +30,7 @@ export interface CountingParts {
 export class Counting {
   readonly effects: CollectionEffects
   readonly evaluations: EvaluationCounter
-  readonly #parts: CountingParts
+  readonly #deps: CountingDeps
   readonly #sources: CounterSource[] = []
   readonly #listeners: ((register: RegisterRecord) => void)[] = []
   #store: RegisterStore = new MemoryStore()
@@ -41,9 +41,9 @@ export class Counting {
   /** The runs in which only this process should write. */
   readonly #runs = new Set<RunId>()
 
-  constructor(parts: CountingParts) {
-    const { now, logger, usage } = parts
-    this.#parts = parts
+  constructor(deps: CountingDeps) {
+    const { now, logger, usage } = deps
+    this.#deps = deps
     const nodes = () => usage().peers().length + 1
     this.evaluations = new EvaluationCounter(() => this.newRun(), now().wallMs, nodes)
     this.effects = collectionEffects({
@@ -64,7 +64,7 @@ export class Counting {
 
   /** Returns a new id for the start of this process, or of a part of it. */
   newRun(): RunId {
-    const run = this.#parts.nodeId.slice(0, 8) + secrets.newId().slice(0, 8)
+    const run = this.#deps.nodeId.slice(0, 8) + secrets.newId().slice(0, 8)
     this.#runs.add(run)
     return run
   }
@@ -82,7 +82,7 @@ export class Counting {
   /** Resolves when the database is open. The mesh receives earlier counts then, so callers need not wait. */
   start(): Promise<void> {
     this.#started = this.#join().catch((error) => {
-      this.#parts.logger.warn({ err: error }, 'failed to start counting evaluations')
+      this.#deps.logger.warn({ err: error }, 'failed to start counting evaluations')
     })
     return this.#started
   }
@@ -93,7 +93,7 @@ export class Counting {
     this.#flushNow(false)
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#onHandedOver = resolve
-    const { now, usage } = this.#parts
+    const { now, usage } = this.#deps
     usage().leave(now(), limitMs)
     await promise
   }
@@ -111,7 +111,7 @@ export class Counting {
   }
 
   async #join(): Promise<void> {
-    const { config, now, usage } = this.#parts
+    const { config, now, usage } = this.#deps
     const loaded = await this.#open()
     const collection = usage()
     collection.start(now(), loaded)
@@ -129,7 +129,7 @@ export class Counting {
   }
 
   async #open() {
-    const { thread, config } = this.#parts
+    const { thread, config } = this.#deps
     if (thread === null || config.usageInMemory) return this.#store.load()
     const store = new SqliteStore(join(config.dataDir, 'usage'), config.cluster, thread, config.renameMesh)
     try {
@@ -137,7 +137,7 @@ export class Counting {
       this.#store = store
       return loaded
     } catch (error) {
-      this.#parts.logger.warn({ err: error }, 'failed to open the usage database')
+      this.#deps.logger.warn({ err: error }, 'failed to open the usage database')
       return this.#store.load()
     }
   }
@@ -148,8 +148,8 @@ export class Counting {
   }
 
   #changeRun(): void {
-    this.#parts.logger.warn('another process wrote to the counters of this one')
-    this.#flush?.changeRun(this.#parts.now())
+    this.#deps.logger.warn('another process wrote to the counters of this one')
+    this.#flush?.changeRun(this.#deps.now())
   }
 
   #tell(register: RegisterRecord | undefined): void {
@@ -163,9 +163,9 @@ export class Counting {
   /** Errors in counting must not end the process. */
   #flushNow(isLast: boolean): number {
     try {
-      return this.#flush?.run(this.#parts.now(), isLast) ?? 0
+      return this.#flush?.run(this.#deps.now(), isLast) ?? 0
     } catch (error) {
-      this.#parts.logger.warn({ err: error }, 'failed to flush evaluation counts')
+      this.#deps.logger.warn({ err: error }, 'failed to flush evaluation counts')
       return 60_000
     }
   }

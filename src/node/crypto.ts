@@ -1,6 +1,6 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Random } from '../base/random.ts'
-import type { CatalogParts } from '../catalog/catalog.ts'
+import type { CatalogDeps } from '../catalog/catalog.ts'
 
 /**
  * Reads random bytes in blocks, because a single read costs as much as sending a packet. The returned buffer is not
@@ -36,7 +36,7 @@ function withTime(random: Buffer): Buffer {
 }
 
 /** Cryptographic functions for API keys and the audit log. */
-export const secrets: CatalogParts['secrets'] = {
+export const secrets: CatalogDeps['secrets'] = {
   newId: () => withTime(drawId()).toString('hex', 0, 8),
   newSecret: () => withTime(randomBytes(32)).toString('base64url'),
   sha256: (input) => hash('sha256', input, 'hex'),

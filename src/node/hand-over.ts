@@ -4,7 +4,7 @@ import type { Mesh } from '../mesh/mesh.ts'
 import type { Collection, ReplicaEvent } from '../replica/ports.ts'
 import type { Counting } from './counting.ts'
 
-export interface HandOverParts {
+export interface HandOverDeps {
   readonly mesh: Pick<Mesh, 'membership'>
   readonly rules: Collection
   readonly counting: Pick<Counting, 'handOver'>
@@ -18,8 +18,8 @@ export interface HandOverParts {
  * Gives all writes to a peer before the node stops, because its disk may be deleted. The HTTP server must still be
  * open, because peers fetch large changes over it.
  */
-export async function handOver(parts: HandOverParts): Promise<void> {
-  const { mesh, rules, counting, onEvent, now, logger, limitMs } = parts
+export async function handOver(deps: HandOverDeps): Promise<void> {
+  const { mesh, rules, counting, onEvent, now, logger, limitMs } = deps
   const startedMs = performance.now()
   const { promise, resolve } = Promise.withResolvers<Extract<ReplicaEvent, { type: 'handed-over' }>>()
   onEvent((event) => {

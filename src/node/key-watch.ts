@@ -9,7 +9,7 @@ const warnMs = 7 * dayMs
 /** Keys that are valid for less are made for single tasks. */
 const lifeMsMin = 2 * warnMs
 
-export interface KeyWatchParts {
+export interface KeyWatchDeps {
   readonly catalog: { readonly keys: Pick<Catalog['keys'], 'list'> }
   readonly keyUses: Pick<KeyUses, 'lastUsedMs'>
   readonly now: () => { readonly wallMs: number }
@@ -17,7 +17,7 @@ export interface KeyWatchParts {
 }
 
 /** Warns of API keys that clients use and that expire, because the node then rejects these clients. */
-export function watchKeys({ catalog, keyUses, now, logger }: KeyWatchParts) {
+export function watchKeys({ catalog, keyUses, now, logger }: KeyWatchDeps) {
   function ending(): ApiKey[] {
     const { wallMs } = now()
     return catalog.keys.list().filter(({ id, role, createdAt, expiresAt }) => {

@@ -11,7 +11,7 @@ import type { ClockCheck } from './clock-check.ts'
 import type { LocalWrite, PendingWrites } from './pending-writes.ts'
 import type { ReplicaNotes } from './ports.ts'
 
-export interface LocalWritesParts {
+export interface LocalWritesDeps {
   readonly clock: HybridClock
   readonly clockCheck: ClockCheck
   readonly pendingWrites: PendingWrites
@@ -27,7 +27,7 @@ export class LocalWrites {
   readonly #salt: string
   #nextId = 1
 
-  constructor({ clock, clockCheck, pendingWrites, salt }: LocalWritesParts) {
+  constructor({ clock, clockCheck, pendingWrites, salt }: LocalWritesDeps) {
     this.#clock = clock
     this.#clockCheck = clockCheck
     this.#pendingWrites = pendingWrites

@@ -1,7 +1,7 @@
 import { Assignments } from './assignments.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { Settings } from './options.ts'
-import { CacheKeeper, type CacheParts, type SavedContent } from './ruleset/cache-keeper.ts'
+import { type CacheDeps, CacheKeeper, type SavedContent } from './ruleset/cache-keeper.ts'
 
 /**
  * Opens the storages of the application, and passes the content that an earlier process has saved to `use`. Clients
@@ -10,9 +10,9 @@ import { CacheKeeper, type CacheParts, type SavedContent } from './ruleset/cache
 export async function openStorages(
   { cache, assignments }: Pick<Settings, 'cache' | 'assignments'>,
   scope: Scope,
-  { use, ...parts }: Omit<CacheParts, 'cache'> & { readonly use: (saved: SavedContent) => unknown },
+  { use, ...deps }: Omit<CacheDeps, 'cache'> & { readonly use: (saved: SavedContent) => unknown },
 ): Promise<{ readonly assignments?: Assignments | undefined; readonly cache?: CacheKeeper | undefined }> {
-  const keeper = cache && new CacheKeeper({ ...parts, cache })
+  const keeper = cache && new CacheKeeper({ ...deps, cache })
   await keeper?.load(use)
-  return { assignments: assignments && new Assignments(assignments, scope, parts.onFailure), cache: keeper }
+  return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper }
 }

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream'
 import { expect, onTestFinished, test } from 'vitest'
 import { confirmationIn } from '../../src/http/fast-path/confirmations.ts'
 import type { MeshMember } from '../../src/http/ports.ts'
-import type { AppParts } from '../../src/http/shared-parts.ts'
+import type { AppDeps } from '../../src/http/shared-deps.ts'
 import type { ApiResponse } from '../../src/schemas/responses.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { connect, type ListeningTestbed, startTestbed } from '../sdk/testbed.ts'
@@ -20,7 +20,7 @@ async function reachOf({ send }: ListeningTestbed, query = ''): Promise<Reach> {
 
 const clientsOf = async (...asked: Parameters<typeof reachOf>) => (await reachOf(...asked)).clients
 
-async function startWithFlag(more: Partial<AppParts> = {}): Promise<ListeningTestbed> {
+async function startWithFlag(more: Partial<AppDeps> = {}): Promise<ListeningTestbed> {
   const bed = await startTestbed({}, more)
   expect((await bed.send('POST', '/flags', { key: 'checkout', enabled: true })).status).toBe(201)
   return bed

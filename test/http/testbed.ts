@@ -5,7 +5,7 @@ import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { createApp } from '../../src/http/app.ts'
 import { type CollectedRoute, collectRoutes } from '../../src/http/openapi/route-collector.ts'
 import type { MeshMember, NodeView } from '../../src/http/ports.ts'
-import type { AppParts } from '../../src/http/shared-parts.ts'
+import type { AppDeps } from '../../src/http/shared-deps.ts'
 import type { HttpSettings } from '../../src/http/transport/limits.ts'
 import type { App } from '../../src/http/types.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
@@ -44,7 +44,7 @@ export interface Testbed {
 }
 
 /** Replaces parts of the node. */
-type TestbedParts = Partial<AppParts> & { readonly usage?: MemoryUsage }
+type TestbedDeps = Partial<AppDeps> & { readonly usage?: MemoryUsage }
 
 type Method = 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE' | 'OPTIONS'
 
@@ -64,7 +64,7 @@ const idle = { file: '', apis: new Map<string, Testbed[]>() }
  * settings is used again by the next test of the file. Its caches, meters and limits then continue: tests of these
  * call `createNewTestbed`.
  */
-export function createTestbed(settings: HttpSettings = {}, more?: TestbedParts): Promise<Testbed> {
+export function createTestbed(settings: HttpSettings = {}, more?: TestbedDeps): Promise<Testbed> {
   return reuse(settings, more, false)
 }
 
@@ -74,14 +74,14 @@ export interface ListeningTestbed extends Testbed {
 }
 
 /** Like `createTestbed`, with an open port. */
-export async function startTestbed(settings: HttpSettings = {}, more?: TestbedParts): Promise<ListeningTestbed> {
+export async function startTestbed(settings: HttpSettings = {}, more?: TestbedDeps): Promise<ListeningTestbed> {
   const api = await reuse(settings, more, true)
   const { server } = api.app
   if (!server.listening) await api.app.listen({ host: '127.0.0.1', port: 0 })
   return { ...api, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
 }
 
-async function reuse(settings: HttpSettings, more: TestbedParts | undefined, isOpen: boolean): Promise<Testbed> {
+async function reuse(settings: HttpSettings, more: TestbedDeps | undefined, isOpen: boolean): Promise<Testbed> {
   const { adminKey, ...others } = settings
   if (more || Object.keys(others).length > 0) return createNewTestbed(settings, more)
   const api = (await idleApis(adminKey, isOpen)).pop() ?? (await createNewTestbed(settings, {}, () => undefined))
@@ -130,7 +130,7 @@ async function clear({ catalog, replica, usage, node, frames, log }: Testbed): P
 /** Creates an API for one test, or with `afterAll` for all tests of the file. */
 export async function createNewTestbed(
   settings: HttpSettings = {},
-  more: TestbedParts = {},
+  more: TestbedDeps = {},
   whenOver: (close: () => Promise<void>) => void = onTestFinished,
 ): Promise<Testbed> {
   const { catalog, replica } = createMemoryCatalog()

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Readiness, type ReadinessParts } from '../../src/node/readiness.ts'
+import { Readiness, type ReadinessDeps } from '../../src/node/readiness.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-const stored: ReadinessParts = {
+const stored: ReadinessDeps = {
   memberCount: () => 0,
   peerRoots: () => [],
   root: () => 'ours',
@@ -21,11 +21,11 @@ const stored: ReadinessParts = {
   monotonicMs: () => performance.now(),
   logger: { warn: () => undefined },
 }
-const empty: ReadinessParts = { ...stored, knowsNothing: true, isEmpty: () => true }
+const empty: ReadinessDeps = { ...stored, knowsNothing: true, isEmpty: () => true }
 
 /** Returns the milliseconds until a node is ready, or -1 if it is not within two minutes. */
-function readyAfterMs(parts: ReadinessParts): number {
-  const readiness = new Readiness(parts)
+function readyAfterMs(deps: ReadinessDeps): number {
+  const readiness = new Readiness(deps)
   expect(readiness.reason()).toMatch(/^waiting for discovery/)
   const startedMs = performance.now()
   let readyMs = -1

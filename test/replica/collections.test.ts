@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { seededRandom } from '../../src/base/random.ts'
-import type { CollectionDeclaration } from '../../src/replica/collection-parts.ts'
+import type { CollectionDeclaration } from '../../src/replica/collection-deps.ts'
 import { countersProfile } from '../../src/replica/gossip/gossip-profile.ts'
 import { type Address, type CollectionEffects, noNotes, type Replica } from '../../src/replica/ports.ts'
 import { createReplica } from '../../src/replica/replica.ts'

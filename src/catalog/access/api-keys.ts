@@ -82,7 +82,7 @@ export interface ApiKeys {
   notifyChange(): void
 }
 
-export interface ApiKeysParts {
+export interface ApiKeysDeps {
   readonly table: CreateTable
   readonly collection: Pick<Collection, 'get'>
   readonly secrets: KeySecrets
@@ -102,7 +102,7 @@ interface KeyContent {
 /** The form of the secret of an API key, with its id. */
 export const secretPattern = /^flags_([0-9a-f]{16})_[A-Za-z0-9_-]{43}$/
 
-export function createApiKeys({ table, collection, secrets }: ApiKeysParts): ApiKeys {
+export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiKeys {
   const listeners = new Set<() => void>()
   const notifyChange = () => {
     for (const listener of listeners) listener()

@@ -36,7 +36,7 @@ const entriesPerTurn = 100
 
 const decoder = new TextDecoder()
 
-export interface LogChainParts {
+export interface LogChainDeps {
   readonly sha256: Sha256
   /** Yields to other work. */
   readonly pause: () => Promise<void>
@@ -49,7 +49,7 @@ export interface LogChainParts {
  * nodes write at the same time. To change or remove an entry unnoticed, an attacker would have to change all later
  * entries on all nodes. A missing entry older than all existing ones has expired, and is valid.
  */
-export function createLogChain({ sha256, pause, read }: LogChainParts): LogChain {
+export function createLogChain({ sha256, pause, read }: LogChainDeps): LogChain {
   /** The last result. Entries of the same write refer to the same previous entry. */
   let last: { readonly record: RegisterRecord; readonly hash: string } | undefined
 

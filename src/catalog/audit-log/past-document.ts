@@ -5,10 +5,10 @@ import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluatio
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
-import { type PastParts, registersAt } from './past-ruleset.ts'
+import { type PastDeps, registersAt } from './past-ruleset.ts'
 
-export interface PastDocumentParts<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>
-  extends PastParts<F, S> {
+export interface PastDocumentDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>
+  extends PastDeps<F, S> {
   readonly log: Pick<ChangeLog, 'history' | 'oldest' | 'query'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces'>
@@ -19,20 +19,20 @@ export interface PastDocumentParts<F extends FlagDefinition & Stored, S extends 
  * far enough.
  */
 export async function wholeRulesetAt<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>(
-  parts: PastDocumentParts<F, S>,
+  deps: PastDocumentDeps<F, S>,
   atMs: number,
 ): Promise<Ruleset> {
-  const { flags, segments, log, pause } = parts
+  const { flags, segments, log, pause } = deps
   const oldest = log.oldest()
   if (oldest && oldest.prev !== null && Date.parse(oldest.at) > atMs) {
     const message = `The audit log begins on ${oldest.at}, so it does not have the flags of an earlier time.`
     throw new FlagsError('NOT_FOUND', message)
   }
-  const changed = await changedSince(parts, atMs)
-  const registers = [...unchanged(flags, parts, changed), ...unchanged(segments, parts, changed)]
+  const changed = await changedSince(deps, atMs)
+  const registers = [...unchanged(flags, deps, changed), ...unchanged(segments, deps, changed)]
   for (const { kind, namespace, key } of changed.values()) {
     const question = { namespace, key, atMs }
-    registers.push(...(kind === 'flag' ? registersAt(flags, parts, question) : registersAt(segments, parts, question)))
+    registers.push(...(kind === 'flag' ? registersAt(flags, deps, question) : registersAt(segments, deps, question)))
     await pause()
   }
   const past = createRuleset()
@@ -48,7 +48,7 @@ function nameOf({ kind, namespace, key }: { readonly kind: string; readonly name
 
 /** Returns the flags and segments that have changed since then, also deleted ones. */
 async function changedSince(
-  { log, pause }: Pick<PastDocumentParts<never, never>, 'log' | 'pause'>,
+  { log, pause }: Pick<PastDocumentDeps<never, never>, 'log' | 'pause'>,
   atMs: number,
 ): Promise<Changed> {
   const changed = new Map<string, LogEntry>()
@@ -66,7 +66,7 @@ async function changedSince(
 /** Returns the registers of all flags or segments without later changes. */
 function unchanged<D extends { readonly namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { ruleset, collection }: Pick<PastDocumentParts<never, never>, 'ruleset' | 'collection'>,
+  { ruleset, collection }: Pick<PastDocumentDeps<never, never>, 'ruleset' | 'collection'>,
   changed: Changed,
 ): readonly RegisterValue[] {
   const all = ruleset.namespaces().flatMap((namespace) => model.all(namespace))

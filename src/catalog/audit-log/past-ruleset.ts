@@ -12,7 +12,7 @@ import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
 
-export interface PastParts<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
+export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
   readonly log: Pick<ChangeLog, 'history' | 'oldest'>
@@ -35,7 +35,7 @@ export interface PastQuestion {
  * reach back far enough, and LIMIT_EXCEEDED for more than `pastReferencesMax` references.
  */
 export async function rulesetAt<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>(
-  parts: PastParts<F, S>,
+  deps: PastDeps<F, S>,
   { namespace, key, atMs }: PastQuestion,
 ): Promise<Ruleset> {
   const past = createRuleset()
@@ -48,9 +48,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
   // The iteration includes entries that it adds to the map.
   for (const { kind, name } of reached.values()) {
     const question = { namespace, key: name, atMs }
-    past.apply(
-      kind === 'flag' ? registersAt(parts.flags, parts, question) : registersAt(parts.segments, parts, question),
-    )
+    past.apply(kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question))
     for (const references of kind === 'flag'
       ? namedByFlag(past.flag(namespace, name))
       : namedBySegment(past.segment(namespace, name))) {
@@ -60,7 +58,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
     if (reached.size > pastReferencesMax) {
       throw new FlagsError('LIMIT_EXCEEDED', `"${key}" depends on more than ${pastReferencesMax} flags and segments.`)
     }
-    await parts.pause()
+    await deps.pause()
   }
   return past
 }
@@ -80,7 +78,7 @@ function namedBySegment(segment: SegmentDefinition | undefined): References[] {
  */
 export function registersAt<D, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { log, collection }: Pick<PastParts<never, never>, 'log' | 'collection'>,
+  { log, collection }: Pick<PastDeps<never, never>, 'log' | 'collection'>,
   { namespace, key, atMs }: PastQuestion,
 ): Iterable<RegisterValue> {
   const prefix = resourceKey(model.kind, namespace, key)

@@ -9,21 +9,21 @@ import { checkAllPreconditions } from '../writes/preconditions.ts'
 import type { ApplyBatch, BatchOptions } from '../writes/types.ts'
 import { rejectBatch } from '../writes/write-checker.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import { type BatchParts, commit, type Definition, type Planned, planOne } from './commit.ts'
+import { type BatchDeps, commit, type Definition, type Planned, planOne } from './commit.ts'
 
 /**
  * Returns a function that writes several changes under one stamp, all or none. It checks the result as a whole, so that
  * a flag and its prerequisite can go together. Throws INVALID, NOT_FOUND, FORBIDDEN and VERSION_MISMATCH.
  */
-export function createApplyBatch(parts: BatchParts): ApplyBatch {
-  const { ruleset, writes, locks, pause } = parts
+export function createApplyBatch(deps: BatchDeps): ApplyBatch {
+  const { ruleset, writes, locks, pause } = deps
   return async (revisions, options) => {
     const { spread, ...written } = await locks.run(revisions.map(idOf), async () => {
       if (!options.dryRun) writes.check()
-      const checkVersions = () => checkVersionsOf(parts, revisions, options)
+      const checkVersions = () => checkVersionsOf(deps, revisions, options)
       checkVersions()
-      const flags = await plan(parts.flags, revisions, { pause, options })
-      const segments = await plan(parts.segments, revisions, { pause, options })
+      const flags = await plan(deps.flags, revisions, { pause, options })
+      const segments = await plan(deps.segments, revisions, { pause, options })
       rejectBatch([...flags.faults, ...segments.faults])
       const planned = {
         flags: flags.planned,
@@ -32,7 +32,7 @@ export function createApplyBatch(parts: BatchParts): ApplyBatch {
         // Changes of peers can arrive while the node plans a large write.
         beforeWrite: checkVersions,
       }
-      return commit(parts, planned, options)
+      return commit(deps, planned, options)
     })
     return { ...written, ...(await spread) }
   }
@@ -40,7 +40,7 @@ export function createApplyBatch(parts: BatchParts): ApplyBatch {
 
 /** Throws FORBIDDEN before VERSION_MISMATCH, whose message reveals existing resources. */
 function checkVersionsOf(
-  { flags, segments, log }: Pick<BatchParts, 'flags' | 'segments' | 'log'>,
+  { flags, segments, log }: Pick<BatchDeps, 'flags' | 'segments' | 'log'>,
   revisions: readonly Revision[],
   options: WriteOptions,
 ): void {

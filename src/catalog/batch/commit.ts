@@ -14,7 +14,7 @@ import type { BatchOptions } from '../writes/types.ts'
 import type { WriteChecker } from '../writes/write-checker.ts'
 import type { Spread, WriteOptions } from '../writes/write-options.ts'
 
-export interface BatchParts {
+export interface BatchDeps {
   readonly flags: ResourceModel<FlagDefinition, Flag>
   readonly segments: ResourceModel<SegmentDefinition, Segment>
   readonly ruleset: Definitions
@@ -60,14 +60,14 @@ export interface Committed<Report> {
  * The caller holds the locks. Throws INVALID and the errors of policies.
  */
 export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
-  parts: BatchParts,
+  deps: BatchDeps,
   plan: Plan<Report>,
   options: BatchOptions,
 ): Promise<Committed<Report>> {
-  const { checker, writes, pause } = parts
+  const { checker, writes, pause } = deps
   const accepted = await checker.all(changesOf(plan.flags, plan.segments), options)
-  const flags = replanned(parts.flags, plan.flags, accepted.changes, options)
-  const segments = replanned(parts.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
+  const flags = replanned(deps.flags, plan.flags, accepted.changes, options)
+  const segments = replanned(deps.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
   const changes = changesOf(flags, segments)
   const report = await plan.report(changes)
   const warnings = [...(report.warnings ?? []), ...accepted.warnings]
@@ -86,8 +86,8 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
   if (changes.length + also.length === 0) return { value, changes, spread: writes.writeNothing() }
   const admitted = { ...(await checker.admit(restricted, options)), change, resources: changes.length }
   const registers = [
-    ...(await loggedRegisters(parts, parts.flags, flags, admitted)),
-    ...(await loggedRegisters(parts, parts.segments, segments, admitted)),
+    ...(await loggedRegisters(deps, deps.flags, flags, admitted)),
+    ...(await loggedRegisters(deps, deps.segments, segments, admitted)),
     ...also,
   ]
   // The replica stamps all registers in one turn.
@@ -134,7 +134,7 @@ function replanned<D extends Definition, T extends D & Stored>(
 
 /** Returns the registers of all changes, each with its log entry. */
 async function loggedRegisters<D extends Definition, T extends D & Stored>(
-  { log, pause }: Pick<BatchParts, 'log' | 'pause'>,
+  { log, pause }: Pick<BatchDeps, 'log' | 'pause'>,
   model: ResourceModel<D, T>,
   planned: readonly Planned<D, T>[],
   options: BatchOptions & { readonly resources: number },

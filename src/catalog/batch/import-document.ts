@@ -16,7 +16,7 @@ import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
 import type { BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
-import { type BatchParts, commit, type Definition, type Planned, planOne } from './commit.ts'
+import { type BatchDeps, commit, type Definition, type Planned, planOne } from './commit.ts'
 import { documentSections } from './document-sections.ts'
 import { ImportFaults } from './import-faults.ts'
 import type { ImportCounts, ImportOptions, ImportReport } from './import-types.ts'
@@ -42,13 +42,13 @@ const handledAtOnce = 10
 /** Hex digits of a plan's id: 128 bits, so that ids are unique. */
 const planIdCharacters = 32
 
-export interface ImporterParts extends BatchParts {
+export interface ImporterDeps extends BatchDeps {
   readonly policies: WritePolicies
   /** SHA-256 as hex. */
   readonly sha256: (text: string) => string
 }
 
-export function createImporter(parts: ImporterParts): Importer {
+export function createImporter(deps: ImporterDeps): Importer {
   return {
     async run(document, mode, namespace, options) {
       const { flags: flagBodies, segments: segmentBodies } = documentSections(document)
@@ -57,9 +57,9 @@ export function createImporter(parts: ImporterParts): Importer {
       const ignored = [...(options.warnings ?? [])]
       const keepsUnset = options.keepUnset === true
       const inFlags = { namespace, section: 'flags', faults, ignored, view, keepsUnset } as const
-      const flags = await parseAll(parts, parts.flags, flagBodies, inFlags)
+      const flags = await parseAll(deps, deps.flags, flagBodies, inFlags)
       const inSegments = { namespace, section: 'segments', faults, ignored, view } as const
-      const segments = await parseAll(parts, parts.segments, segmentBodies, inSegments)
+      const segments = await parseAll(deps, deps.segments, segmentBodies, inSegments)
       const named = [...flags, ...segments].map(({ definition }) => definition.namespace)
       const namespaces = new Set(named.length > 0 ? named : [namespace])
       // Runs before all other checks, because their messages reveal existing resources.
@@ -68,36 +68,36 @@ export function createImporter(parts: ImporterParts): Importer {
       // Without a valid definition, it is unknown which namespaces the document replaces.
       const isFaulty = named.length === 0 && flagBodies.length + segmentBodies.length > 0
       const replaced = mode === 'replace' && !isFaulty ? namespaces : new Set<string>()
-      const sound = await checkAll(parts, { flags, segments, replaced, faults }, options)
+      const sound = await checkAll(deps, { flags, segments, replaced, faults }, options)
       const [flagDefinitions, segmentDefinitions] = [sound.flags, sound.segments]
-      await parts.pause()
+      await deps.pause()
       const lockKeys = [
-        ...affected(parts.flags, flagDefinitions, namespaces, mode),
-        ...affected(parts.segments, segmentDefinitions, namespaces, mode),
+        ...affected(deps.flags, flagDefinitions, namespaces, mode),
+        ...affected(deps.segments, segmentDefinitions, namespaces, mode),
       ]
-      const { spread, ...written } = await parts.locks.run(lockKeys, async () => {
-        if (!options.dryRun) parts.writes.check()
+      const { spread, ...written } = await deps.locks.run(lockKeys, async () => {
+        if (!options.dryRun) deps.writes.check()
         const isPartial = replaced.size > 0 && faults.skipped.length > 0
         const written = new Set([...idsOf('flag', flagDefinitions), ...idsOf('segment', segmentDefinitions)])
         const whole = { flags: flagBodies, segments: segmentBodies, namespace, keys: options.skippedKeys, written }
-        const kept = isPartial ? keptBy(whole, parts.ruleset) : undefined
-        const to = { pause: parts.pause, replaced, kept, options }
-        const flags = await plan(parts.flags, flagDefinitions, to)
-        const segments = await plan(parts.segments, segmentDefinitions, to)
+        const kept = isPartial ? keptBy(whole, deps.ruleset) : undefined
+        const to = { pause: deps.pause, replaced, kept, options }
+        const flags = await plan(deps.flags, flagDefinitions, to)
+        const segments = await plan(deps.segments, segmentDefinitions, to)
         const report = async (changes: readonly ResourceChange[]): Promise<ImportReport> => {
           const counts = {
-            flags: countsOf('flag', flagDefinitions, changes, parts.segments.get),
-            segments: countsOf('segment', segmentDefinitions, changes, parts.segments.get),
+            flags: countsOf('flag', flagDefinitions, changes, deps.segments.get),
+            segments: countsOf('segment', segmentDefinitions, changes, deps.segments.get),
             ...(faults.skipped.length > 0 && { skipped: faults.skipped }),
             ...(ignored.length > 0 && { warnings: ignored }),
           }
-          const planId = options.dryRun || options.ifMatch !== undefined ? await planIdOf(parts, changes) : undefined
+          const planId = options.dryRun || options.ifMatch !== undefined ? await planIdOf(deps, changes) : undefined
           if (options.ifMatch !== undefined && options.ifMatch !== planId) throw planOutdated()
           if (!options.dryRun) return counts
-          const shown = await planShown(new ChangeSummary(changes, parts.segments.get), view, parts.pause)
+          const shown = await planShown(new ChangeSummary(changes, deps.segments.get), view, deps.pause)
           return { ...counts, dryRun: true, plan: planId, ...shown }
         }
-        return commit(parts, { flags, segments, report }, { ...options, change: 'imported' })
+        return commit(deps, { flags, segments, report }, { ...options, change: 'imported' })
       })
       return { ...written, ...(await spread) }
     },
@@ -129,7 +129,7 @@ interface ParsedDocument {
  * removes invalid definitions, and then those that refer to them, until all are valid.
  */
 async function checkAll(
-  parts: ImporterParts,
+  deps: ImporterDeps,
   { flags, segments, replaced, faults }: ParsedDocument,
   options: WriteOptions & ImportOptions,
 ): Promise<{ readonly flags: readonly FlagDefinition[]; readonly segments: readonly SegmentDefinition[] }> {
@@ -138,8 +138,8 @@ async function checkAll(
   for (;;) {
     const left = new Set<number | undefined>(segmentsLeft.map(({ index }) => index))
     segmentsLeft = segmentsLeft.filter(({ index }) => !partOf.has(index) || left.has(partOf.get(index)))
-    const positions = new Map([...positionsOf(parts.flags, flagsLeft), ...positionsOf(parts.segments, segmentsLeft)])
-    const rejected = await parts.checker.rejected([...positions.keys()], options, replaced)
+    const positions = new Map([...positionsOf(deps.flags, flagsLeft), ...positionsOf(deps.segments, segmentsLeft)])
+    const rejected = await deps.checker.rejected([...positions.keys()], options, replaced)
     if (rejected.length === 0) {
       return {
         flags: flagsLeft.map(({ definition }) => definition),
@@ -295,7 +295,7 @@ function countsOf(
 
 /** Returns the id of a plan: a hash of each changed resource, the version that the import replaces and the result. */
 async function planIdOf(
-  { sha256, pause }: Pick<ImporterParts, 'sha256' | 'pause'>,
+  { sha256, pause }: Pick<ImporterDeps, 'sha256' | 'pause'>,
   changed: readonly ResourceChange[],
 ): Promise<string> {
   const hashes: string[] = []
@@ -307,7 +307,7 @@ async function planIdOf(
   return sha256(hashes.join('\n')).slice(0, planIdCharacters)
 }
 
-interface PlanParts {
+interface PlanDeps {
   readonly pause: Pause
   /** The namespaces whose other definitions the import deletes. */
   readonly replaced: ReadonlySet<string>
@@ -320,7 +320,7 @@ interface PlanParts {
 async function plan<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   definitions: readonly D[],
-  { pause, replaced, kept, options }: PlanParts,
+  { pause, replaced, kept, options }: PlanDeps,
 ): Promise<readonly Planned<D, T>[]> {
   const planned: Planned<D, T>[] = []
   const named = new Set(idsOf(model.kind, definitions))

@@ -9,7 +9,7 @@ import type { ResourceChange } from '../model/resource-change.ts'
 import type { WritePolicies } from '../writes/policies.ts'
 import { affects, allSettingsIn, segmentsBehind } from '../writes/protected-effects.ts'
 
-export interface RecentUndoParts {
+export interface RecentUndoDeps {
   readonly policies: WritePolicies
   readonly ruleset: Pick<Ruleset, 'segment'>
   readonly now: () => Now
@@ -20,7 +20,7 @@ export interface RecentUndoParts {
  * protected and frozen environments then serve again what they served a few minutes ago, unless it has changed since.
  */
 export function isRecentUndo(
-  { policies, ruleset, now }: RecentUndoParts,
+  { policies, ruleset, now }: RecentUndoDeps,
   { kind, namespace, key, actor, approval, version, after }: LogEntry,
   before: object | null,
   change: ResourceChange,

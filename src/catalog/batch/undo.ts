@@ -16,20 +16,20 @@ import { untouched, within } from '../writes/pending-write.ts'
 import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { createApplyBatch } from './apply.ts'
-import type { BatchParts } from './commit.ts'
-import { isRecentUndo, type RecentUndoParts } from './recent-undo.ts'
+import type { BatchDeps } from './commit.ts'
+import { isRecentUndo, type RecentUndoDeps } from './recent-undo.ts'
 import type { BatchWrites, Undo, UndoRequest } from './types.ts'
 
-export function createBatchWrites(parts: BatchParts & RecentUndoParts): BatchWrites {
-  const applyBatch = createApplyBatch(parts)
-  return { applyBatch, undo: createUndo(parts, applyBatch) }
+export function createBatchWrites(deps: BatchDeps & RecentUndoDeps): BatchWrites {
+  const applyBatch = createApplyBatch(deps)
+  return { applyBatch, undo: createUndo(deps, applyBatch) }
 }
 
 /** Thrown to repeat an undo that found a part of a segment that stays, because the whole segment then stays. */
 class PartKept extends Error {}
 
-function createUndo(parts: BatchParts & RecentUndoParts, applyBatch: ApplyBatch): Undo {
-  const { log, pause, ruleset } = parts
+function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): Undo {
+  const { log, pause, ruleset } = deps
   const stored: StoredSegments = {
     get: ruleset.segment,
     history: (namespace, key) => log.history(namespace, 'segment', key),
@@ -59,7 +59,7 @@ function createUndo(parts: BatchParts & RecentUndoParts, applyBatch: ApplyBatch)
     const restores = (change: ResourceChange) => {
       const entry = byId.get(resourceKey(change.kind, change.namespace, change.key))
       const before = entry && (log.definitionBefore(entry) as object | null)
-      return before ? !request.again && isRecentUndo(parts, entry, before, change, options.actor) : false
+      return before ? !request.again && isRecentUndo(deps, entry, before, change, options.actor) : false
     }
     const write = (): Promise<BatchWritten> =>
       applyBatch(revisions, { ...options, change: 'rolledBack', dryRun: request.dryRun, restores }).catch((error) => {
@@ -91,7 +91,7 @@ function idOf({ kind, namespace, key }: LogEntry): string {
 
 /** Returns the created flags and segments to which others refer that were not created, or that are in the result. */
 async function neededBy(
-  ruleset: BatchParts['ruleset'],
+  ruleset: BatchDeps['ruleset'],
   created: readonly LogEntry[],
   pause: Pause,
 ): Promise<readonly LogEntry[]> {

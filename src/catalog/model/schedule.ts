@@ -26,7 +26,7 @@ export interface Schedule {
   load(): void
 }
 
-export interface ScheduleParts {
+export interface ScheduleDeps {
   readonly ruleset: Ruleset
   readonly now: () => Now
   readonly delay: (ms: number) => Promise<void>
@@ -46,7 +46,7 @@ const minuteMs = 60_000
 
 type Name = readonly [kind: DueChange['kind'], namespace: string, key: string]
 
-export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed }: ScheduleParts): Schedule {
+export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed }: ScheduleDeps): Schedule {
   const queue = new ScheduleQueue()
   let [wakesAtMs, timer] = [Number.POSITIVE_INFINITY, 0]
 

@@ -3,7 +3,7 @@ import { isOlder, stampDigits, stampIn } from '../../evaluation/model/version-or
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 
-interface KnownVersionParts {
+interface KnownVersionDeps {
   readonly ruleset: Pick<Ruleset, 'flag' | 'generation' | 'segment' | 'segmentVersion'>
   readonly log: Pick<ChangeLog, 'madeOf' | 'registerOf'>
 }
@@ -12,12 +12,12 @@ interface KnownVersionParts {
  * Returns whether this node has a version, or later writes that replaced it. `version` belongs to a flag or segment
  * with this key, or to its deletion. Returns false if the audit log does not reach back far enough.
  */
-export function hasVersion(parts: KnownVersionParts, namespace: string, key: string, version: string): boolean {
-  return hasSegmentVersion(parts, namespace, key, version) || hasFlagVersion(parts, namespace, key, version)
+export function hasVersion(deps: KnownVersionDeps, namespace: string, key: string, version: string): boolean {
+  return hasSegmentVersion(deps, namespace, key, version) || hasFlagVersion(deps, namespace, key, version)
 }
 
 function hasSegmentVersion(
-  { ruleset, log }: KnownVersionParts,
+  { ruleset, log }: KnownVersionDeps,
   namespace: string,
   key: string,
   version: string,
@@ -31,7 +31,7 @@ function hasSegmentVersion(
   return isLogged && isOlder(version, newest)
 }
 
-function hasFlagVersion({ ruleset, log }: KnownVersionParts, namespace: string, key: string, version: string): boolean {
+function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, key: string, version: string): boolean {
   if (ruleset.flag(namespace, key)?.version === version) return true
   const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
   const held: Readonly<Record<string, string>> = { ...gone, ...parts }

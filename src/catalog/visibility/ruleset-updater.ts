@@ -4,7 +4,7 @@ import { isLogKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
-import { createSchedule, type DueChange, type Schedule, type ScheduleParts } from '../model/schedule.ts'
+import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
 import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 import { resourceOf } from '../writes/write-format.ts'
 
@@ -14,7 +14,7 @@ import { resourceOf } from '../writes/write-format.ts'
  */
 const compiledAheadMin = 300
 
-export interface RulesetUpdaterParts extends Pick<ScheduleParts, 'now' | 'delay'> {
+export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> {
   readonly collection: Pick<Collection, 'get' | 'root'>
   readonly ruleset: Ruleset
   readonly pause: Pause
@@ -31,7 +31,7 @@ export class RulesetUpdater {
   readonly scheduled = new Listeners<[changes: readonly DueChange[]]>()
   /** Notifies of activated registers, or, if `isInForce` is false, of parts of the next prepared change. */
   readonly registers = new Listeners<[registerKeys: readonly string[], isInForce: boolean]>()
-  readonly #parts: RulesetUpdaterParts
+  readonly #deps: RulesetUpdaterDeps
   readonly #schedule: Schedule
   /**
    * Registers of large writes that the replica has merged, and that are not yet active. Each has the value of its
@@ -48,11 +48,11 @@ export class RulesetUpdater {
   #passed = 0
   #lastRemote = 0
 
-  constructor(parts: RulesetUpdaterParts) {
-    this.#parts = parts
-    this.#root = parts.collection.root()
+  constructor(deps: RulesetUpdaterDeps) {
+    this.#deps = deps
+    this.#root = deps.collection.root()
     this.#schedule = createSchedule({
-      ...parts,
+      ...deps,
       onElapsed: (elapsed) => this.#tellScheduled(elapsed),
       onMissed: (missed) => this.#tellMissed(missed),
     })
@@ -77,7 +77,7 @@ export class RulesetUpdater {
     }
     const come = this.#staged.get(write) ?? new Map<string, RegisterValue>()
     this.#staged.set(write, come)
-    for (const value of values(this.#parts.collection, registerKeys)) come.set(value.key, value)
+    for (const value of values(this.#deps.collection, registerKeys)) come.set(value.key, value)
   }
 
   /** Does the same for changes of peers. Prepares a large change first. */
@@ -116,7 +116,7 @@ export class RulesetUpdater {
   }
 
   #tell({ namespaces }: AppliedChange, wasPrepared: boolean): void {
-    const root = this.#parts.collection.root()
+    const root = this.#deps.collection.root()
     this.#root = this.#staged.size > 0 ? interimRoot(root, ++this.#passed) : root
     // Also for changes without a namespace, such as API keys, because listeners identify the ruleset by its root.
     this.changes.tell({ root: this.#root, namespaces, wasPrepared })
@@ -142,7 +142,7 @@ export class RulesetUpdater {
   }
 
   #apply(registerKeys: readonly string[]): AppliedChange {
-    const { ruleset, collection } = this.#parts
+    const { ruleset, collection } = this.#deps
     this.#schedule.elapse()
     const all = this.#withPrepared(registerKeys)
     const applied = [...values(collection, all)]
@@ -177,7 +177,7 @@ export class RulesetUpdater {
   }
 
   async #prepare(write: number, come: ReadonlyMap<string, RegisterValue>): Promise<void> {
-    const { ruleset, pause } = this.#parts
+    const { ruleset, pause } = this.#deps
     const registerKeys = [...come.keys()]
     for (let at = 0; at < registerKeys.length; at += registersAtOnceMax) {
       this.registers.tell(registerKeys.slice(at, at + registersAtOnceMax), false)
@@ -197,7 +197,7 @@ export class RulesetUpdater {
   }
 
   async #compile(): Promise<void> {
-    const { ruleset, pause } = this.#parts
+    const { ruleset, pause } = this.#deps
     if (this.#isCompiling) return
     this.#isCompiling = true
     await pause()

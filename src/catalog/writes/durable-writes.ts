@@ -32,7 +32,7 @@ export interface DurableWrites {
   onEvent(event: ReplicaEvent): void
 }
 
-export interface DurableWritesParts {
+export interface DurableWritesDeps {
   readonly collection: Collection
   readonly now: () => Now
   /** Resolves after the given number of milliseconds. */
@@ -49,7 +49,7 @@ interface Awaited {
   readonly reached: () => void
 }
 
-export function createDurableWrites({ collection, now, delay }: DurableWritesParts): DurableWrites {
+export function createDurableWrites({ collection, now, delay }: DurableWritesDeps): DurableWrites {
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
 

@@ -13,7 +13,7 @@ export interface Origin {
   readonly createdBy: string
 }
 
-export interface RegisterTableParts {
+export interface RegisterTableDeps {
   readonly collection: Pick<Collection, 'get'>
   readonly writes: DurableWrites
   readonly log: ChangeLog
@@ -38,12 +38,12 @@ const decoder = new TextDecoder()
  * audit log, and keeps the rows of all nodes in memory.
  */
 export class RegisterTable<Row, Content extends object> {
-  readonly #parts: RegisterTableParts
+  readonly #deps: RegisterTableDeps
   readonly #options: TableOptions<Row, Content>
   readonly #rows = new Map<string, Row>()
 
-  constructor(parts: RegisterTableParts, options: TableOptions<Row, Content>) {
-    this.#parts = parts
+  constructor(deps: RegisterTableDeps, options: TableOptions<Row, Content>) {
+    this.#deps = deps
     this.#options = options
   }
 
@@ -64,7 +64,7 @@ export class RegisterTable<Row, Content extends object> {
    * version is in no response, so clients can require only that the row exists or is new.
    */
   async write(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<Origin> {
-    const { collection, writes, log } = this.#parts
+    const { collection, writes, log } = this.#deps
     const { actor, reason, requestId, ack } = options
     const { kind } = this.#options
     const registerKey = `${this.#options.prefix}|${id}`
@@ -97,7 +97,7 @@ export class RegisterTable<Row, Content extends object> {
     const own = registerKeys.filter((registerKey) => registerKey.startsWith(start))
     for (const registerKey of own) {
       const id = registerKey.slice(start.length)
-      const record = this.#parts.collection.get(registerKey)
+      const record = this.#deps.collection.get(registerKey)
       const { by = '', ...content } = record?.value ? parse(record.value) : {}
       const row = record?.value && this.#options.read(id, content as Partial<Content>, originOf(record.stamp, by))
       if (row) this.#rows.set(id, row)
@@ -139,18 +139,18 @@ export interface Tables {
   onChanged(registerKeys: readonly string[]): void
 }
 
-export function createTables(parts: RegisterTableParts & { readonly collection: Pick<Collection, 'records'> }): Tables {
+export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'records'> }): Tables {
   const listeners: ((registerKeys: readonly string[]) => void)[] = []
 
   const follow: Tables['follow'] = (listener) => {
-    listener(Array.from(parts.collection.records(), ({ key }) => key))
+    listener(Array.from(deps.collection.records(), ({ key }) => key))
     listeners.push(listener)
   }
 
   return {
     follow,
     create(options) {
-      const table = new RegisterTable(parts, options)
+      const table = new RegisterTable(deps, options)
       follow((registerKeys) => table.onChanged(registerKeys))
       return table
     },

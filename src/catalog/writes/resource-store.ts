@@ -16,7 +16,7 @@ import type { Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } fr
 import type { WriteChecker } from './write-checker.ts'
 import type { WriteOptions } from './write-options.ts'
 
-export interface ResourceStoreParts {
+export interface ResourceStoreDeps {
   readonly writes: DurableWrites
   readonly locks: KeyLocks
   readonly log: ChangeLog
@@ -25,7 +25,7 @@ export interface ResourceStoreParts {
 
 export function createResourceStore<D extends { key: string; namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { writes, locks, log, checker }: ResourceStoreParts,
+  { writes, locks, log, checker }: ResourceStoreDeps,
 ): ResourceStore<T, D> {
   const { kind } = model
   const writer = new ResourceWriter(model, { writes, log, checker })

@@ -63,7 +63,7 @@ export function checkWrite<D, T extends D & Stored>(
   })
 }
 
-export interface ResourceWriterParts {
+export interface ResourceWriterDeps {
   readonly writes: DurableWrites
   readonly log: ChangeLog
   readonly checker: Pick<WriteChecker, 'one'>
@@ -76,7 +76,7 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   readonly #log: ChangeLog
   readonly #checker: Pick<WriteChecker, 'one'>
 
-  constructor(model: ResourceModel<D, T>, { writes, log, checker }: ResourceWriterParts) {
+  constructor(model: ResourceModel<D, T>, { writes, log, checker }: ResourceWriterDeps) {
     this.#model = model
     this.#writes = writes
     this.#log = log

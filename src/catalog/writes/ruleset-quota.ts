@@ -24,12 +24,12 @@ export interface LimitedWrites extends DurableWrites {
 }
 
 /** Wraps writes of flags and segments. Throws RULESET_TOO_LARGE, without storing anything, if there is no space. */
-export function withQuota(writes: DurableWrites, parts: QuotaOptions): LimitedWrites {
+export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWrites {
   return {
     ...writes,
-    quotaError: (changes) => quotaError(parts, changes),
+    quotaError: (changes) => quotaError(deps, changes),
     async write(changes, ack) {
-      const error = quotaError(parts, changes)
+      const error = quotaError(deps, changes)
       if (error) throw error
       return writes.write(changes, ack)
     },

@@ -11,7 +11,7 @@ import { type Definitions, type Finding, idOf, type PendingWrite, untouched, wit
 import type { WritePolicies } from './policies.ts'
 import type { WriteOptions } from './write-options.ts'
 
-export interface WriteCheckerParts {
+export interface WriteCheckerDeps {
   readonly ruleset: Definitions
   readonly policies: WritePolicies
   /** Returns the error with which the quota rejects these registers, if it does. */
@@ -56,19 +56,19 @@ export interface Preview<D> extends Forecast {
  * 3. Environment policies and the quota admit the adjusted changes. A dry run reports them instead.
  */
 export class WriteChecker {
-  readonly #parts: WriteCheckerParts
+  readonly #deps: WriteCheckerDeps
 
-  constructor(parts: WriteCheckerParts) {
-    this.#parts = parts
+  constructor(deps: WriteCheckerDeps) {
+    this.#deps = deps
   }
 
   /** Checks and admits a single write without a pause. Throws INVALID and the errors of policies. */
   one(change: ResourceChange, options: WriteOptions): Admitted {
-    const findings = this.#findingsOfOne(change, options, this.#parts.ruleset)
+    const findings = this.#findingsOfOne(change, options, this.#deps.ruleset)
     const rejected = findings.filter(({ faults }) => faults.length > 0)
     if (rejected.length > 0) throw errorOfOne(change, rejected)
     const accepted = adjusted(change, findings)
-    return { change: accepted, warnings: warningsIn(findings), options: this.#parts.policies.one(accepted, options) }
+    return { change: accepted, warnings: warningsIn(findings), options: this.#deps.policies.one(accepted, options) }
   }
 
   /** Returns all that `one` and the quota would object to, as far as the key sees it. */
@@ -78,7 +78,7 @@ export class WriteChecker {
     options: WriteOptions,
   ): Promise<Preview<D>> {
     const { view } = options
-    const findings = this.#findingsOfOne(change, options, seenBy(view, this.#parts.ruleset))
+    const findings = this.#findingsOfOne(change, options, seenBy(view, this.#deps.ruleset))
     const accepted = findings.filter(({ faults }) => faults.length === 0)
     const result = adjusted(change, accepted)
     const after = result.after as D
@@ -118,12 +118,12 @@ export class WriteChecker {
     options: WriteOptions,
     replaced: ReadonlySet<string>,
   ): Promise<readonly Finding[]> {
-    return (await this.#findingsOfAll(changes, options, outside(this.#parts.ruleset, replaced))).filter(rejectsBatch)
+    return (await this.#findingsOfAll(changes, options, outside(this.#deps.ruleset, replaced))).filter(rejectsBatch)
   }
 
   /** Admits the result of `all`. Returns the options for the write. Throws the errors of environment policies. */
   admit(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
-    return this.#parts.policies.all(changes, options)
+    return this.#deps.policies.all(changes, options)
   }
 
   /** Returns what `admit` and the quota would object to. */
@@ -132,8 +132,8 @@ export class WriteChecker {
     registers: readonly RegisterChange[],
     options: WriteOptions,
   ): Promise<Forecast> {
-    const { warnings, approvals } = await this.#parts.policies.preview(changes, options)
-    const full = this.#parts.quotaError(registers)
+    const { warnings, approvals } = await this.#deps.policies.preview(changes, options)
+    const full = this.#deps.quotaError(registers)
     return {
       warnings: full ? [...warnings, rejectionWarning({ path: '', message: full.message })] : warnings,
       approvals: approvals.filter(({ environment }) => options.view?.seesEnvironment(environment) ?? true),
@@ -141,15 +141,15 @@ export class WriteChecker {
   }
 
   #findingsOfOne(change: ResourceChange, options: WriteOptions, stored: Definitions): readonly Finding[] {
-    const { policies } = this.#parts
+    const { policies } = this.#deps
     const write: PendingWrite = { changes: [change], options, isSingle: true, stored, others: stored, policies }
     const findings: Finding[] = []
     for (const check of checks) for (const finding of check(write)) if (finding) findings.push(finding)
     return findings
   }
 
-  async #findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#parts.ruleset) {
-    const { ruleset: stored, policies, pause } = this.#parts
+  async #findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#deps.ruleset) {
+    const { ruleset: stored, policies, pause } = this.#deps
     const others = untouched(staying, new Set(changes.map(idOf)))
     const write: PendingWrite = { changes, options, isSingle: false, stored, others, policies }
     const findings: Finding[] = []

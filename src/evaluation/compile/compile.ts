@@ -10,7 +10,7 @@ import {
   type CompiledServe,
   compileCoverage,
   compileServe,
-  type FlagParts,
+  type FlagDeps,
   type ServeFrame,
   serveVariation,
 } from './serve/serve.ts'
@@ -66,7 +66,7 @@ const alwaysOff: Switch = () => false
 export function compileDecision(definition: FlagDefinition, environment: string, compilation: Compilation): Decision {
   const settings = settingsIn(definition, environment)
   const { targeting, enabled, switchSchedule, pathOf } = settings
-  const flag: FlagParts = {
+  const flag: FlagDeps = {
     key: definition.key,
     experiment: definition.experiment,
     variations: new Map(Object.entries(definition.variations)),
@@ -141,7 +141,7 @@ function decide(
 function compileOff(
   { targeting, pathOf }: EffectiveSettings,
   reason: 'DISABLED' | 'DEFAULT',
-  flag: FlagParts,
+  flag: FlagDeps,
   compilation: Compilation,
 ): CompiledResult {
   const { offVariation } = targeting
@@ -156,7 +156,7 @@ function compileOff(
 function compileFallthrough(
   settings: EffectiveSettings,
   plain: boolean,
-  flag: FlagParts,
+  flag: FlagDeps,
   compilation: Compilation,
 ): CompiledResult {
   const { fallthrough } = settings.targeting
@@ -180,7 +180,7 @@ function noValue(reason: 'DISABLED' | 'DEFAULT'): Evaluator {
   return evaluatorOf({ value: undefined, variation: undefined, reason })
 }
 
-function compileRule(rule: Rule, at: string, flag: FlagParts, compilation: Compilation): CompiledRule {
+function compileRule(rule: Rule, at: string, flag: FlagDeps, compilation: Compilation): CompiledRule {
   const serveAt = `${at}.serve`
   const { test, shared, gate } = compileSharedCondition(rule.if, `${at}.if`, compilation)
   const covers = compileCoverage(rule.serve, serveAt, flag)

@@ -38,7 +38,7 @@ export interface Opinion {
   readonly stamp: string
 }
 
-export interface ProposalRecordsParts {
+export interface ProposalRecordsDeps {
   readonly collection: Pick<Collection, 'get'>
   readonly compression: Compression
   readonly sha256: (text: string) => string
@@ -55,13 +55,13 @@ const decoder = new TextDecoder()
 
 /** The registers of proposals and opinions. */
 export class ProposalRecords {
-  readonly #parts: ProposalRecordsParts
+  readonly #deps: ProposalRecordsDeps
   readonly #proposals = new Map<string, Proposal>()
   /** By proposal and person. Opinions can arrive before their proposal. */
   readonly #opinions = new Map<string, Map<string, Opinion>>()
 
-  constructor(parts: ProposalRecordsParts) {
-    this.#parts = parts
+  constructor(deps: ProposalRecordsDeps) {
+    this.#deps = deps
   }
 
   /** Newest first. */
@@ -82,11 +82,11 @@ export class ProposalRecords {
   }
 
   idOf(data: ProposalData): string {
-    return this.#parts.sha256(JSON.stringify(data)).slice(0, 32)
+    return this.#deps.sha256(JSON.stringify(data)).slice(0, 32)
   }
 
   register(data: ProposalData, from: string, nowMs: number): RegisterChange {
-    const value = packEntry(nowMs, JSON.stringify({ schema: 1, from, data }), this.#parts.compression)
+    const value = packEntry(nowMs, JSON.stringify({ schema: 1, from, data }), this.#deps.compression)
     return { key: proposalRegisterKey(this.idOf(data)), value }
   }
 
@@ -124,7 +124,7 @@ export class ProposalRecords {
     for (const registerKey of registerKeys) {
       const name = parseProposalKey(registerKey)
       if (!name) continue
-      const record = this.#parts.collection.get(registerKey)
+      const record = this.#deps.collection.get(registerKey)
       if (name.person === undefined) this.#takeProposal(name.proposal, record)
       else this.#takeOpinion(name.proposal, name.person, record)
     }
@@ -149,7 +149,7 @@ export class ProposalRecords {
   #readProposal(id: string, { value, stamp }: RegisterRecord): Proposal | undefined {
     if (!value) return undefined
     try {
-      const text = openEntry(value).text(this.#parts.compression, proposalCharactersMax * bytesPerCharacterMax)
+      const text = openEntry(value).text(this.#deps.compression, proposalCharactersMax * bytesPerCharacterMax)
       const { from, data } = parseJson(text) as { from: string; data: ProposalData }
       return this.idOf(data) === id ? { ...data, id, from, stamp, size: text.length } : undefined
     } catch {

@@ -18,7 +18,7 @@ import type { Protections } from './protections.ts'
 import { rebased } from './rebase.ts'
 import { approvalsRequired, type WriteCheck } from './write-check.ts'
 
-export interface ProposalReviewParts {
+export interface ProposalReviewDeps {
   readonly flags: ResourceModel<FlagDefinition, Flag>
   readonly segments: ResourceModel<SegmentDefinition, Segment>
   readonly ruleset: Pick<Ruleset, 'flags' | 'flag' | 'segment'>
@@ -33,16 +33,16 @@ const lateMsMax = 3_600_000
 
 /** Decides whether a proposal can be applied. */
 export class ProposalReview {
-  readonly #parts: ProposalReviewParts
+  readonly #deps: ProposalReviewDeps
   readonly #records: ProposalRecords
 
-  constructor(parts: ProposalReviewParts, records: ProposalRecords) {
-    this.#parts = parts
+  constructor(deps: ProposalReviewDeps, records: ProposalRecords) {
+    this.#deps = deps
     this.#records = records
   }
 
-  async statusOf(proposal: Proposal, find = this.#parts.approvals.finder()): Promise<ProposalStatus> {
-    const environments = await this.#parts.approvals.needed(proposal.changes, find)
+  async statusOf(proposal: Proposal, find = this.#deps.approvals.finder()): Promise<ProposalStatus> {
+    const environments = await this.#deps.approvals.needed(proposal.changes, find)
     const required = approvalsRequired(environments, proposal.author)
     const opinions = this.#records.opinionsOf(proposal).map((one) => ({ ...one, counts: this.#counts(proposal, one) }))
     const valid = opinions.filter(({ counts }) => counts)
@@ -67,8 +67,8 @@ export class ProposalReview {
     if (!view.isRestricted) return true
     try {
       for (const change of changes) {
-        if (change.kind === 'flag') checkChange(this.#parts.flags, change, view)
-        else checkChange(this.#parts.segments, change, view)
+        if (change.kind === 'flag') checkChange(this.#deps.flags, change, view)
+        else checkChange(this.#deps.segments, change, view)
       }
       return true
     } catch (error) {
@@ -90,11 +90,11 @@ export class ProposalReview {
   }
 
   #haveSegmentsChanged({ changes, segments }: Proposal): boolean {
-    return segmentsBehind(changes, this.#parts.ruleset).join() !== segments.join()
+    return segmentsBehind(changes, this.#deps.ruleset).join() !== segments.join()
   }
 
   #isOutdated(proposal: Proposal): boolean {
-    const { ruleset } = this.#parts
+    const { ruleset } = this.#deps
     const isChanged = (change: ResourceChange) => {
       const { kind, namespace, key } = change
       const held = kind === 'flag' ? ruleset.flag(namespace, key) : ruleset.segment(namespace, key)
@@ -105,7 +105,7 @@ export class ProposalReview {
 
   /** True if a proposed step of a schedule was in the future, and is more than an hour old. */
   #isLate({ changes, stamp }: Proposal): boolean {
-    const endMs = this.#parts.now().wallMs - lateMsMax
+    const endMs = this.#deps.now().wallMs - lateMsMax
     return changes.some(({ kind, before, after }) => {
       if (kind !== 'flag' || !after) return false
       const known = new Set(before ? stepTimesOf(before as FlagDefinition) : [])
@@ -116,13 +116,13 @@ export class ProposalReview {
   }
 
   #rebased(change: ResourceChange, held: object | undefined): ReturnType<typeof rebased> {
-    const environments = this.#parts.protections.of(change.namespace).map(({ environment }) => environment)
+    const environments = this.#deps.protections.of(change.namespace).map(({ environment }) => environment)
     return rebased(change, held, environments)
   }
 
   /** A person whose rights were removed no longer counts. */
   #counts(proposal: Proposal, { claims }: Opinion): boolean {
-    const rights = this.#parts.grants.rightsOf(claims)
+    const rights = this.#deps.grants.rightsOf(claims)
     if (!rights || roles.indexOf(rights.role) < roles.indexOf('write')) return false
     return this.covers(new KeyView(rights), proposal)
   }

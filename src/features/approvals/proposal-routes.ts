@@ -9,7 +9,7 @@ import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { writeOptions } from '../../http/writes/writing.ts'
 import type { Decided, Person, ProposalStatus } from './ports.ts'
-import { type ProposalResponseParts, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
+import { type ProposalResponseDeps, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
 import { proposalsResponse } from './schemas.ts'
 
 const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
@@ -26,8 +26,8 @@ const missing = { 404: 'There is no open proposal with this id' } as const
 const refusals = { ...missing, 412: 'The flags or segments have changed since the proposal', ...invalid } as const
 
 /** Adds `/proposals`: list, read, approve, decline, apply and withdraw. Writes with `?propose=true` create them. */
-export function proposalRoutes(app: App, parts: ProposalResponseParts): void {
-  const { proposals } = parts
+export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
+  const { proposals } = deps
 
   app.route({
     method: 'GET',
@@ -46,7 +46,7 @@ export function proposalRoutes(app: App, parts: ProposalResponseParts): void {
       const isAsked = ({ changes }: ProposalStatus) =>
         namespace === undefined || changes.some((change) => change.namespace === namespace)
       const shown = (await proposals.list()).filter((one) => isAsked(one) && proposals.covers(request.view, one))
-      return { proposals: shown.map((status) => proposalResponse(request, parts, status, false)) }
+      return { proposals: shown.map((status) => proposalResponse(request, deps, status, false)) }
     },
   })
 
@@ -63,30 +63,27 @@ export function proposalRoutes(app: App, parts: ProposalResponseParts): void {
       },
     },
     schema: { params: idParams },
-    handler: async (request) => responseOf(request, parts, { status: await visible(request, parts) }),
+    handler: async (request) => responseOf(request, deps, { status: await visible(request, deps) }),
   })
 
-  opinionRoutes(app, parts)
-  endingRoutes(app, parts)
+  opinionRoutes(app, deps)
+  endingRoutes(app, deps)
 }
 
 /** Throws NOT_FOUND for proposals that the caller may not see. */
-async function visible(
-  { view, params }: FastifyRequest,
-  { proposals }: ProposalResponseParts,
-): Promise<ProposalStatus> {
+async function visible({ view, params }: FastifyRequest, { proposals }: ProposalResponseDeps): Promise<ProposalStatus> {
   const { id } = params as z.infer<typeof idParams>
   const status = await proposals.get(id)
   if (proposals.covers(view, status)) return status
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}".`)
 }
 
-async function responseOf(request: FastifyRequest, parts: ProposalResponseParts, { status, applied }: Decided) {
-  const shown = await wholeProposalResponse(request, parts, status)
+async function responseOf(request: FastifyRequest, deps: ProposalResponseDeps, { status, applied }: Decided) {
+  const shown = await wholeProposalResponse(request, deps, status)
   return applied === undefined ? shown : { ...shown, state: 'applied', applied }
 }
 
-function opinionRoutes(app: App, parts: ProposalResponseParts): void {
+function opinionRoutes(app: App, deps: ProposalResponseDeps): void {
   for (const verb of ['approve', 'decline'] as const) {
     app.route({
       method: 'POST',
@@ -103,17 +100,17 @@ function opinionRoutes(app: App, parts: ProposalResponseParts): void {
       },
       schema: { params: idParams, querystring: decisionQuery, body: decisionBody },
       async handler(request) {
-        const { id } = await visible(request, parts)
+        const { id } = await visible(request, deps)
         const person = requirePerson(request)
         const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
-        return responseOf(request, parts, await parts.proposals.decide(id, opinion, person, optionsOf(request)))
+        return responseOf(request, deps, await deps.proposals.decide(id, opinion, person, optionsOf(request)))
       },
     })
   }
 }
 
-function endingRoutes(app: App, parts: ProposalResponseParts): void {
-  const { proposals } = parts
+function endingRoutes(app: App, deps: ProposalResponseDeps): void {
+  const { proposals } = deps
 
   app.route({
     method: 'POST',
@@ -129,12 +126,12 @@ function endingRoutes(app: App, parts: ProposalResponseParts): void {
     },
     schema: { params: idParams, querystring: applyQuery },
     async handler(request, reply) {
-      const { id } = await visible(request, parts)
+      const { id } = await visible(request, deps)
       const decided = await proposals.apply(id, optionsOf(request))
       const { state, required } = decided.status
       if (state === 'open' && required === 0)
         addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
-      return responseOf(request, parts, decided)
+      return responseOf(request, deps, decided)
     },
   })
 
@@ -152,7 +149,7 @@ function endingRoutes(app: App, parts: ProposalResponseParts): void {
     },
     schema: { params: idParams, querystring: decisionQuery },
     async handler(request, reply) {
-      const { id, author } = await visible(request, parts)
+      const { id, author } = await visible(request, deps)
       if (author.id !== request.caller?.id) requireRole(request, 'admin', 'Withdrawing the proposal of another author')
       await proposals.withdraw(id, optionsOf(request))
       return reply.code(204).send()

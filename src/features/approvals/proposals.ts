@@ -16,33 +16,33 @@ import type { WriteApproval, WriteOptions } from '../../catalog/writes/write-opt
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
 import { type Opinion, type Proposal, type ProposalData, ProposalRecords } from './proposal-records.ts'
-import { outdated, ProposalReview, type ProposalReviewParts } from './proposal-review.ts'
+import { outdated, ProposalReview, type ProposalReviewDeps } from './proposal-review.ts'
 import { ServedBefore } from './served-before.ts'
 
-export type ProposalsParts = RegisterAccess & ProposalReviewParts
+export type ProposalsDeps = RegisterAccess & ProposalReviewDeps
 
-export function createProposals(parts: ProposalsParts): Proposals {
-  const records = new ProposalRecords(parts)
-  parts.follow((registerKeys) => records.onChanged(registerKeys))
-  const review = new ProposalReview(parts, records)
-  const store = new ProposalStore(parts, records, review)
+export function createProposals(deps: ProposalsDeps): Proposals {
+  const records = new ProposalRecords(deps)
+  deps.follow((registerKeys) => records.onChanged(registerKeys))
+  const review = new ProposalReview(deps, records)
+  const store = new ProposalStore(deps, records, review)
   /** Runs one decision at a time, so that each sees the previous ones. */
-  const alone = <R>(id: string, work: () => Promise<R>) => parts.locks.run([proposalRegisterKey(id)], work)
+  const alone = <R>(id: string, work: () => Promise<R>) => deps.locks.run([proposalRegisterKey(id)], work)
 
   return {
     refusalOf: (proposal, person) => review.refusalOf(proposal, person),
     covers: (view, proposal) => review.covers(view, proposal),
-    shownChanges: (proposal) => new ServedBefore(parts, proposal).changes(),
-    expired: () => records.expired(parts.now().wallMs),
+    shownChanges: (proposal) => new ServedBefore(deps, proposal).changes(),
+    expired: () => records.expired(deps.now().wallMs),
     get: async (id) => review.statusOf(store.existing(id)),
 
     async list() {
       const found: ProposalStatus[] = []
       // Finding the segments in use takes long for thousands of flags.
-      const find = parts.approvals.finder()
-      for (const proposal of records.all(parts.now().wallMs)) {
+      const find = deps.approvals.finder()
+      for (const proposal of records.all(deps.now().wallMs)) {
         found.push(await review.statusOf(proposal, find))
-        await parts.pause()
+        await deps.pause()
       }
       return found
     },
@@ -74,18 +74,18 @@ export function createProposals(parts: ProposalsParts): Proposals {
 
 /** Writes proposals and opinions. The caller holds the lock of the proposal. */
 class ProposalStore {
-  readonly #parts: ProposalsParts
+  readonly #deps: ProposalsDeps
   readonly #records: ProposalRecords
   readonly #review: ProposalReview
 
-  constructor(parts: ProposalsParts, records: ProposalRecords, review: ProposalReview) {
-    this.#parts = parts
+  constructor(deps: ProposalsDeps, records: ProposalRecords, review: ProposalReview) {
+    this.#deps = deps
     this.#records = records
     this.#review = review
   }
 
   existing(id: string): Proposal {
-    const found = this.#records.get(id, this.#parts.now().wallMs)
+    const found = this.#records.get(id, this.#deps.now().wallMs)
     if (found) return found
     throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}". It was applied or withdrawn, or has expired.`)
   }
@@ -94,12 +94,12 @@ class ProposalStore {
     const changes = proposed.map(({ before, after, ...change }) => {
       return { ...change, before: before && withoutProvenance(before as Flag), after }
     })
-    const segments = segmentsBehind(changes, this.#parts.ruleset)
+    const segments = segmentsBehind(changes, this.#deps.ruleset)
     return { author: { id: actor.id, name: actor.name }, reason, changes, segments }
   }
 
   async create(data: ProposalData, options: WriteOptions): Promise<ProposalStatus> {
-    const { wallMs } = this.#parts.now()
+    const { wallMs } = this.#deps.now()
     const id = this.#records.idOf(data)
     const held = this.#records.get(id, wallMs)
     if (held) return this.#review.statusOf(held)
@@ -149,7 +149,7 @@ class ProposalStore {
     // Without `approval`, the entry would be that of a withdrawal.
     const ending = { id, before: stamp, change: 'deleted', after: null, approval: approval ?? unprotected } as const
     const entry = this.#entryOf(ending, options)
-    const written = await this.#parts.applyBatch([...revisions, ...unchanged], {
+    const written = await this.#deps.applyBatch([...revisions, ...unchanged], {
       ...options,
       ...authored,
       approval,
@@ -170,11 +170,11 @@ class ProposalStore {
     { actor, reason, requestId }: WriteOptions,
   ): RegisterChange {
     const resource = { namespace: '', kind: 'proposal', key: id, registers: ['proposal'] } as const
-    return this.#parts.log.register({ ...resource, ...change, actor, reason, requestId })
+    return this.#deps.log.register({ ...resource, ...change, actor, reason, requestId })
   }
 
   async #write(registers: readonly RegisterChange[], { ack }: WriteOptions): Promise<void> {
-    await (await this.#parts.writes.write(registers, ack)).spread
+    await (await this.#deps.writes.write(registers, ack)).spread
   }
 }
 

@@ -12,7 +12,7 @@ import type { Person, ProposalStatus } from './ports.ts'
 import { expiryMsOf } from './proposal-records.ts'
 import { ApprovalRequired } from './write-check.ts'
 
-export type ProposalResponseParts = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'> & Approvals
+export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'> & Approvals
 
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
 export function personOf({ caller, view }: FastifyRequest): Person | undefined {
@@ -23,14 +23,14 @@ export function personOf({ caller, view }: FastifyRequest): Person | undefined {
 }
 
 /** Returns the URL of the page that shows a proposal. */
-function pageOf({ settings, node }: ProposalResponseParts, { id }: Pick<ProposalStatus, 'id'>): string {
+function pageOf({ settings, node }: ProposalResponseDeps, { id }: Pick<ProposalStatus, 'id'>): string {
   return `${(settings.signIn?.url ?? node.url).replace(/\/$/, '')}/ui/proposals/${id}`
 }
 
 /** Returns a proposal as the caller sees it. `isWhole` adds the definitions. */
 export function proposalResponse(
   request: FastifyRequest,
-  parts: ProposalResponseParts,
+  deps: ProposalResponseDeps,
   status: ProposalStatus,
   isWhole: boolean,
 ): object {
@@ -39,8 +39,8 @@ export function proposalResponse(
   const person = personOf(request)
   const seen = (definition: object | null) => (definition ? view.flag(definition) : undefined)
   // Complete, because people approve what they see.
-  const { proposals } = parts
-  const { ruleset } = parts.catalog
+  const { proposals } = deps
+  const { ruleset } = deps.catalog
   const listed = isWhole ? proposals.shownChanges(status) : new ChangeSummary(status.changes, ruleset.segment).list()
   const changes = listed.map(({ before, after, ...change }) => {
     const common = { ...change, change: before === null ? 'created' : after === null ? 'deleted' : 'updated' }
@@ -48,7 +48,7 @@ export function proposalResponse(
   })
   return {
     id,
-    url: pageOf(parts, status),
+    url: pageOf(deps, status),
     state,
     author,
     reason,
@@ -69,25 +69,25 @@ export function proposalResponse(
 /** Returns a proposal with its definitions and the warnings about them, as the caller sees it. */
 export async function wholeProposalResponse(
   request: FastifyRequest,
-  parts: ProposalResponseParts,
+  deps: ProposalResponseDeps,
   status: ProposalStatus,
 ): Promise<object> {
-  const found = await parts.warner.ofChanges(status.changes, request.view)
+  const found = await deps.warner.ofChanges(status.changes, request.view)
   const warnings = shownWarnings([...takeBodyWarnings(request), ...found])
-  return { ...proposalResponse(request, parts, status, true), ...(warnings.length > 0 && { warnings }) }
+  return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
 }
 
 /**
  * Stores a write that requires approval as a proposal, if the request has `?propose=true`. Covers all routes of the
  * scope that are added later.
  */
-export function proposeWrites(app: App, parts: ProposalResponseParts): void {
+export function proposeWrites(app: App, deps: ProposalResponseDeps): void {
   app.setErrorHandler(async (error, request, reply) => {
     const { propose } = (request.query ?? {}) as { readonly propose?: boolean }
     // The handler of the outer scope answers all other errors.
     if (!(error instanceof ApprovalRequired) || propose !== true) throw error
-    const status = await parts.proposals.propose(error.changes, error.options)
-    const response = await wholeProposalResponse(request, parts, status)
-    return reply.code(202).header('location', pageOf(parts, status)).send(response)
+    const status = await deps.proposals.propose(error.changes, error.options)
+    const response = await wholeProposalResponse(request, deps, status)
+    return reply.code(202).header('location', pageOf(deps, status)).send(response)
   })
 }

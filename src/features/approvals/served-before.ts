@@ -14,7 +14,7 @@ import { flagReferences, reach } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ProposalStatus } from './ports.ts'
 
-export interface ServedBeforeParts {
+export interface ServedBeforeDeps {
   readonly ruleset: Definitions
   readonly log: Pick<ChangeLog, 'history' | 'definitionBefore'>
 }
@@ -35,19 +35,19 @@ interface Served {
  * changes take effect with the proposal.
  */
 export class ServedBefore {
-  readonly #parts: ServedBeforeParts
+  readonly #deps: ServedBeforeDeps
   readonly #proposal: ProposalStatus
   /** The last served versions of the flags that the proposal turns on. */
   readonly #served: Served[] = []
 
-  constructor(parts: ServedBeforeParts, proposal: ProposalStatus) {
-    this.#parts = parts
+  constructor(deps: ServedBeforeDeps, proposal: ProposalStatus) {
+    this.#deps = deps
     this.#proposal = proposal
   }
 
   changes(): readonly ResourceChange[] {
     const { changes, segments } = this.#proposal
-    const whole = new ChangeSummary(changes, this.#parts.ruleset.segment)
+    const whole = new ChangeSummary(changes, this.#deps.ruleset.segment)
     // The flags first, because they tell when the segments were in use.
     const own = whole.list().map((one) => this.#flag(whole.withUsers(one)))
     if (segments.length === 0 && own.every(({ kind }) => kind === 'flag')) return own
@@ -70,7 +70,7 @@ export class ServedBefore {
     const ordered = names.toSorted((a, b) => isDefault(b) - isDefault(a)).filter((name) => isOnIn(after, name))
     const turnedOn = ordered.filter((name) => !isOnIn(before, name))
     if (turnedOn.length === 0) return change
-    const history = this.#parts.log.history(namespace, 'flag', key, searchedEntriesMax)
+    const history = this.#deps.log.history(namespace, 'flag', key, searchedEntriesMax)
     const found = turnedOn.map((name) => ({ name, served: lastServed(history, name) }))
     let shown = found.reduce((flag, { name, served }) => withServed(flag, name, served?.flag), before)
     const served = found.flatMap((one) => one.served ?? []).sort((a, b) => b.until.localeCompare(a.until))
@@ -84,7 +84,7 @@ export class ServedBefore {
   #unused(): (namespace: string, key: string) => boolean {
     const used = new Set(
       this.#proposal.environments.flatMap(({ namespace, environment }) =>
-        [...segmentsUsedIn(this.#parts.ruleset, namespace, environment)].map((key) => `${namespace}|${key}`),
+        [...segmentsUsedIn(this.#deps.ruleset, namespace, environment)].map((key) => `${namespace}|${key}`),
       ),
     )
     return (namespace, key) => !used.has(`${namespace}|${key}`)
@@ -92,7 +92,7 @@ export class ServedBefore {
 
   /** Returns the segments that come into use, if they have changed since they were in use. */
   #comingIntoUse(unused: (namespace: string, key: string) => boolean): readonly ResourceChange[] {
-    const { segment } = this.#parts.ruleset
+    const { segment } = this.#deps.ruleset
     const found = new Map<string, ResourceChange>()
     for (const version of this.#proposal.segments) {
       const [namespace = '', name = ''] = version.split('|')
@@ -117,17 +117,17 @@ export class ServedBefore {
   #refersTo(flag: FlagDefinition, namespace: string, segment: string): boolean {
     const names = this.#proposal.environments.map(({ environment }) => environment)
     const named = names.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
-    return reach(named, (key) => segmentsIn(this.#parts.ruleset.segment(namespace, key))).has(segment)
+    return reach(named, (key) => segmentsIn(this.#deps.ruleset.segment(namespace, key))).has(segment)
   }
 
   /** Returns a segment before the write `version`, or undefined if the log no longer has it. */
   #segmentAt(namespace: string, key: string, version: string): SegmentDefinition | undefined {
-    const held = this.#parts.ruleset.segment(namespace, key) as Segment | undefined
+    const held = this.#deps.ruleset.segment(namespace, key) as Segment | undefined
     if (held && held.version < version) return held
-    const history = this.#parts.log.history(namespace, 'segment', key, searchedEntriesMax)
+    const history = this.#deps.log.history(namespace, 'segment', key, searchedEntriesMax)
     const earlier = history.find((entry) => entry.version < version)
     const first = history.at(-1)
-    const found = earlier ? earlier.after : first && this.#parts.log.definitionBefore(first)
+    const found = earlier ? earlier.after : first && this.#deps.log.definitionBefore(first)
     return isObject(found) ? ({ ...found, key, namespace } as unknown as SegmentDefinition) : undefined
   }
 }

@@ -16,7 +16,7 @@ export interface UnapprovedChange extends UnseenMerge {
   readonly segment?: string
 }
 
-export interface UnapprovedChangesParts extends Pick<Catalog, 'log' | 'policies' | 'ruleset'> {
+export interface UnapprovedChangesDeps extends Pick<Catalog, 'log' | 'policies' | 'ruleset'> {
   /** Id of this node. */
   readonly nodeId: string
 }
@@ -48,31 +48,31 @@ const searchedEntriesMax = 10
  * because they would diverge. Yields after each flag, because reading the definitions of thousands takes seconds.
  */
 export function* unapprovedChanges(
-  parts: UnapprovedChangesParts,
+  deps: UnapprovedChangesDeps,
   { namespaces }: Pick<AppliedChange, 'namespaces'>,
 ): Generator<undefined, readonly UnapprovedChange[]> {
   const found: UnapprovedChange[] = []
   for (const [namespace, { flags, segments }] of namespaces) {
-    const rules = rulesOf(parts, namespace)
+    const rules = rulesOf(deps, namespace)
     if (rules.length === 0) continue
     for (const [key, version] of flags) {
       yield
-      for (const environment of unapprovedIn(parts, { kind: 'flag', namespace, key }, version, rules).keys())
+      for (const environment of unapprovedIn(deps, { kind: 'flag', namespace, key }, version, rules).keys())
         found.push({ namespace, key, environment })
     }
     const changed = new Map<string, Map<string, Unapproved>>()
     for (const [key, version] of segments) {
       yield
-      for (const [environment, write] of unapprovedIn(parts, { kind: 'segment', namespace, key }, version, rules))
+      for (const [environment, write] of unapprovedIn(deps, { kind: 'segment', namespace, key }, version, rules))
         changed.set(environment, (changed.get(environment) ?? new Map<string, Unapproved>()).set(key, write))
     }
     for (const [environment, writes] of changed)
-      found.push(...(yield* servedSegments(parts, { namespace, environment }, writes)))
+      found.push(...(yield* servedSegments(deps, { namespace, environment }, writes)))
   }
   return found
 }
 
-function rulesOf({ policies }: UnapprovedChangesParts, namespace: string): readonly Rule[] {
+function rulesOf({ policies }: UnapprovedChangesDeps, namespace: string): readonly Rule[] {
   return policies.restrictions(namespace).map(({ environment, createdAt, from = createdAt }) => {
     return { environment, sinceMs: Math.max(Date.parse(from), Date.parse(createdAt)) }
   })
@@ -80,7 +80,7 @@ function rulesOf({ policies }: UnapprovedChangesParts, namespace: string): reado
 
 /** Returns the newest unapproved write of a separated node by environment. Reads one log entry for connected nodes. */
 function unapprovedIn(
-  { log }: UnapprovedChangesParts,
+  { log }: UnapprovedChangesDeps,
   { kind, namespace, key }: Resource,
   version: string | null,
   rules: readonly Rule[],
@@ -109,11 +109,11 @@ function unapprovedIn(
 
 /** Returns each changed segment that an environment serves without approval, with the first flag that uses it. */
 function* servedSegments(
-  parts: UnapprovedChangesParts,
+  deps: UnapprovedChangesDeps,
   { namespace, environment }: Place,
   writes: ReadonlyMap<string, Unapproved>,
 ): Generator<undefined, readonly UnapprovedChange[]> {
-  const { ruleset, log, nodeId } = parts
+  const { ruleset, log, nodeId } = deps
   const found = new Map<string, UnapprovedChange>()
   const usedBy = (flag: unknown) =>
     segmentsUsedBy(ruleset, isObject(flag) ? [flag as unknown as FlagDefinition] : [], namespace, environment)

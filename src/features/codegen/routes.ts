@@ -6,20 +6,20 @@ import type { Flag, Json } from '../../evaluation/model/model.ts'
 import { commonType } from '../../evaluation/model/values/typed-values.ts'
 import { readingManifest } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import type { CountParts } from '../../http/compat/count-reported.ts'
+import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import {
   type ForeignFormat,
   type Translation,
   TranslationCache,
-  type TranslationParts,
+  type TranslationDeps,
 } from '../../http/compat/translation-cache.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { key } from '../../http/schemas.ts'
 import { jsonParts } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
 
-export type ManifestParts = TranslationParts & CountParts
+export type ManifestDeps = TranslationDeps & CountDeps
 
 interface ManifestFlag {
   readonly key: string
@@ -79,7 +79,7 @@ const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
  * Adds `GET /openfeature/v0/manifest`, from which the OpenFeature CLI generates typed accessors. The value of the off
  * variation becomes the default. The key of a web page receives only flags for pages.
  */
-export function manifestRoute(app: App, { catalog, documents, logger, meter, recent }: ManifestParts): void {
+export function manifestRoute(app: App, { catalog, documents, logger, meter, recent }: ManifestDeps): void {
   const book = new TranslationCache(manifest, catalog, recent.current)
   const reportOmitted = omittedFlagsReporter((fields) =>
     logger.warn(fields, 'omitted flags that the openfeature CLI does not support'),

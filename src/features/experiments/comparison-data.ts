@@ -17,14 +17,14 @@ export interface ComparisonData {
   missingOf(flag: Flag, environment: string): Promise<readonly MissingData[]>
 }
 
-export interface ComparisonDataParts {
+export interface ComparisonDataDeps {
   readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
   readonly usage: Usage
   readonly outcomes: Pick<OutcomeTracker, 'received'>
 }
 
-export function createComparisonData(parts: ComparisonDataParts): ComparisonData {
-  const { ruleset, root } = parts.catalog
+export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
+  const { ruleset, root } = deps.catalog
   const inForce = new ComparisonsInForce(ruleset, (text) => hash('sha256', text))
   let found: Promise<readonly MissingData[]> = Promise.resolve([])
   let foundMs = Number.NEGATIVE_INFINITY
@@ -33,7 +33,7 @@ export function createComparisonData(parts: ComparisonDataParts): ComparisonData
     const now = nodeTime.now()
     const isOn = ({ flag: { namespace, key }, environment }: (typeof compared)[number]) =>
       ruleset.find(namespace, environment, key)?.isOn(now.wallMs) === true
-    return yieldEvery(findMissingData(compared.filter(isOn), parts, now))
+    return yieldEvery(findMissingData(compared.filter(isOn), deps, now))
   }
 
   return {

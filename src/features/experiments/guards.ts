@@ -17,7 +17,7 @@ const restFactor = 20
 /** Errors of a change to a flag that was changed or deleted meanwhile. */
 const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
 
-export interface GuardParts {
+export interface GuardDeps {
   readonly catalog: Pick<Catalog, 'flags'>
   readonly outcomes: KeptOutcomes
   readonly counters: Pick<Collection, 'publish'>
@@ -31,8 +31,8 @@ export interface GuardParts {
 }
 
 /** Checks the guards and bandits of rollouts continuously and applies their changes. */
-export function guardRollouts(parts: GuardParts) {
-  const { outcomes, counters, rank, now, logger } = parts
+export function guardRollouts(deps: GuardDeps) {
+  const { outcomes, counters, rank, now, logger } = deps
   const checker = new GuardChecker(outcomes.tracker)
   const bandits = new BanditUpdater(outcomes.tracker)
   const stopped = new AbortController()
@@ -41,7 +41,7 @@ export function guardRollouts(parts: GuardParts) {
     const { guarded, bandits: moved, ids } = outcomes.inForce()
     for (const rollout of moved) {
       const change = bandits.judge(rollout, now().wallMs, rank())
-      if (change) await carryOut(change, 'bandit', parts)
+      if (change) await carryOut(change, 'bandit', deps)
     }
     checker.retain(ids)
     if (guarded.length === 0) return
@@ -55,7 +55,7 @@ export function guardRollouts(parts: GuardParts) {
         const fields = { namespace, flag: key, environment: rollout.environment, event, variation }
         logger.warn(fields, 'a guard found harm, but no schedule is left to pause')
       })
-      if (stop) await carryOut(stop, guardActor, parts)
+      if (stop) await carryOut(stop, guardActor, deps)
       if (performance.now() - sliceStartMs < sliceMs) continue
       await setImmediate()
       sliceStartMs = performance.now()
@@ -81,9 +81,9 @@ export function guardRollouts(parts: GuardParts) {
  * If another node or a user changed the flag meanwhile, the result no longer applies to this version. If this node
  * cannot store the change, the next node makes it.
  */
-async function carryOut(change: FlagChange, by: string, parts: GuardParts): Promise<void> {
+async function carryOut(change: FlagChange, by: string, deps: GuardDeps): Promise<void> {
   const { namespace, key, version, patch, reason } = change
-  const { catalog, logger, nodeName, outOfReach } = parts
+  const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }
   const lost = outOfReach()
   const alone = lost > 0 ? ` Nodes out of reach, which judge by what they see themselves: ${lost}.` : ''

@@ -8,7 +8,7 @@ import { Samples } from './model/samples.ts'
 /** Interval to remove the subjects of comparisons that have ended. */
 const lookEveryMs = 10_000
 
-export type OutcomeParts = Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'now'>
+export type OutcomeDeps = Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'now'>
 
 export interface KeptOutcomes {
   readonly tracker: OutcomeTracker
@@ -20,7 +20,7 @@ export interface KeptOutcomes {
 }
 
 /** Connects the samples of subjects with the counters of the mesh. */
-export function keepOutcomes({ catalog, counting, counters, now }: OutcomeParts): KeptOutcomes {
+export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps): KeptOutcomes {
   const { ruleset } = catalog
   const { sha256 } = secrets
   const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })

@@ -10,16 +10,13 @@ import type { ComparisonData } from './comparison-data.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 import { experimentResponse, guardsResponse } from './schemas.ts'
 
-export type ExperimentParts = Pick<RouteServices, 'catalog' | 'meter'> & {
+export type ExperimentDeps = Pick<RouteServices, 'catalog' | 'meter'> & {
   readonly tracker: OutcomeTracker
   readonly comparisons: ComparisonData
 }
 
 /** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
-export function experimentRoute(
-  app: App,
-  { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentParts,
-): void {
+export function experimentRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentDeps): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/experiment',
@@ -52,7 +49,7 @@ export function experimentRoute(
 }
 
 /** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
-export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentParts): void {
+export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentDeps): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/guards',

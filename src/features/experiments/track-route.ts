@@ -29,10 +29,10 @@ const takenElsewhere: TrackResponse = {
 /** Adds `POST /track`, which receives the outcomes of subjects after an evaluation. */
 export function trackRoute(
   app: App,
-  parts: Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'meter' | 'outcomes'>,
+  deps: Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'meter' | 'outcomes'>,
   batches: RecentBatches<TrackResponse>,
 ): void {
-  const { catalog, claim, meter } = parts
+  const { catalog, claim, meter } = deps
 
   app.route({
     method: 'POST',
@@ -54,7 +54,7 @@ export function trackRoute(
       warnOfEnvironment(reply, meter, request.query, catalog.ruleset.environment(namespace, environment))
       const errors: InputFault[] = []
       const read = sent.flatMap((event, index) => readEvent(event, index, errors) ?? [])
-      const count = prepareOutcomes(parts, request, request.query, read)
+      const count = prepareOutcomes(deps, request, request.query, read)
       const take = async (): Promise<TrackResponse> => {
         const counts = await count()
         return { ...counts, malformed: sent.length - read.length, errors: errors.slice(0, faultsListedMax) }

@@ -2,9 +2,9 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Json } from '../../evaluation/model/model.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { confine, scopeOfRequest } from '../../http/access/scope.ts'
-import type { CountParts } from '../../http/compat/count-reported.ts'
+import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
-import type { PolledParts } from '../../http/compat/translations.ts'
+import type { PolledDeps } from '../../http/compat/translations.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
@@ -30,7 +30,7 @@ export function createFlagdExport({
   node,
   sdkUses,
   translations,
-}: PolledParts & CountParts): SendExport {
+}: PolledDeps & CountDeps): SendExport {
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that flagd does not support'),
     (scope) => sdkUses.note('flagd', scope),

@@ -66,7 +66,7 @@ class SyncError extends Error {
   }
 }
 
-interface SyncParts {
+interface SyncDeps {
   readonly catalog: Pick<Catalog, 'keys' | 'onChange'>
   readonly logger: Logger
 }
@@ -208,7 +208,7 @@ function secureCredentials(files: TlsFiles, logger: Logger, grpc: typeof experim
 export async function startFlagdSync(
   app: App,
   { host, port, tls }: Pick<Config, 'host'> & { readonly port: number; readonly tls: TlsFiles | undefined },
-  { catalog, logger }: SyncParts,
+  { catalog, logger }: SyncDeps,
 ): Promise<FlagdSync> {
   const { experimental, Server, ServerCredentials } = await import('@grpc/grpc-js')
   const { fromJSON } = await import('@grpc/proto-loader')

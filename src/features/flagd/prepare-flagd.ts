@@ -1,7 +1,7 @@
 import type { Catalog } from '../../catalog/ports.ts'
 import type { App } from '../../http/types.ts'
 
-interface PrepareParts {
+interface PrepareDeps {
   readonly catalog: Pick<Catalog, 'onChange' | 'ruleset'>
   readonly adminKey: string | undefined
 }
@@ -19,7 +19,7 @@ const userAgents = ['grpc-go', 'grpc-python']
  * Translates the flags to the format of flagd at the start and after changes. Providers wait only 500 ms for all flags,
  * and the first translation of 10,000 flags takes longer. Returns a function that ends it.
  */
-export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: PrepareParts): () => void {
+export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: PrepareDeps): () => void {
   let timer: NodeJS.Timeout | undefined
   let isStopped = false
   let lastedMs = 0
@@ -61,7 +61,7 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
   }
 }
 
-function scopesOf(ruleset: PrepareParts['catalog']['ruleset']) {
+function scopesOf(ruleset: PrepareDeps['catalog']['ruleset']) {
   return ruleset.namespaces().flatMap((namespace) => {
     const own = ruleset.flags(namespace).flatMap(({ environments = {} }) => Object.keys(environments))
     return [...new Set(['default', ...own])].map((environment) => ({ namespace, environment }))

@@ -13,7 +13,7 @@ import type { RouteServices } from '../../http/services.ts'
 import { forEachInTurns } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
 
-export type CollectorParts = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>
+export type CollectorDeps = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>
 
 const body = z.looseObject({ events: z.array(z.unknown()).nullish() })
 
@@ -43,8 +43,8 @@ const noVariation = 'SdkDefault'
  * provider sends a rejected batch again with all later events. Events count when they arrive: their times are in
  * seconds from some providers, and in milliseconds from others.
  */
-export function collectorRoute(app: App, parts: CollectorParts): void {
-  const { catalog, events, outcomes } = parts
+export function collectorRoute(app: App, deps: CollectorDeps): void {
+  const { catalog, events, outcomes } = deps
 
   app.route({
     method: 'POST',
@@ -87,7 +87,7 @@ export function collectorRoute(app: App, parts: CollectorParts): void {
       await forEachInTurns([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
         const timesOf = (variations: object) => summed(times, variations)
-        countReported(parts, scope, { key, total, timesOf }, request.headers['user-agent'])
+        countReported(deps, scope, { key, total, timesOf }, request.headers['user-agent'])
       })
       // The providers treat 202 as an error.
       return reply.code(200).send({ ingestedContentCount: sent.length })

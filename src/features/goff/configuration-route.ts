@@ -5,7 +5,7 @@ import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
-import type { PolledParts } from '../../http/compat/translations.ts'
+import type { PolledDeps } from '../../http/compat/translations.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
@@ -19,7 +19,7 @@ const body = z.looseObject({ flags: z.array(z.string()).max(importedAtOnceMax).n
  * Adds `POST /v1/flag/configuration`, which providers poll. It returns the requested flags, or all. `Last-Modified`
  * would be wrong: one provider ignores an older configuration, and nodes can differ.
  */
-export function configurationRoute(app: App, { documents, logger, node, sdkUses, translations }: PolledParts): void {
+export function configurationRoute(app: App, { documents, logger, node, sdkUses, translations }: PolledDeps): void {
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that go feature flag does not support'),
     (scope) => sdkUses.note('goff', scope),

@@ -9,15 +9,15 @@ import { configurationRoute } from './configuration-route.ts'
  */
 export async function goffRoutes(
   app: App,
-  parts: Pick<
+  deps: Pick<
     RouteServices,
     'catalog' | 'documents' | 'events' | 'logger' | 'meter' | 'node' | 'outcomes' | 'sdkUses' | 'translations'
   >,
 ): Promise<void> {
   await app.register(
     async (scope: App) => {
-      configurationRoute(scope, parts)
-      collectorRoute(scope, parts)
+      configurationRoute(scope, deps)
+      collectorRoute(scope, deps)
     },
     { prefix: '/v1' },
   )

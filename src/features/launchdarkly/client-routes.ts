@@ -9,7 +9,7 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { parseExactly } from '../../evaluation/model/values/whole-numbers.ts'
 import { evaluatingByKeyId } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import type { CountParts } from '../../http/compat/count-reported.ts'
+import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { type EvaluatedFormat, evaluateAll, sendEvaluated } from '../../http/compat/evaluate-all.ts'
 import { followState, type Update } from '../../http/compat/follow-state.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
@@ -20,13 +20,13 @@ import { jsonFrame } from '../../http/stream/sse.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
 import { contextOf } from './contexts.ts'
-import type { EvaluatedParts } from './evaluated-flags.ts'
+import type { EvaluatedDeps } from './evaluated-flags.ts'
 import { evaluatedDocument, evaluatedObjects, evaluatedVersion } from './evaluated-flags.ts'
 import { sdkConfig } from './sdk-config.ts'
 import { framesOf, intentOf, type TransferEvent, transferParts, transferred } from './transfer-events.ts'
 
 /** What the routes for SDKs in browsers and apps share. */
-export type ClientParts = Pick<
+export type ClientDeps = Pick<
   RouteServices,
   'catalog' | 'changes' | 'clients' | 'isAdmitted' | 'meter' | 'recent' | 'streams'
 >
@@ -41,7 +41,7 @@ export const clientRoute = {
   schema: { querystring },
 }
 
-function askedBy(request: FastifyRequest, { ruleset }: Pick<Catalog, 'ruleset'>): EvaluatedParts {
+function askedBy(request: FastifyRequest, { ruleset }: Pick<Catalog, 'ruleset'>): EvaluatedDeps {
   const { withReasons } = request.query as z.infer<typeof querystring>
   return { ruleset, scope: scopeOfRequest(request), withReasons: withReasons === 'true' }
 }
@@ -66,7 +66,7 @@ function evaluateFor(
   request: FastifyRequest,
   context: EvaluationContext,
   format: EvaluatedFormat,
-  { meter }: CountParts,
+  { meter }: CountDeps,
 ): Promise<string[]> {
   const asked = { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...meter.askerOf(request) }
   return evaluateAll(format, meter, request, asked)
@@ -100,8 +100,8 @@ export interface ClientPaths {
 }
 
 /** Adds the routes for SDKs in browsers and apps, for which the node evaluates all flags. */
-export function clientRoutes(app: App, paths: ClientPaths, parts: ClientParts): void {
-  const { catalog, recent } = parts
+export function clientRoutes(app: App, paths: ClientPaths, deps: ClientDeps): void {
+  const { catalog, recent } = deps
 
   // Older SDKs send a user instead of a context.
   for (const [method, url] of [
@@ -115,7 +115,7 @@ export function clientRoutes(app: App, paths: ClientPaths, parts: ClientParts): 
       method,
       url: `${paths.evaluate}${url}`,
       handler(request, reply) {
-        return sendEvaluated(evaluatedDocument(askedBy(request, catalog)), parts, request, reply, contextIn(request))
+        return sendEvaluated(evaluatedDocument(askedBy(request, catalog)), deps, request, reply, contextIn(request))
       },
     })
   }
@@ -134,11 +134,11 @@ export function clientRoutes(app: App, paths: ClientPaths, parts: ClientParts): 
         /** Sends all flags after each change that affects the context. */
         async function next(sent: string): Promise<Update> {
           const format = evaluatedDocument(askedBy(request, catalog))
-          const json = format.join(await evaluateFor(request, context, format, parts))
+          const json = format.join(await evaluateFor(request, context, format, deps))
           const state = hash('sha256', json, 'base64url')
           return { state, frame: state === sent ? null : jsonFrame('put', state, json) }
         }
-        return followState(request, reply, afterChangesIn(request, recent, next), parts)
+        return followState(request, reply, afterChangesIn(request, recent, next), deps)
       },
     })
   }
@@ -151,18 +151,18 @@ export function clientRoutes(app: App, paths: ClientPaths, parts: ClientParts): 
     exposeHeadRoute: false,
     handler(request, reply) {
       const next = async (): Promise<Update> => ({ state: '', frame: jsonFrame('ping', recent.current(), '{}') })
-      return followState(request, reply, afterChangesIn(request, recent, next), parts)
+      return followState(request, reply, afterChangesIn(request, recent, next), deps)
     },
   })
 }
 
 /** Adds the routes of the newer protocol (FDv2) for SDKs in browsers and apps. */
-export function clientTransferRoutes(app: App, parts: ClientParts): void {
-  const { catalog, recent } = parts
+export function clientTransferRoutes(app: App, deps: ClientDeps): void {
+  const { catalog, recent } = deps
 
   /** Returns the events for an SDK with the state `basis`: that nothing is new, or all flags. */
   async function transferFor(request: FastifyRequest, context: EvaluationContext, basis: string | undefined) {
-    const texts = await evaluateFor(request, context, evaluatedObjects(askedBy(request, catalog)), parts)
+    const texts = await evaluateFor(request, context, evaluatedObjects(askedBy(request, catalog)), deps)
     const state = hash('sha256', texts.join(), 'base64url')
     if (state === basis) return { state, events: [intentOf(evaluatedVersion, 'none')] }
     const objects = texts.map((json): TransferEvent => ['put-object', json])
@@ -196,7 +196,7 @@ export function clientTransferRoutes(app: App, parts: ClientParts): void {
           const { state, events } = await transferFor(request, context, sent || request.query.basis)
           return { state, frame: state === sent ? null : framesOf(events, state) }
         }
-        return followState(request, reply, afterChangesIn(request, recent, next), parts)
+        return followState(request, reply, afterChangesIn(request, recent, next), deps)
       },
     })
   }

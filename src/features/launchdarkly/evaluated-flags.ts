@@ -8,29 +8,29 @@ import type { Scope } from '../../http/schemas.ts'
 /** SDKs compare versions only for changes of single flags, which the node does not send. */
 export const evaluatedVersion = 1
 
-export interface EvaluatedParts {
+export interface EvaluatedDeps {
   readonly ruleset: Ruleset
   readonly scope: Scope
   readonly withReasons: boolean
 }
 
 /** The format for SDKs in browsers and apps: an object with all flags. */
-export function evaluatedDocument(parts: EvaluatedParts): EvaluatedDocument {
+export function evaluatedDocument(deps: EvaluatedDeps): EvaluatedDocument {
   return {
-    ...formatWith(parts, (key, flag) => `${key}:${flag}`),
+    ...formatWith(deps, (key, flag) => `${key}:${flag}`),
     join: (texts) => `{${texts.join()}}`,
   }
 }
 
 /** The format of the newer protocol (FDv2): the data of an event for each flag. */
-export function evaluatedObjects(parts: EvaluatedParts): EvaluatedFormat {
+export function evaluatedObjects(deps: EvaluatedDeps): EvaluatedFormat {
   const head = `{"version":${evaluatedVersion},"kind":"flag-eval"`
-  return formatWith(parts, (key, flag) => `${head},"key":${key},"object":${flag}}`)
+  return formatWith(deps, (key, flag) => `${head},"key":${key},"object":${flag}}`)
 }
 
 /** Omits flags for servers only, also for other keys. `write` receives JSON. */
 function formatWith(
-  { ruleset: all, scope, withReasons }: EvaluatedParts,
+  { ruleset: all, scope, withReasons }: EvaluatedDeps,
   write: (key: string, flag: string) => string,
 ): EvaluatedFormat {
   const ruleset = rulesetFor(all, { browser: true })

@@ -42,13 +42,13 @@ function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator
 /** A UUID, which is the same if an SDK sends a batch again. */
 const idCharactersMax = 64
 
-export type EventParts = Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'logger' | 'meter' | 'outcomes'>
+export type EventDeps = Pick<RouteServices, 'catalog' | 'claim' | 'events' | 'logger' | 'meter' | 'outcomes'>
 
 /**
  * Adds the routes at which SDKs report events. Evaluation counts are usage. The others are exposures and outcomes as in
  * `POST /track`.
  */
-export function eventRoutes(app: App, urls: readonly string[], access: Access, parts: EventParts): void {
+export function eventRoutes(app: App, urls: readonly string[], access: Access, deps: EventDeps): void {
   const config = { ...sdkConfig(access), reports: true } as const
   const batches = new RecentBatches<void>()
 
@@ -57,15 +57,12 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, p
     let steps = 0
     let end = 0
     for (const outcome of outcomes) {
-      steps += parts.outcomes.stepsOf({ ...scope, ...outcome }) + stepsAnItem
+      steps += deps.outcomes.stepsOf({ ...scope, ...outcome }) + stepsAnItem
       if (steps > requestStepsMax) break
       end++
     }
     if (end === outcomes.length) return outcomes
-    parts.logger.warn(
-      { dropped: outcomes.length - end },
-      'dropped events of a launchdarkly sdk that take too much work',
-    )
+    deps.logger.warn({ dropped: outcomes.length - end }, 'dropped events of a launchdarkly sdk that take too much work')
     return outcomes.slice(0, end)
   }
 
@@ -76,7 +73,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, p
         const names = Object.keys(variations)
         return counters.map(({ variation, count }) => [names[variation ?? -1] ?? '', count] as const)
       }
-      countReported(parts, scope, { key, total, timesOf }, userAgent)
+      countReported(deps, scope, { key, total, timesOf }, userAgent)
     })
   }
 
@@ -91,16 +88,16 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, p
       async handler(request, reply) {
         const scope = scopeOfRequest(request)
         const events = [request.body].flat().filter(isObject)
-        const variationsOf = (key: string) => parts.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
+        const variationsOf = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
         const count = async () => {
           const outcomes = affordable(outcomesIn(events, variationsOf), scope)
-          await prepareOutcomes(parts, request, scope, outcomes)()
+          await prepareOutcomes(deps, request, scope, outcomes)()
           for (const event of events)
             if (event.kind === 'summary') await countSummary(scope, event, request.headers['user-agent'])
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers
         const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])
-        const countFirst = async () => ((await parts.claim(`launchdarkly|${name}`, 0)) ? count() : undefined)
+        const countFirst = async () => ((await deps.claim(`launchdarkly|${name}`, 0)) ? count() : undefined)
         await (typeof id === 'string' && id.length <= idCharactersMax ? batches.once(name, countFirst) : count())
         return reply.code(202).send()
       },

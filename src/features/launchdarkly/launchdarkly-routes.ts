@@ -24,7 +24,7 @@ const eventsOfClients = [
 /** Adds the API for LaunchDarkly's SDKs below `/ld`, so that users migrate by changing the base URI. */
 export async function launchDarklyRoutes(
   app: App,
-  parts: Pick<
+  deps: Pick<
     RouteServices,
     | 'catalog'
     | 'changes'
@@ -46,17 +46,17 @@ export async function launchDarklyRoutes(
 ): Promise<void> {
   await app.register(
     async (scope: App) => {
-      keepSdksTrying(scope, parts.node)
-      serverRoutes(scope, parts)
-      eventRoutes(scope, ['/bulk', '/diagnostic'], readingUnleash, parts)
+      keepSdksTrying(scope, deps.node)
+      serverRoutes(scope, deps)
+      eventRoutes(scope, ['/bulk', '/diagnostic'], readingUnleash, deps)
       scope.addHttpMethod('REPORT', { hasBody: true })
       await scope.register(async (clients: App) => {
-        const origins = parts.settings.corsOrigins ?? ['*']
+        const origins = deps.settings.corsOrigins ?? ['*']
         await handlePreflights(clients, origins, ['GET', 'POST', 'REPORT'])
         allowBrowsers(clients, origins)
-        for (const paths of pathsOfClients) clientRoutes(clients, paths, parts)
-        clientTransferRoutes(clients, parts)
-        eventRoutes(clients, eventsOfClients, evaluatingByKeyId, parts)
+        for (const paths of pathsOfClients) clientRoutes(clients, paths, deps)
+        clientTransferRoutes(clients, deps)
+        eventRoutes(clients, eventsOfClients, evaluatingByKeyId, deps)
         // SDKs in browsers ask for clicks and page views to report. The node defines none.
         clients.route({
           ...clientRoute,

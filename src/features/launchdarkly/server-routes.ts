@@ -2,11 +2,11 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { type FollowParts, followState, followTranslation } from '../../http/compat/follow-state.ts'
+import { type FollowDeps, followState, followTranslation } from '../../http/compat/follow-state.ts'
 import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
-import type { PolledParts } from '../../http/compat/translations.ts'
+import type { PolledDeps } from '../../http/compat/translations.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import type { App } from '../../http/types.ts'
 import { knows, sendJson } from '../../http/writes/writing.ts'
@@ -15,12 +15,12 @@ import { sdkConfig } from './sdk-config.ts'
 import { documentParts, flagParts, serverFrameSince, versionOf } from './server-events.ts'
 import { transferEvents, transferParts, transferUpdate } from './transfer-events.ts'
 
-export type ServerParts = FollowParts & PolledParts
+export type ServerDeps = FollowDeps & PolledDeps
 
 /** Adds the routes for LaunchDarkly's server SDKs, which evaluate locally: by stream, by polling and for PHP. */
-export function serverRoutes(app: App, parts: ServerParts): void {
-  const { documents, logger, sdkUses } = parts
-  const cache = parts.translations.in(launchDarklyFormat)
+export function serverRoutes(app: App, deps: ServerDeps): void {
+  const { documents, logger, sdkUses } = deps
+  const cache = deps.translations.in(launchDarklyFormat)
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that launchdarkly SDKs do not support'),
     (scope) => sdkUses.note('launchdarkly', scope),
@@ -37,7 +37,7 @@ export function serverRoutes(app: App, parts: ServerParts): void {
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       reportOmitted(reply, scope, await cache.of(scope))
-      return followTranslation(request, reply, { cache, frameSince: serverFrameSince }, parts)
+      return followTranslation(request, reply, { cache, frameSince: serverFrameSince }, deps)
     },
   })
 
@@ -57,7 +57,7 @@ export function serverRoutes(app: App, parts: ServerParts): void {
     },
   })
 
-  transferRoutes(app, parts, reportOmitted)
+  transferRoutes(app, deps, reportOmitted)
 
   // The SDK for PHP keeps nothing between requests of a page, and fetches each flag that it evaluates, or all of them.
   app.route({
@@ -100,9 +100,9 @@ const config = sdkConfig(readingUnleash)
 const schema = { querystring: foreignQuery.extend({ basis: z.string().optional() }) }
 
 /** Adds the routes of the newer protocol (FDv2) for LaunchDarkly's server SDKs. */
-function transferRoutes(app: App, parts: FollowParts & PolledParts, reportOmitted: ReportOmitted): void {
-  const { documents } = parts
-  const cache = parts.translations.in(launchDarklyFormat)
+function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: ReportOmitted): void {
+  const { documents } = deps
+  const cache = deps.translations.in(launchDarklyFormat)
 
   app.route({
     method: 'GET',
@@ -130,7 +130,7 @@ function transferRoutes(app: App, parts: FollowParts & PolledParts, reportOmitte
       const scope = scopeOfRequest(request)
       reportOmitted(reply, scope, await cache.of(scope))
       const next = async (sent: string) => transferUpdate(await cache.of(scope), sent, request.query.basis)
-      return followState(request, reply, next, parts)
+      return followState(request, reply, next, deps)
     },
   })
 }

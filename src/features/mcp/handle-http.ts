@@ -1,9 +1,9 @@
 import { createMcpHandler } from '@modelcontextprotocol/server'
-import { type AgentServerParts, createAgentServer } from './server.ts'
+import { type AgentServerDeps, createAgentServer } from './server.ts'
 
 /** Answers an MCP request over HTTP. No request depends on an earlier one, so any node can answer it. */
-export function handleHttp(request: Request, body: unknown, parts: AgentServerParts): Promise<Response> {
+export function handleHttp(request: Request, body: unknown, deps: AgentServerDeps): Promise<Response> {
   // A subscription would never end, and this server sends no notifications.
-  const handler = createMcpHandler(() => createAgentServer(parts), { maxSubscriptions: 0, logger: {} })
+  const handler = createMcpHandler(() => createAgentServer(deps), { maxSubscriptions: 0, logger: {} })
   return handler.fetch(request, { parsedBody: body })
 }

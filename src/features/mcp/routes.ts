@@ -29,12 +29,12 @@ export function mcpRoute(
       const { adminKey = '', meshKeyring = [] } = settings
       signingKeys ??= deriveKeys({ adminKey, meshKeyring }, 'flags-mesh confirmations')
       const api = createAgentApi(app, request, callers)
-      const parts = { api, version, signingKeys, caller: request.caller?.id ?? '' }
+      const deps = { api, version, signingKeys, caller: request.caller?.id ?? '' }
       const headers = Object.entries(request.headers).filter(([name]) => protocolHeaders.test(name))
       const asked = new Request('http://node/mcp', { method: 'POST', headers: headers as [string, string][] })
       // Loaded on the first request, because it takes 0.1 s and 15 MB.
       const { handleHttp } = await import('./handle-http.ts')
-      const response = await handleHttp(asked, request.body, parts)
+      const response = await handleHttp(asked, request.body, deps)
       response.headers.delete('connection')
       return reply
         .code(response.status)

@@ -17,14 +17,14 @@ export interface People {
   readonly jobs: JobTokens | undefined
 }
 
-export interface PeopleParts {
+export interface PeopleDeps {
   readonly rights: AccessRights
   readonly settings: HttpSettings
   readonly logger: Logger
 }
 
 /** Returns undefined if all callers need an API key, or none does. */
-export function createPeople({ rights, settings, logger }: PeopleParts): People | undefined {
+export function createPeople({ rights, settings, logger }: PeopleDeps): People | undefined {
   const { adminKey, meshKeyring = [], signIn, jobTokens } = settings
   if (adminKey === undefined || !(signIn ?? jobTokens)) return undefined
   // A changed issuer or client ends all sessions.

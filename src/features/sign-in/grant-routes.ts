@@ -19,13 +19,13 @@ import { isSameIssuer } from './same-issuer.ts'
 
 const grantsQuery = z.strictObject({ ...ackFields, reason })
 
-export type GrantsParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'> & { readonly rights: AccessRights }
+export type GrantsDeps = Pick<RouteServices, 'catalog' | 'keyUses' | 'settings'> & { readonly rights: AccessRights }
 
 /** Adds `/grants`, the rights of people and CI jobs, and `/sessions`, which lists people and ends their sessions. */
-export function grantRoutes(app: App, parts: GrantsParts): void {
-  const { catalog, rights, settings } = parts
+export function grantRoutes(app: App, deps: GrantsDeps): void {
+  const { catalog, rights, settings } = deps
   const { jobTokens } = settings
-  sessionRoutes(app, parts)
+  sessionRoutes(app, deps)
 
   app.route({
     method: 'GET',
@@ -95,7 +95,7 @@ function grantWarnings(ruleset: Catalog['ruleset'], grant: NewGrant, hasSignIn: 
   ]
 }
 
-function sessionRoutes(app: App, { rights, keyUses }: GrantsParts): void {
+function sessionRoutes(app: App, { rights, keyUses }: GrantsDeps): void {
   app.route({
     method: 'GET',
     url: '/sessions',

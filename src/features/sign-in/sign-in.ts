@@ -40,7 +40,7 @@ export interface PendingDevice {
   readonly slowDown?: true
 }
 
-export interface SignInParts {
+export interface SignInDeps {
   readonly rights: AccessRights
   readonly settings: SignInSettings
   readonly provider: Provider
@@ -77,17 +77,17 @@ const signInMs = 10 * 60_000
  * can begin at one node and finish at another.
  */
 export class SignIn {
-  readonly #parts: SignInParts
+  readonly #deps: SignInDeps
   readonly #issuer: string
 
-  constructor(parts: SignInParts) {
-    this.#parts = parts
-    this.#issuer = parts.settings.issuer
+  constructor(deps: SignInDeps) {
+    this.#deps = deps
+    this.#issuer = deps.settings.issuer
   }
 
   /** `hash` is the SHA-256 of a secret that only the browser knows, as base64url. Returns the URL of the provider. */
   begin(hash: string, prompt: 'none' | 'login' | undefined): Promise<string> {
-    const { seals, provider } = this.#parts
+    const { seals, provider } = this.#deps
     const [verifier, nonce] = [randomBytes(32).toString('base64url'), randomBytes(16).toString('base64url')]
     const state = seals.seal('state', { verifier, nonce, hash, untilMs: nodeTime.wallMs() + signInMs } satisfies State)
     return provider.urlFor({ verifier, nonce, state }, prompt)
@@ -95,7 +95,7 @@ export class SignIn {
 
   /** `response` is the query of the URL to which the provider sent the browser. */
   async finish(response: string, secret: string): Promise<SignedIn> {
-    const { seals, provider } = this.#parts
+    const { seals, provider } = this.#deps
     const state = new URLSearchParams(response).get('state') ?? ''
     const held = seals.open('state', state) as State | undefined
     if (
@@ -109,7 +109,7 @@ export class SignIn {
 
   /** Continues a session. If the provider does not answer, the person keeps the access for up to 12 hours. */
   async renew(text: string): Promise<SignedIn> {
-    const { seals, provider, sessions, logger } = this.#parts
+    const { seals, provider, sessions, logger } = this.#deps
     const held = seals.open('renewal', text) as Renewal | undefined
     const nowMs = nodeTime.wallMs()
     if (!held || sessions.isEnded(held.session) || nowMs > held.session.provenMs + provenSecondsMax * 1_000)
@@ -130,15 +130,15 @@ export class SignIn {
   }
 
   async startDevice(): Promise<StartedDevice> {
-    const { deviceCode, ...shown } = await this.#parts.provider.startDevice()
-    return { ...shown, ticket: this.#parts.seals.seal('device', { deviceCode }) }
+    const { deviceCode, ...shown } = await this.#deps.provider.startDevice()
+    return { ...shown, ticket: this.#deps.seals.seal('device', { deviceCode }) }
   }
 
   async finishDevice(ticket: string): Promise<SignedIn | PendingDevice> {
-    const held = this.#parts.seals.open('device', ticket) as { readonly deviceCode: string } | undefined
+    const held = this.#deps.seals.open('device', ticket) as { readonly deviceCode: string } | undefined
     if (!held) throw new FlagsError('UNAUTHENTICATED', 'No node of this mesh issued the ticket. Start again.')
     try {
-      return this.#welcome(await this.#parts.provider.pollDevice(held.deviceCode))
+      return this.#welcome(await this.#deps.provider.pollDevice(held.deviceCode))
     } catch (error) {
       const reason = error instanceof Refusal ? error.reason : ''
       if (reason === 'slow_down') return { pending: true, slowDown: true }
@@ -151,7 +151,7 @@ export class SignIn {
    * Throws MALFORMED for an invalid token, because providers expect the status 400.
    */
   async endByProvider(logoutToken: string, { ip, id }: { readonly ip: string; readonly id: string }): Promise<void> {
-    const { verify, settings, rights } = this.#parts
+    const { verify, settings, rights } = this.#deps
     const {
       events,
       nonce,
@@ -177,12 +177,12 @@ export class SignIn {
     const session = this.#sessionOf(identity)
     const renewal = refreshToken && { refreshToken, subject: String(claims.sub), answeredMs: nodeTime.wallMs() }
     const response = this.#signedIn(session, claims, renewal || undefined)
-    this.#parts.logger.info({ person: session.id, name: session.name, role: response.role }, 'signed in')
+    this.#deps.logger.info({ person: session.id, name: session.name, role: response.role }, 'signed in')
     return response
   }
 
   #sessionOf({ claims, refreshToken }: Identity, earlier?: Session): Session {
-    const { rights, settings } = this.#parts
+    const { rights, settings } = this.#deps
     const nowMs = nodeTime.wallMs()
     const statedMs = Number(claims.auth_time ?? claims.iat) * 1_000
     const providerSession =
@@ -199,7 +199,7 @@ export class SignIn {
 
   /** Throws FORBIDDEN if no grant matches, and UNAUTHENTICATED if an administrator ended the sessions of the person. */
   #signedIn(made: Session, claims: Identity['claims'], renewal: Omit<Renewal, 'session'> | undefined): SignedIn {
-    const { sessions, seals } = this.#parts
+    const { sessions, seals } = this.#deps
     const session = { ...made, untilMs: Math.min(made.untilMs, made.provenMs + provenSecondsMax * 1_000) }
     if (sessions.isEnded(session))
       throw new FlagsError('UNAUTHENTICATED', 'Your sessions were ended. Sign in again, with your password.')

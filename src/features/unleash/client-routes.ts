@@ -2,7 +2,7 @@ import type { Logger } from 'pino'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { type FollowParts, followTranslation } from '../../http/compat/follow-state.ts'
+import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
 import type { SdkUses } from '../../http/compat/sdk-uses.ts'
@@ -15,7 +15,7 @@ import { knows } from '../../http/writes/writing.ts'
 import { frameSince, hydration } from './feature-events.ts'
 import type { ExportedFeature } from './model/export-feature.ts'
 
-export interface UnleashClientParts extends FollowParts {
+export interface UnleashClientDeps extends FollowDeps {
   readonly book: TranslationCache<ExportedFeature>
   readonly documents: ResponseCache
   readonly logger: Pick<Logger, 'warn'>
@@ -31,8 +31,8 @@ const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'f
  * Adds the routes for Unleash's server SDKs, which evaluate locally: `GET /api/client/features`, `/delta` and
  * `/streaming`.
  */
-export function unleashClientRoutes(app: App, parts: UnleashClientParts): void {
-  const { book, clients, documents, logger, sdkUses } = parts
+export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
+  const { book, clients, documents, logger, sdkUses } = deps
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that unleash SDKs do not support'),
     (scope) => sdkUses.note('unleash', scope),
@@ -93,6 +93,6 @@ export function unleashClientRoutes(app: App, parts: UnleashClientParts): void {
     config,
     schema: { querystring: foreignQuery },
     exposeHeadRoute: false,
-    handler: (request, reply) => followTranslation(request, reply, { cache: book, frameSince }, parts),
+    handler: (request, reply) => followTranslation(request, reply, { cache: book, frameSince }, deps),
   })
 }

@@ -14,7 +14,7 @@ import type { App } from '../../http/types.ts'
 import { notesOf } from './model/feature-tags.ts'
 import { resultOfEvaluation } from './model/variant-result.ts'
 
-export type UnleashFrontendParts = Pick<RouteServices, 'catalog' | 'meter'>
+export type UnleashFrontendDeps = Pick<RouteServices, 'catalog' | 'meter'>
 
 /** SDKs send the fields in a member `context`. Other clients send them directly, as in a URL. */
 const body = z.looseObject({ context: z.looseObject({}).optional() }).optional()
@@ -33,7 +33,7 @@ export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyR
  * Adds the routes for Unleash's SDKs for browsers and apps, for which the node evaluates all flags. `GET` and `POST
  * /api/frontend` return the flags that are on, `/api/frontend/all` returns all.
  */
-export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFrontendParts): void {
+export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFrontendDeps): void {
   const config = { access: evaluatingOfrep, client: 'Unleash SDK', undocumented: 'for the SDKs of Unleash' } as const
 
   function formatFor(request: FastifyRequest): EvaluatedDocument {

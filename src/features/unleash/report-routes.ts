@@ -7,14 +7,14 @@ import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { type CountParts, countReported } from '../../http/compat/count-reported.ts'
+import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
 import { foreignQuery } from '../../http/compat/scope-query.ts'
 import type { Scope } from '../../http/schemas.ts'
 import { forEachInTurns } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
 import { resultOfVariation } from './model/variant-result.ts'
 
-export interface UnleashReportParts extends CountParts {
+export interface UnleashReportDeps extends CountDeps {
   /** The access of the API whose clients report. */
   readonly access: Access
 }
@@ -42,7 +42,7 @@ const toggles = z.custom<Readonly<Record<string, Counts>>>(
 const metricsBody = z.looseObject({ bucket: z.looseObject({ toggles }).nullish() })
 
 /** Adds the routes for reports of Unleash's SDKs: registrations, and evaluation counts, which count as usage. */
-export function unleashReportRoutes(app: App, { access, catalog, meter }: UnleashReportParts): void {
+export function unleashReportRoutes(app: App, { access, catalog, meter }: UnleashReportDeps): void {
   const config = { access, client: 'Unleash SDK', reports: true, undocumented: 'for the SDKs of Unleash' } as const
   const accepted = (reply: FastifyReply) => reply.code(202).send()
 

@@ -3,25 +3,25 @@ import type { Translations } from '../../http/compat/translation-cache.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
-import { type UnleashClientParts, unleashClientRoutes } from './client-routes.ts'
-import { readEnvironmentAsField, type UnleashFrontendParts, unleashFrontendRoutes } from './frontend-routes.ts'
-import { type UnleashReportParts, unleashReportRoutes } from './report-routes.ts'
+import { type UnleashClientDeps, unleashClientRoutes } from './client-routes.ts'
+import { readEnvironmentAsField, type UnleashFrontendDeps, unleashFrontendRoutes } from './frontend-routes.ts'
+import { type UnleashReportDeps, unleashReportRoutes } from './report-routes.ts'
 import { unleashFormat } from './sdk-format.ts'
 
-export interface UnleashParts
-  extends Omit<UnleashClientParts, 'book'>,
-    UnleashFrontendParts,
-    Omit<UnleashReportParts, 'access'> {
+export interface UnleashDeps
+  extends Omit<UnleashClientDeps, 'book'>,
+    UnleashFrontendDeps,
+    Omit<UnleashReportDeps, 'access'> {
   readonly settings: HttpSettings
   readonly translations: Translations
 }
 
 /** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
-export async function unleashRoutes(app: App, parts: UnleashParts): Promise<void> {
+export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> {
   await app.register(
     async (scope: App) => {
-      unleashClientRoutes(scope, { ...parts, book: parts.translations.in(unleashFormat) })
-      unleashReportRoutes(scope, { ...parts, access: readingUnleash })
+      unleashClientRoutes(scope, { ...deps, book: deps.translations.in(unleashFormat) })
+      unleashReportRoutes(scope, { ...deps, access: readingUnleash })
     },
     { prefix: '/api/client' },
   )
@@ -29,16 +29,15 @@ export async function unleashRoutes(app: App, parts: UnleashParts): Promise<void
   for (const prefix of ['/api/frontend', '/api/proxy']) {
     await app.register(
       async (scope: App) => {
-        const origins = parts.settings.corsOrigins ?? ['*']
+        const origins = deps.settings.corsOrigins ?? ['*']
         await handlePreflights(scope, origins)
         allowBrowsers(scope, origins)
         scope.addHook('onRequest', readEnvironmentAsField)
-        unleashFrontendRoutes(scope, parts)
+        unleashFrontendRoutes(scope, deps)
         for (const reports of ['/client', '/all/client'])
-          await scope.register(
-            async (below: App) => unleashReportRoutes(below, { ...parts, access: evaluatingOfrep }),
-            { prefix: reports },
-          )
+          await scope.register(async (below: App) => unleashReportRoutes(below, { ...deps, access: evaluatingOfrep }), {
+            prefix: reports,
+          })
       },
       { prefix },
     )

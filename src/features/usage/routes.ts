@@ -42,15 +42,15 @@ const usageQuery = z.strictObject({
     .describe('Number of hours, including the current one'),
 })
 
-export type UsageParts = Pick<RouteServices, 'catalog' | 'keyUses' | 'meter'> & { readonly usage: Usage }
+export type UsageDeps = Pick<RouteServices, 'catalog' | 'keyUses' | 'meter'> & { readonly usage: Usage }
 
 /** Adds the evaluation counts of the whole mesh: `GET /flags/:key/usage` for one flag, `GET /usage` for all flags. */
-export function usageRoutes(app: App, parts: UsageParts): void {
-  flagUsageRoute(app, parts)
-  allUsageRoute(app, parts)
+export function usageRoutes(app: App, deps: UsageDeps): void {
+  flagUsageRoute(app, deps)
+  allUsageRoute(app, deps)
 }
 
-function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageParts): void {
+function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageDeps): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/usage',
@@ -94,7 +94,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageP
   })
 }
 
-function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageParts): void {
+function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): void {
   app.route({
     method: 'GET',
     url: '/usage',
@@ -164,7 +164,7 @@ const staleQuery = z.strictObject({
  * Adds `GET /reports/stale`, which returns the flags that no longer decide anything, and what prevents the removal of
  * each.
  */
-export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageParts): void {
+export function staleFlagsRoute(app: App, { catalog, usage, keyUses }: UsageDeps): void {
   app.route({
     method: 'GET',
     url: '/reports/stale',

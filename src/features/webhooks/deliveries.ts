@@ -29,7 +29,7 @@ const unavailable: readonly number[] = [502, 503, 504]
 /** Status of a receiver that is available, but gets too many messages. */
 const tooMany = 429
 
-export interface DeliveriesParts {
+export interface DeliveriesDeps {
   readonly hooks: Pick<Hooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
   readonly marks: DeliveryMarks
@@ -55,7 +55,7 @@ interface Delivery {
  * the next one if that node stops. Delivery is at least once; the id of the entry identifies duplicates.
  */
 export class Deliveries {
-  readonly #parts: DeliveriesParts
+  readonly #deps: DeliveriesDeps
   /** Hook -> entry -> delivery, in order of arrival. */
   readonly #waiting = new Map<string, Map<string, Delivery>>()
   /** Webhooks with a request in flight. Each gets one message at a time, so a slow receiver does not delay others. */
@@ -68,13 +68,13 @@ export class Deliveries {
   #timer: NodeJS.Timeout | undefined
   readonly counters = { delivered: 0, failed: 0, dropped: 0 }
 
-  constructor(parts: DeliveriesParts) {
-    this.#parts = parts
+  constructor(deps: DeliveriesDeps) {
+    this.#deps = deps
   }
 
   start(): void {
     this.#timer = setInterval(() => {
-      this.#parts.marks.flush()
+      this.#deps.marks.flush()
       for (const hook of this.#waiting.keys()) {
         if (this.#working.has(hook)) continue
         this.#working.add(hook)
@@ -85,8 +85,8 @@ export class Deliveries {
 
   stop(): void {
     clearInterval(this.#timer)
-    for (const hook of this.#working) this.#parts.marks.publishFinished(hook)
-    this.#parts.marks.flush(true)
+    for (const hook of this.#working) this.#deps.marks.publishFinished(hook)
+    this.#deps.marks.flush(true)
   }
 
   get waiting(): number {
@@ -97,7 +97,7 @@ export class Deliveries {
 
   /** Queues an entry for all webhooks that want it. Waits `restMs` for the marks of other nodes. */
   offer(entry: LogEntry, restMs = 0): void {
-    const { hooks, log } = this.#parts
+    const { hooks, log } = this.#deps
     // All webhooks with the same event share a body.
     const bodies = new Map<HookEvent, string>()
     for (const hook of hooks.list()) {
@@ -111,15 +111,15 @@ export class Deliveries {
 
   /** True if a webhook wants this entry and no node has delivered it. */
   isWaitingFor(entry: LogEntry): boolean {
-    const { hooks, marks } = this.#parts
+    const { hooks, marks } = this.#deps
     return hooks.list().some((hook) => hookEventOf(hook, entry) !== undefined && !marks.isDone(hook.id, entry.id))
   }
 
   /** Queues a message, unless it is older than the webhook or was delivered. */
   tell(hook: Hook, { id, at, body }: News, restMs = 0): void {
-    if (at < hook.createdAt || hook.disabledAt !== undefined || this.#parts.marks.isDone(hook.id, id)) return
+    if (at < hook.createdAt || hook.disabledAt !== undefined || this.#deps.marks.isDone(hook.id, id)) return
     const offeredMs = nodeTime.wallMs()
-    const dueMs = offeredMs + restMs + this.#parts.rank() * turnMs
+    const dueMs = offeredMs + restMs + this.#deps.rank() * turnMs
     const queue = this.#waiting.get(hook.id) ?? new Map<string, Delivery>()
     // A repeated message must not start its retries again.
     if (queue.has(id)) return
@@ -131,11 +131,11 @@ export class Deliveries {
     if (this.#overflowing.has(hook.id)) return
     this.#overflowing.add(hook.id)
     const fields = { hook: hook.id, limit: deliveriesMax }
-    this.#parts.logger.warn(fields, 'too many webhook deliveries wait, dropping the oldest')
+    this.#deps.logger.warn(fields, 'too many webhook deliveries wait, dropping the oldest')
   }
 
   async #work(id: string): Promise<void> {
-    const { marks, hooks } = this.#parts
+    const { marks, hooks } = this.#deps
     const queue = this.#waiting.get(id) ?? new Map<string, Delivery>()
     for (const [entryId, delivery] of queue) {
       const nowMs = nodeTime.wallMs()
@@ -167,7 +167,7 @@ export class Deliveries {
    * undefined if the audit log does not have the change.
    */
   async sendAgain(stored: StoredHook, id: string): Promise<HookTest | undefined> {
-    const { allowPrivate, pageUrl, log, marks } = this.#parts
+    const { allowPrivate, pageUrl, log, marks } = this.#deps
     const key = marks.recent(stored.hook.id).find((one) => one.id === id)?.key
     const { entries } = key === undefined ? { entries: [] } : log.query({ key, limit: pageEntriesMax })
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
@@ -209,7 +209,7 @@ export class Deliveries {
 
   /** Returns true if the delivery is finished: received or dropped. */
   async #tell(stored: StoredHook, id: string, delivery: Delivery): Promise<boolean> {
-    const { hooks, logger, allowPrivate, pageUrl, marks } = this.#parts
+    const { hooks, logger, allowPrivate, pageUrl, marks } = this.#deps
     const hook = stored.hook.id
     const message = signedMessage(stored, { entryId: id, body: delivery.body, pageUrl }, nodeTime.wallMs())
     const summary = summaryOf(id, delivery.body)

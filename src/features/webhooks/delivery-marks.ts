@@ -56,7 +56,7 @@ export interface Delivery extends LastDelivery {
   readonly key?: string | undefined
 }
 
-export interface DeliveryMarksParts {
+export interface DeliveryMarksDeps {
   readonly run: RunId
   /** Publishes registers to the other nodes. */
   readonly publish: (changes: readonly RegisterChange[]) => void
@@ -68,7 +68,7 @@ export interface DeliveryMarksParts {
  * crash.
  */
 export class DeliveryMarks {
-  readonly #parts: DeliveryMarksParts
+  readonly #deps: DeliveryMarksDeps
   #run: RunId
   /** Maps webhooks to registers, and these to the ids of finished messages. */
   readonly #done = new Map<string, Map<string, Set<string>>>()
@@ -93,15 +93,15 @@ export class DeliveryMarks {
   #room = publishedAtOnceMax
   #roomAtMs: number
 
-  constructor(parts: DeliveryMarksParts) {
-    this.#parts = parts
-    this.#run = parts.run
-    this.#roomAtMs = parts.monotonicMs()
+  constructor(deps: DeliveryMarksDeps) {
+    this.#deps = deps
+    this.#run = deps.run
+    this.#roomAtMs = deps.monotonicMs()
   }
 
   /** Publishes what waits, as far as the limit permits. Call it each second, and with `all` at the end. */
   flush(all = false): void {
-    const nowMs = this.#parts.monotonicMs()
+    const nowMs = this.#deps.monotonicMs()
     const added = ((nowMs - this.#roomAtMs) / 1_000) * publishedPerSecond
     this.#room = Math.min(publishedAtOnceMax, this.#room + added)
     this.#roomAtMs = nowMs
@@ -110,7 +110,7 @@ export class DeliveryMarks {
     if (sent.length === 0) return
     this.#room = Math.max(0, this.#room - sent.length)
     for (const { key } of sent) this.#outbox.delete(key)
-    this.#parts.publish(sent)
+    this.#deps.publish(sent)
   }
 
   #publish(key: string, value: Uint8Array): void {
@@ -125,7 +125,7 @@ export class DeliveryMarks {
     const [hook = '', page] = name.split('.')
     if (page === lastPage) this.#noteLast(hook, readJson(value))
     else if (page === recentPage) this.#recentOf(hook).set(run, deliveriesIn(readJson(value)))
-    else if (page === undefined) this.#heardMs.set(hook, this.#parts.monotonicMs())
+    else if (page === undefined) this.#heardMs.set(hook, this.#deps.monotonicMs())
     else this.#pagesOf(hook).set(key, new Set(readIds(value)))
   }
 
@@ -152,10 +152,10 @@ export class DeliveryMarks {
     const key = this.#keyOf(`${hook}.${page}`)
     const ids = (count % pageSize > 0 && this.#pagesOf(hook).get(key)) || new Set<string>()
     this.#pagesOf(hook).set(key, ids.add(message.slice(0, idDigits)))
-    const unpublished = this.#unpublishedPages.get(hook) ?? { keys: new Set(), sinceMs: this.#parts.monotonicMs() }
+    const unpublished = this.#unpublishedPages.get(hook) ?? { keys: new Set(), sinceMs: this.#deps.monotonicMs() }
     this.#unpublishedPages.set(hook, unpublished)
     unpublished.keys.add(key)
-    if (this.#parts.monotonicMs() - unpublished.sinceMs >= publishEveryMs) this.publishFinished(hook)
+    if (this.#deps.monotonicMs() - unpublished.sinceMs >= publishEveryMs) this.publishFinished(hook)
   }
 
   /** Publishes which messages are finished. Call it after the last of several. */
@@ -201,7 +201,7 @@ export class DeliveryMarks {
 
   /** Returns false while another node takes care of the webhook. Otherwise, this node does, and informs the others. */
   claim(hook: string): boolean {
-    const nowMs = this.#parts.monotonicMs()
+    const nowMs = this.#deps.monotonicMs()
     const saidMs = this.#saidMs.get(hook) ?? Number.NEGATIVE_INFINITY
     const heardMs = this.#heardMs.get(hook) ?? Number.NEGATIVE_INFINITY
     // Two nodes can start at the same time, for example in a partition. Both continue, and learn which messages the
@@ -209,7 +209,7 @@ export class DeliveryMarks {
     if (nowMs - saidMs > busyMs && nowMs - heardMs <= busyMs) return false
     if (nowMs - saidMs > busyMs / 3) {
       this.#saidMs.set(hook, nowMs)
-      this.#parts.publish([{ key: this.#keyOf(hook), value: writeJson(++this.#beats) }])
+      this.#deps.publish([{ key: this.#keyOf(hook), value: writeJson(++this.#beats) }])
     }
     return true
   }

@@ -25,7 +25,7 @@ const entriesAtOnceMax = 100
 /** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
 const settleMs = 180_000
 
-export interface HookParts extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
+export interface HookDeps extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
   readonly hooks: Hooks
   readonly sources: NewsSources
   readonly allowPrivate: boolean
@@ -36,9 +36,9 @@ export interface HookParts extends Pick<NodeServices, 'catalog' | 'counters' | '
 }
 
 /** Connects webhooks with the audit log and with the counters, in which nodes share what they have delivered. */
-export function deliverHooks(parts: HookParts) {
-  const { catalog, counting, counters, nodeId, rank, allowPrivate, pageUrl, now, logger } = parts
-  const { hooks } = parts
+export function deliverHooks(deps: HookDeps) {
+  const { catalog, counting, counters, nodeId, rank, allowPrivate, pageUrl, now, logger } = deps
+  const { hooks } = deps
   const { log } = catalog
   const marks = shareMarks({ counting, counters, now })
   const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
@@ -80,7 +80,7 @@ export function deliverHooks(parts: HookParts) {
   let settling: NodeJS.Timeout | undefined
 
   const timer = setInterval(() => {
-    offerNews(parts, deliveries).catch((error) =>
+    offerNews(deps, deliveries).catch((error) =>
       logger.error({ err: error }, 'failed to notify webhooks of stale flags'),
     )
   }, newsEveryMs).unref()
@@ -121,7 +121,7 @@ export function deliverHooks(parts: HookParts) {
 }
 
 /** Offers what happened without a write. */
-async function offerNews({ hooks, sources, now }: HookParts, deliveries: Deliveries): Promise<void> {
+async function offerNews({ hooks, sources, now }: HookDeps, deliveries: Deliveries): Promise<void> {
   const offer = (type: HookEvent, found: readonly News[] = []) => {
     for (const hook of hooks.list())
       if (hook.events.includes(type)) for (const news of found) deliveries.tell(hook, news)
@@ -136,7 +136,7 @@ async function offerNews({ hooks, sources, now }: HookParts, deliveries: Deliver
 }
 
 /** Connects the marks of finished messages with the counters. They are published immediately, not with each flush. */
-function shareMarks({ counting, counters, now }: Pick<HookParts, 'counting' | 'counters' | 'now'>): DeliveryMarks {
+function shareMarks({ counting, counters, now }: Pick<HookDeps, 'counting' | 'counters' | 'now'>): DeliveryMarks {
   const marks = new DeliveryMarks({
     run: counting.newRun(),
     publish: (changes) => counters.publish(now(), changes),

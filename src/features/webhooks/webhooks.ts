@@ -65,7 +65,7 @@ export interface Hooks {
   find(id: string): StoredHook | undefined
 }
 
-export interface HooksParts {
+export interface HooksDeps {
   readonly catalog: Pick<Catalog, 'table'>
   readonly secrets: { newId(): string; newSecret(): string }
   /** Allows webhooks in private networks. */
@@ -83,7 +83,7 @@ export function hookEventOf(
   return events.find((event) => event === `${kind}.changed`)
 }
 
-export function createHooks({ catalog, secrets, allowPrivate }: HooksParts): Hooks {
+export function createHooks({ catalog, secrets, allowPrivate }: HooksDeps): Hooks {
   const hooks = catalog.table<StoredHook, HookContent>({ kind: 'hook', prefix: 'hook', read: readHook })
 
   return {

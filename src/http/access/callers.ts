@@ -4,7 +4,7 @@ import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { CallerKey } from '../../catalog/access/api-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Authenticator, Caller } from './authenticator.ts'
-import { admin, type Credential, Credentials, type CredentialsParts } from './credentials.ts'
+import { admin, type Credential, Credentials, type CredentialsDeps } from './credentials.ts'
 import { Guesses } from './guesses.ts'
 import type { Logins } from './logins.ts'
 import type { RateWindows } from './rate-limit.ts'
@@ -46,7 +46,7 @@ export interface Callers {
   authenticatePage(id: string, nowMs: number): Credential
 }
 
-export interface CallersParts extends CredentialsParts {
+export interface CallersDeps extends CredentialsDeps {
   readonly adminKey: string
   readonly keys: Pick<Catalog['keys'], 'authenticate' | 'find' | 'onChange'>
   readonly logins: Logins
@@ -60,13 +60,13 @@ export interface CallersParts extends CredentialsParts {
  * compares bytes only with an entry of the same hash. That hash is seeded per process, so response times reveal nothing
  * about a guess.
  */
-export function createCallers(parts: CallersParts): Callers {
-  const { adminKey, keys, authenticator, logins } = parts
+export function createCallers(deps: CallersDeps): Callers {
+  const { adminKey, keys, authenticator, logins } = deps
   const known = new Map<string, Credential>()
   const guesses = new Guesses()
-  const credentials = new Credentials(parts)
+  const credentials = new Credentials(deps)
   const adminHash = sha256(adminKey)
-  const signingKeyOf = createSigningKeys(parts)
+  const signingKeyOf = createSigningKeys(deps)
   keys.onChange(() => {
     known.clear()
     guesses.forget()
@@ -149,7 +149,7 @@ function browserKey(key: CallerKey | undefined): CallerKey {
 }
 
 /** Returns a function that finds the key for the stream tokens of a caller. */
-function createSigningKeys({ adminKey, keys }: Pick<CallersParts, 'adminKey' | 'keys'>) {
+function createSigningKeys({ adminKey, keys }: Pick<CallersDeps, 'adminKey' | 'keys'>) {
   /** Derived slowly: people can choose the admin key, and a token must not allow offline guesses at it. */
   let adminSigningKey: Buffer | undefined
   return (id: string, nowMs: number): string | Buffer | undefined => {

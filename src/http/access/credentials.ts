@@ -21,7 +21,7 @@ export interface Credential {
 /** Returns the requests per minute for keys without a limit of their own, by role. 0 means no limit. */
 export type RateLimitOf = (role: Role) => number
 
-export interface CredentialsParts {
+export interface CredentialsDeps {
   /** For keys without a limit of their own. */
   readonly rateLimitOf: RateLimitOf
   /** For the admin key. 0 means no limit. */
@@ -33,9 +33,9 @@ export const admin: Caller = { id: 'admin', name: 'admin', role: 'admin' }
 /** Creates the credentials of verified callers. All secrets of a caller share one rate limit. */
 export class Credentials {
   readonly windows = new RateWindows(authenticatedKeysMax)
-  readonly #limits: CredentialsParts
+  readonly #limits: CredentialsDeps
 
-  constructor(limits: CredentialsParts) {
+  constructor(limits: CredentialsDeps) {
     this.#limits = limits
   }
 

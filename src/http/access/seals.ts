@@ -30,7 +30,7 @@ export interface Seals {
   open(purpose: Purpose, text: string): unknown
 }
 
-export interface SealsParts extends SharedSecrets {
+export interface SealsDeps extends SharedSecrets {
   /** Texts from nodes with another context are invalid. */
   readonly context: string
 }
@@ -38,7 +38,7 @@ export interface SealsParts extends SharedSecrets {
 const algorithm = 'aes-256-gcm'
 const tagBytes = 16
 
-export function createSeals({ context, ...secrets }: SealsParts): Seals {
+export function createSeals({ context, ...secrets }: SealsDeps): Seals {
   let derived: readonly Buffer[] | undefined
   let nonceSecret: Buffer | undefined
   /** Derived on first use, which can be slow. The first key encrypts, all decrypt. */

@@ -2,7 +2,7 @@ import type { Json } from '../../evaluation/model/model.ts'
 import type { Scope } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
 
-export type CountParts = Pick<RouteServices, 'catalog' | 'meter'>
+export type CountDeps = Pick<RouteServices, 'catalog' | 'meter'>
 
 /** Evaluations of one flag that an SDK has made locally. */
 export interface ReportedFlag {
@@ -15,7 +15,7 @@ export interface ReportedFlag {
 
 /** Counts reported evaluations as usage. The reports do not contain the rule that applied. */
 export function countReported(
-  { catalog: { ruleset }, meter }: CountParts,
+  { catalog: { ruleset }, meter }: CountDeps,
   { namespace, environment }: Scope,
   { key, total, timesOf }: ReportedFlag,
   userAgent: string | undefined,

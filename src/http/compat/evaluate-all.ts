@@ -8,7 +8,7 @@ import type { Asking, EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { revalidated } from '../server/cache-control.ts'
 import { knows, sendJson } from '../writes/writing.ts'
-import type { CountParts } from './count-reported.ts'
+import type { CountDeps } from './count-reported.ts'
 
 /** The format in which the SDKs of another server receive evaluated flags. */
 export interface EvaluatedFormat {
@@ -54,7 +54,7 @@ export async function evaluateAll(
 /** Responds with all flags for a context, or with 304 if nothing has changed. */
 export async function sendEvaluated(
   format: EvaluatedDocument,
-  { catalog, meter }: CountParts,
+  { catalog, meter }: CountDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   context: EvaluationContext,

@@ -8,7 +8,7 @@ import { networkOf } from '../transport/network-of.ts'
 import type { FrameSince } from './shared-frames.ts'
 import type { TranslationCache } from './translation-cache.ts'
 
-export type FollowParts = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted' | 'streams'>
+export type FollowDeps = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted' | 'streams'>
 
 /**
  * Opens an event stream that sends the flags of a scope in the format of another server, and then each change. See
@@ -18,14 +18,14 @@ export function followTranslation<Item>(
   request: FastifyRequest,
   reply: FastifyReply,
   { cache, frameSince }: { readonly cache: TranslationCache<Item>; readonly frameSince: FrameSince<Item> },
-  parts: FollowParts,
+  deps: FollowDeps,
 ): Promise<FastifyReply> {
   const scope = scopeOfRequest(request)
   const next = async (sent: string) => {
     const all = await cache.of(scope)
     return { state: all.state, frame: frameSince(all, sent) }
   }
-  return followState(request, reply, next, parts)
+  return followState(request, reply, next, deps)
 }
 
 /** The current state, and the frame that brings a client to it. null if the client has it already. */
@@ -43,7 +43,7 @@ export async function followState(
   request: FastifyRequest,
   reply: FastifyReply,
   next: (sent: string) => Promise<Update>,
-  { changes, clients, streams, isAdmitted }: FollowParts,
+  { changes, clients, streams, isAdmitted }: FollowDeps,
 ): Promise<FastifyReply> {
   let stream: EventStream | undefined
   let client: StreamClient | undefined

@@ -14,7 +14,7 @@ import { forEachInTurns } from '../transport/in-turns.ts'
 import { weakEtagOf } from '../writes/writing.ts'
 
 /** Dependencies of the routes that return translated flags. */
-export interface TranslationParts {
+export interface TranslationDeps {
   readonly catalog: Catalog
   readonly documents: ResponseCache
   readonly logger: Pick<Logger, 'warn'>

@@ -6,7 +6,7 @@ import type { SdkUses } from './sdk-uses.ts'
 import { type ForeignFormat, type SdkFormat, TranslationCache, type Translations } from './translation-cache.ts'
 
 /** Dependencies of the documents that providers poll. */
-export interface PolledParts {
+export interface PolledDeps {
   readonly documents: ResponseCache
   readonly logger: Pick<Logger, 'warn'>
   readonly node: NodeView

@@ -17,7 +17,7 @@ import { type OfrepFailure, ofrepFailure, ofrepSuccess } from './ofrep-responses
  * evaluates, counts, and returns JSON and headers. The handler adds errors, missing flags and warnings about the scope.
  */
 
-export interface FlagResponseParts {
+export interface FlagResponseDeps {
   readonly catalog: Pick<Catalog, 'root'>
   readonly meter: Pick<EvaluationMeter, 'count'>
 }
@@ -43,7 +43,7 @@ interface FailedEvaluation {
 
 /** Answers `GET /flags/:key/evaluate`. */
 export function handleGet(
-  { catalog, meter }: FlagResponseParts,
+  { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,
@@ -59,7 +59,7 @@ export function handleGet(
 
 /** Answers `POST /evaluate`. */
 export function handlePost(
-  { catalog, meter }: FlagResponseParts,
+  { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,
@@ -76,7 +76,7 @@ export function handlePost(
 
 /** Answers an OFREP evaluation of one flag. `stale` is true if the node is isolated. */
 export function handleOfrep(
-  { catalog, meter }: FlagResponseParts,
+  { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
   { headers, trust }: Requester,

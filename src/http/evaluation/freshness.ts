@@ -15,7 +15,7 @@ const catchUpMs = 100
 /** Maximum flags in one `Flags-Min-Version`. */
 const minVersionsMax = 100
 
-export interface FreshnessParts {
+export interface FreshnessDeps {
   readonly catalog: Catalog
   readonly recent: RecentChanges
   /** Requests missing records from the peers soon. */
@@ -33,7 +33,7 @@ export interface Freshness {
   awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, view: KeyView): Promise<boolean>
 }
 
-export function createFreshness({ catalog, recent, requestSync }: FreshnessParts): Freshness {
+export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps): Freshness {
   function until(holds: () => boolean): Promise<boolean> {
     if (holds()) return Promise.resolve(true)
     return new Promise((resolve) => {

@@ -32,7 +32,7 @@ export const trackedEvent = z.strictObject({
 })
 export type TrackedEvent = z.infer<typeof trackedEvent>
 
-export interface OutcomeParts {
+export interface OutcomeDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly events?: EventSink | undefined
   readonly meter: Pick<EvaluationMeter, 'askerOf'>
@@ -44,7 +44,7 @@ export interface OutcomeParts {
  * counts, because a client repeats a rejected batch in smaller parts.
  */
 export function prepareOutcomes(
-  { catalog, outcomes, events, meter }: OutcomeParts,
+  { catalog, outcomes, events, meter }: OutcomeDeps,
   request: FastifyRequest,
   { namespace, environment }: Scope,
   sent: readonly Pick<TrackedEvent, 'event' | 'context' | 'value' | 'exposure'>[],

@@ -8,7 +8,7 @@ import type { FastHandler } from './fast-router.ts'
  * requests takes longer than counting the confirmations. So a node counts first, and processes the requests afterwards.
  */
 
-export interface ConfirmationParts {
+export interface ConfirmationDeps {
   readonly clients: Pick<ConnectedClients, 'answer'>
   readonly headersForPages: PageHeaders
 }
@@ -36,7 +36,7 @@ export function confirmationIn(request: Buffer): string | undefined {
  * Returns a function that counts the confirmation in the bytes of a request. For a new one, it returns the request with
  * zeros instead of its text. Clients with equal headers share this copy, which saves the memory for thousands of them.
  */
-export function noticeConfirmations(clients: ConfirmationParts['clients']): (request: Buffer) => Buffer | undefined {
+export function noticeConfirmations(clients: ConfirmationDeps['clients']): (request: Buffer) => Buffer | undefined {
   let copy = Buffer.alloc(0)
   let copyTextAt = 0
   return (request) => {
@@ -53,7 +53,7 @@ export function noticeConfirmations(clients: ConfirmationParts['clients']): (req
 }
 
 /** Answers `POST /stream`. */
-export function usualConfirmation({ clients, headersForPages }: ConfirmationParts): FastHandler {
+export function usualConfirmation({ clients, headersForPages }: ConfirmationDeps): FastHandler {
   return ({ headers, body }) => {
     if (!isObject(body) || typeof body.confirm !== 'string' || Object.keys(body).length > 1) return undefined
     clients.answer(body.confirm)

@@ -8,14 +8,14 @@ import { type ConnectionCuts, createHttpServer } from '../transport/http-server.
 import type { TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
 import { noticeConfirmations, usualConfirmation } from './confirmations.ts'
-import { type OfrepFastParts, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
+import { type OfrepFastDeps, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
 import { FastRouter } from './fast-router.ts'
 import { proxyTo } from './proxy-to.ts'
 
-export interface EvaluationServerParts extends Omit<OfrepFastParts, 'streamToken'> {
+export interface EvaluationServerDeps extends Omit<OfrepFastDeps, 'streamToken'> {
   /** undefined if the node is open. */
   readonly keys:
-    | (Pick<Callers, 'recall'> & Pick<OfrepFastParts, 'streamToken'> & { learn(secret: string): void })
+    | (Pick<Callers, 'recall'> & Pick<OfrepFastDeps, 'streamToken'> & { learn(secret: string): void })
     | undefined
   /** True if this thread may be outdated. It then proxies every request. */
   readonly isOutdated: () => boolean
@@ -30,15 +30,15 @@ export interface EvaluationServerParts extends Omit<OfrepFastParts, 'streamToken
 }
 
 /** Creates a server that answers common evaluations and confirmations, and proxies all other requests. */
-export function createEvaluationServer(parts: EvaluationServerParts): {
+export function createEvaluationServer(deps: EvaluationServerDeps): {
   readonly server: Server
   readonly endStreams: () => void
 } {
-  const { keys, isOutdated, socketPath, tls, logger, cuts, countRequest } = parts
+  const { keys, isOutdated, socketPath, tls, logger, cuts, countRequest } = deps
   const fastRouter = new FastRouter()
   fastRouter.open({ callers: keys, isOutdated })
   // Only the main thread records exposures.
-  const usual = { ...parts, leavesExposures: true }
+  const usual = { ...deps, leavesExposures: true }
   const ofrep = { ...usual, streamToken: keys?.streamToken ?? (() => undefined) }
   const time = (_status: number, seconds: number) => countRequest(seconds)
   const post = { method: 'POST', time } as const
@@ -48,10 +48,10 @@ export function createEvaluationServer(parts: EvaluationServerParts): {
   fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(usual) })
   fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(usual) })
   function answer(text: string): boolean {
-    parts.confirm(text)
+    deps.confirm(text)
     return true
   }
-  const confirmation = usualConfirmation({ clients: { answer }, headersForPages: parts.headersForPages })
+  const confirmation = usualConfirmation({ clients: { answer }, headersForPages: deps.headersForPages })
   fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: confirmation })
   const onward = proxyTo(socketPath, (request) => {
     const secret = secretOf(request)

@@ -21,7 +21,7 @@ import type { FastHandler } from './fast-router.ts'
  * they return undefined or throw, and the handler of the route answers.
  */
 
-export interface FastParts {
+export interface FastDeps {
   readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
   readonly meter: Pick<EvaluationMeter, 'count' | 'countAll'>
   /**
@@ -31,7 +31,7 @@ export interface FastParts {
   readonly leavesExposures?: boolean
 }
 
-export interface OfrepFastParts extends FastParts {
+export interface OfrepFastDeps extends FastDeps {
   /** Notes which clients poll. Worker threads have none, and leave polls to the main thread. */
   readonly clients?: Pick<ConnectedClients, 'polled'>
   readonly headersForPages: PageHeaders
@@ -42,44 +42,44 @@ export interface OfrepFastParts extends FastParts {
 }
 
 /** Returns the flag, or undefined if only the route can answer. */
-function usualFlag(parts: FastParts, scope: Scope, caller: Caller | null, key: string): CompiledFlag | undefined {
-  const flag = rulesetFor(parts.catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
+function usualFlag(deps: FastDeps, scope: Scope, caller: Caller | null, key: string): CompiledFlag | undefined {
+  const flag = rulesetFor(deps.catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
   if (flag?.environment !== scope.environment) return undefined
   // The flags that it depends on can also record exposures.
   const mayExpose = flag.recordsExposure || flag.asksFlags
-  return mayExpose && (parts.leavesExposures || caller?.browser) ? undefined : flag
+  return mayExpose && (deps.leavesExposures || caller?.browser) ? undefined : flag
 }
 
 /** Answers `GET /flags/:key/evaluate`. */
-export function usualGet(parts: FastParts): FastHandler {
+export function usualGet(deps: FastDeps): FastHandler {
   return (usual) => {
     const { key, scope, query, caller } = usual
-    const flag = usualFlag(parts, scope, caller, key)
+    const flag = usualFlag(deps, scope, caller, key)
     if (!flag) return undefined
     const { context, warning } = contextFromQuery(query)
-    return handleGet(parts, flag, context, usual, warning)
+    return handleGet(deps, flag, context, usual, warning)
   }
 }
 
 /** Answers `POST /evaluate`. */
-export function usualPost(parts: FastParts): FastHandler {
+export function usualPost(deps: FastDeps): FastHandler {
   return (usual) => {
     const { scope, body, caller } = usual
     const request = nativeRequest(body)
-    const flag = usualFlag(parts, scope, caller, flagKeyOf(request))
-    return flag && handlePost(parts, flag, contextOf(request), usual, request)
+    const flag = usualFlag(deps, scope, caller, flagKeyOf(request))
+    return flag && handlePost(deps, flag, contextOf(request), usual, request)
   }
 }
 
 /** Answers OFREP evaluations of one flag. */
-export function usualOfrep(parts: OfrepFastParts): FastHandler {
+export function usualOfrep(deps: OfrepFastDeps): FastHandler {
   return (usual) => {
     const { key, scope, headers, body, caller } = usual
-    const flag = usualFlag(parts, scope, caller, key)
+    const flag = usualFlag(deps, scope, caller, key)
     if (!flag || lacksContext(body)) return undefined
-    const response = handleOfrep(parts, flag, ofrepContext(body), usual, false)
+    const response = handleOfrep(deps, flag, ofrepContext(body), usual, false)
     if ('failure' in response) return undefined
-    Object.assign(response.headers, parts.headersForPages(headers.origin))
+    Object.assign(response.headers, deps.headersForPages(headers.origin))
     return response
   }
 }
@@ -92,7 +92,7 @@ export function usualOfrepBulk({
   leavesExposures,
   headersForPages,
   streamToken,
-}: OfrepFastParts): FastHandler {
+}: OfrepFastDeps): FastHandler {
   return ({ scope, headers, caller, body, address: ip }) => {
     const ruleset = rulesetFor(catalog.ruleset, caller)
     if (ruleset.environment(scope.namespace, scope.environment) !== scope.environment) return undefined

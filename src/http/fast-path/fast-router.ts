@@ -72,7 +72,7 @@ interface Target {
   readonly query: Query
 }
 
-interface FastHandlerParts {
+interface FastHandlerDeps {
   /** undefined if the node is open. */
   readonly callers: Pick<Callers, 'recall'> | undefined
   /** True if the ruleset may be outdated. Fastify then answers every request and reports it. */
@@ -102,11 +102,11 @@ export class FastRouter {
   readonly #routes: Route[] = []
   /** Keyed by method and URL. GET URLs have no query here, because it differs for each subject. */
   readonly #targets: { GET?: Map<string, Target | null>; POST?: Map<string, Target | null> } = {}
-  #parts: FastHandlerParts = { callers: undefined, isOutdated: () => true }
+  #deps: FastHandlerDeps = { callers: undefined, isOutdated: () => true }
   #unreadBytes = 0
 
-  open(parts: FastHandlerParts): void {
-    this.#parts = parts
+  open(deps: FastHandlerDeps): void {
+    this.#deps = deps
   }
 
   /** Ignores a route that it has. */
@@ -119,7 +119,7 @@ export class FastRouter {
 
   /** Disables the fast handlers. Fastify then answers every request. */
   close(): void {
-    this.#parts = { callers: undefined, isOutdated: () => true }
+    this.#deps = { callers: undefined, isOutdated: () => true }
   }
 
   /** Returns a listener that tries the fast handler first and calls `handler` for all other requests. */
@@ -166,7 +166,7 @@ export class FastRouter {
     address: string | undefined,
   ): FastResponse | undefined {
     const startedMs = performance.now()
-    const { callers, isOutdated } = this.#parts
+    const { callers, isOutdated } = this.#deps
     if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
     const nowMs = nodeTime.wallMs()
     // Unleash SDKs always send a secret, which an open node ignores. Only Fastify knows the scope of a real key.
@@ -260,9 +260,9 @@ export class FastRouter {
 export function addFastHandlers(
   app: App,
   fastRouter: FastRouter,
-  { times, ...parts }: FastHandlerParts & { readonly times: RequestTimes },
+  { times, ...deps }: FastHandlerDeps & { readonly times: RequestTimes },
 ): void {
-  fastRouter.open(parts)
+  fastRouter.open(deps)
   app.addHook('onRoute', ({ method: asked, url, config }) => {
     const method = (['GET', 'POST'] as const).find((one) => one === asked)
     if (!config?.fastHandler || !config.access || !method) return

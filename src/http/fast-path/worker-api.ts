@@ -48,7 +48,7 @@ export interface ServedEvaluations {
   readonly times: number
 }
 
-interface WorkerDeskParts {
+interface WorkerDeskDeps {
   readonly callers: Callers | undefined
   readonly meter: Pick<EvaluationMeter, 'add'>
   readonly cuts: ConnectionCuts
@@ -58,7 +58,7 @@ interface WorkerDeskParts {
 
 const hourMs = 3_600_000
 
-export function allowWorkers(app: App, { callers, meter, cuts, clients, countHot }: WorkerDeskParts): void {
+export function allowWorkers(app: App, { callers, meter, cuts, clients, countHot }: WorkerDeskDeps): void {
   app.decorate('workers', {
     holderOf(secret) {
       const nowMs = nodeTime.wallMs()

@@ -66,13 +66,13 @@ export interface EvaluationMeter {
   readonly unnamedEnvironments: UnnamedEnvironments
 }
 
-export interface MeterParts {
+export interface MeterDeps {
   readonly outcomes: Pick<OutcomeObserver, 'served'>
   readonly events?: EventSink | undefined
   readonly exists: Exists
 }
 
-export function createEvaluationMeter({ outcomes, events, exists }: MeterParts): EvaluationMeter {
+export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): EvaluationMeter {
   const flags = new FlagTallies(exists)
   const missing = new FrequentNames()
   let missedCount = 0

@@ -38,13 +38,13 @@ export interface Warner {
 /** Changes in one write for which the node searches the flags that require a flag. */
 const searchesMax = 100
 
-export interface WarnerParts {
+export interface WarnerDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly ofFeatures: readonly Warn<FlagDefinition>[]
   readonly ofClients: WarnOfClients
 }
 
-export function createWarner({ catalog: { ruleset }, ofFeatures, ofClients }: WarnerParts): Warner {
+export function createWarner({ catalog: { ruleset }, ofFeatures, ofClients }: WarnerDeps): Warner {
   const ofOne = (flag: FlagDefinition, view: KeyView, others: Others, result: Existing) => [
     ...warningsOf(flag, view.others(others)),
     ...scheduleWarnings(flag, nodeTime.wallMs()),

@@ -16,7 +16,7 @@ export interface SeedState {
   readonly state: 'met' | 'unanswered' | 'unresolved'
 }
 
-export interface HintParts {
+export interface HintDeps {
   /** Hosts of nodes whose version this node cannot read. */
   readonly incompatibleHosts: () => readonly string[]
   /** Hosts of nodes whose messages this node cannot decrypt. */
@@ -39,17 +39,17 @@ export interface HintParts {
 
 /** Explains to operators why the node does not find its peers. */
 export class Hints {
-  readonly #parts: HintParts
+  readonly #deps: HintDeps
   readonly #timers: NodeJS.Timeout[] = []
 
-  constructor(parts: HintParts) {
-    this.#parts = parts
+  constructor(deps: HintDeps) {
+    this.#deps = deps
   }
 
   start(): void {
     const logHints = () => {
-      if (this.#parts.liveCount() > 0) return
-      for (const hint of this.list()) this.#parts.logger.warn({ hint }, 'no peers')
+      if (this.#deps.liveCount() > 0) return
+      for (const hint of this.list()) this.#deps.logger.warn({ hint }, 'no peers')
     }
     this.#timers.push(setTimeout(logHints, firstLogMs).unref(), setInterval(logHints, logEveryMs).unref())
   }
@@ -60,7 +60,7 @@ export class Hints {
 
   /** Returns one text per problem: its cause, or the possible causes with the check that separates them. */
   list(): readonly string[] {
-    const { isOffline, unreachable, silent, lost, incompatibleHosts, otherKeyHosts } = this.#parts
+    const { isOffline, unreachable, silent, lost, incompatibleHosts, otherKeyHosts } = this.#deps
     if (isOffline()) return ['no network: this node joins the mesh when an interface has an address']
     const [incompatible, otherKey] = [incompatibleHosts().join(', '), otherKeyHosts().join(', ')]
     return [
@@ -82,7 +82,7 @@ export class Hints {
   }
 
   #seedHints(): readonly string[] {
-    const { seeds, liveCount, self } = this.#parts
+    const { seeds, liveCount, self } = this.#deps
     const states = seeds()
     const named = (state: SeedState['state']) => states.filter((one) => one.state === state).map(({ seed }) => seed)
     const [unresolved, unanswered] = [named('unresolved').join(', '), named('unanswered').join(', ')]

@@ -6,7 +6,7 @@ const sureAfterMs = 15_000
 /** Identities that were already reported. */
 const reportedMax = 1_000
 
-export interface IdentityWatchParts {
+export interface IdentityWatchDeps {
   readonly self: () => MemberView
   readonly members: () => readonly MemberView[]
   readonly logger: MeshLogger
@@ -17,12 +17,12 @@ export interface IdentityWatchParts {
  * collide, because each process has its own writer, but the audit log cannot distinguish them.
  */
 export class IdentityWatch {
-  readonly #parts: IdentityWatchParts
+  readonly #deps: IdentityWatchDeps
   readonly #reported = new Set<NodeId>()
   readonly #timers = new Set<NodeJS.Timeout>()
 
-  constructor(parts: IdentityWatchParts) {
-    this.#parts = parts
+  constructor(deps: IdentityWatchDeps) {
+    this.#deps = deps
   }
 
   onMember({ type, id }: MemberEvent): void {
@@ -44,11 +44,11 @@ export class IdentityWatch {
     if (bearers.length < 2 || this.#reported.has(id) || this.#reported.size >= reportedMax) return
     this.#reported.add(id)
     const nodes = bearers.map(({ address, url }) => `${url} (mesh address ${address})`)
-    this.#parts.logger.warn({ node: id, nodes }, 'several nodes have the same id')
+    this.#deps.logger.warn({ node: id, nodes }, 'several nodes have the same id')
   }
 
   #bearersOf(id: NodeId): MemberView[] {
-    return [this.#parts.self(), ...this.#parts.members()].filter(
+    return [this.#deps.self(), ...this.#deps.members()].filter(
       (member) => member.id === id && (member.state === 'alive' || member.state === 'suspect'),
     )
   }

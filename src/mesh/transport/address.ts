@@ -67,14 +67,14 @@ export async function advertisedHost({ host, advertise }: Hosts): Promise<string
  */
 export function watchAddress(
   { host, advertise }: Hosts,
-  parts: { readonly current: () => string; readonly isAlone: () => boolean; readonly onMove: (host: string) => void },
+  deps: { readonly current: () => string; readonly isAlone: () => boolean; readonly onMove: (host: string) => void },
 ): () => void {
   if (advertise !== null || !isWildcard(host)) return () => {}
   const check = async () => {
     const address = await externalAddress(host)
-    const current = parts.current()
+    const current = deps.current()
     const isGone = !outwardInterfaces().some((info) => info.address === current)
-    if (address !== null && address !== current && (isGone || parts.isAlone())) parts.onMove(address)
+    if (address !== null && address !== current && (isGone || deps.isAlone())) deps.onMove(address)
   }
   const timer = setInterval(() => void check(), checkMs).unref()
   return () => clearInterval(timer)

@@ -10,7 +10,7 @@ export interface PropagationMeter {
   onPropagated(listener: (tookMs: number) => void): void
 }
 
-export interface PropagationParts {
+export interface PropagationDeps {
   readonly rules: Pick<Collection, 'get'>
   readonly now: () => Now
   /** Earlier writes do not count, because they were stored before this process started. */
@@ -21,7 +21,7 @@ export interface PropagationParts {
  * Compares the time in the stamp of a change with the local clock, so the result includes the difference between the
  * clocks. Negative values count as 0. All registers of a write count once.
  */
-export function createPropagationMeter({ rules, now, sinceWallMs }: PropagationParts): PropagationMeter {
+export function createPropagationMeter({ rules, now, sinceWallMs }: PropagationDeps): PropagationMeter {
   const listeners: ((tookMs: number) => void)[] = []
   return {
     onEvent(event) {

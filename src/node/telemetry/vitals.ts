@@ -4,13 +4,13 @@ import { sharedSettings } from '../../config/shared-settings.ts'
 import { NodeVitals } from '../../counters/vitals.ts'
 import type { Counting } from '../counting.ts'
 
-export interface VitalsParts {
+export interface VitalsDeps {
   readonly counting: Counting
   readonly config: Config
 }
 
 /** Sends the version, load and some settings of this node to the mesh, and receives those of the others. */
-export function keepVitals({ counting, config }: VitalsParts): NodeVitals {
+export function keepVitals({ counting, config }: VitalsDeps): NodeVitals {
   const vitals = new NodeVitals({
     run: counting.newRun(),
     version: manifest.version,

@@ -18,7 +18,7 @@ const lookEveryMs = 250
 /** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
 const replaceAfterMs = 200
 
-export interface EvaluationWorkersParts {
+export interface EvaluationWorkersDeps {
   readonly rules: Collection
   readonly catalog: Pick<CatalogCore, 'root' | 'keys' | 'onChange' | 'onRegisters'>
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
@@ -29,7 +29,7 @@ export interface EvaluationWorkersParts {
 
 /** The threads that answer evaluations. They share one port, and the operating system distributes the connections. */
 export class EvaluationWorkers {
-  readonly #parts: EvaluationWorkersParts
+  readonly #deps: EvaluationWorkersDeps
   #task: WorkerTask
   readonly #workers = new Set<Worker>()
   readonly #looking: NodeJS.Timeout
@@ -37,16 +37,16 @@ export class EvaluationWorkers {
   #root: string
   #closing = false
 
-  constructor(parts: EvaluationWorkersParts, task: Omit<WorkerTask, 'shared'>) {
-    this.#parts = parts
+  constructor(deps: EvaluationWorkersDeps, task: Omit<WorkerTask, 'shared'>) {
+    this.#deps = deps
     this.#task = { ...task, shared: new Int32Array(new SharedArrayBuffer(8)) }
-    this.#root = parts.catalog.root()
+    this.#root = deps.catalog.root()
     this.#stopListening = [
-      parts.catalog.keys.onChange(() => this.#tell({ type: 'keysChanged', number: this.#next() })),
-      parts.catalog.onChange(({ wasPrepared }) => wasPrepared && this.#change([], true)),
-      parts.catalog.onRegisters((registerKeys, isInForce) => {
+      deps.catalog.keys.onChange(() => this.#tell({ type: 'keysChanged', number: this.#next() })),
+      deps.catalog.onChange(({ wasPrepared }) => wasPrepared && this.#change([], true)),
+      deps.catalog.onRegisters((registerKeys, isInForce) => {
         if (isInForce) this.#change(registerKeys)
-        else this.#tell({ type: 'coming', registers: registersOf(this.#parts.rules, registerKeys) })
+        else this.#tell({ type: 'coming', registers: registersOf(this.#deps.rules, registerKeys) })
       }),
     ]
     this.#look()
@@ -84,7 +84,7 @@ export class EvaluationWorkers {
       workerData: this.#task,
     })
     this.#workers.add(worker)
-    const { workerApi, rules, outdated, logger } = this.#parts
+    const { workerApi, rules, outdated, logger } = this.#deps
     const listening = new Promise<void>((resolve, reject) => {
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'listening') resolve()
@@ -112,7 +112,7 @@ export class EvaluationWorkers {
     if (this.#closing) return
     // If the new worker fails too, its exit starts the next replacement.
     this.#add().then(
-      () => this.#parts.logger.warn('evaluation worker restarted'),
+      () => this.#deps.logger.warn('evaluation worker restarted'),
       () => undefined,
     )
   }
@@ -120,13 +120,13 @@ export class EvaluationWorkers {
   #look(): void {
     // Workers read the system clock. While it is wrong, they proxy all requests.
     const isWrong = nodeTime.correction !== null
-    Atomics.store(this.#task.shared, isolated, Number(isWrong || this.#parts.mesh.isolated()))
-    if (this.#parts.catalog.root() !== this.#root) this.#change([])
+    Atomics.store(this.#task.shared, isolated, Number(isWrong || this.#deps.mesh.isolated()))
+    if (this.#deps.catalog.root() !== this.#root) this.#change([])
   }
 
   #change(registerKeys: readonly string[], isWhole = false): void {
-    this.#root = this.#parts.catalog.root()
-    const registers = registersOf(this.#parts.rules, registerKeys)
+    this.#root = this.#deps.catalog.root()
+    const registers = registersOf(this.#deps.rules, registerKeys)
     this.#tell({ type: 'changed', number: this.#next(), root: this.#root, registers, isWhole })
   }
 

@@ -4,7 +4,7 @@ import { syncsServedMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
-import type { CollectionParts } from '../collection-parts.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
 import { wireWallMs } from '../gossip/outbox.ts'
 import type { WriteFormat } from '../incomplete-writes.ts'
 import type { Address, CollectionTimer } from '../ports.ts'
@@ -43,7 +43,7 @@ export interface SyncHost {
   onEnd(now: Now, session: SyncSession, outcome: SyncOutcome, news: readonly RegisterRecord[]): void
 }
 
-export type AntiEntropyParts = Omit<CollectionParts, 'peers' | 'profile'> & {
+export type AntiEntropyDeps = Omit<CollectionDeps, 'peers' | 'profile'> & {
   /** Received records that are not part of the map yet. */
   readonly waiting?: RegisterMap | undefined
   /** True while the map has only a part of a large write. Peers must not take such a state for a whole one. */
@@ -63,7 +63,7 @@ interface Running {
 
 /** The anti-entropy sessions of a node: at most one of its own, and `syncsServedMax` of peers. */
 export class AntiEntropy {
-  readonly #parts: AntiEntropyParts
+  readonly #deps: AntiEntropyDeps
   readonly #host: SyncHost
   #opened: Running | null = null
   readonly #served = new Map<string, Running>()
@@ -72,20 +72,20 @@ export class AntiEntropy {
   /** True if this node started without data. */
   #isNew = true
 
-  constructor(parts: AntiEntropyParts, host: SyncHost) {
-    this.#parts = parts
+  constructor(deps: AntiEntropyDeps, host: SyncHost) {
+    this.#deps = deps
     this.#host = host
   }
 
   /** Call it when the stored records are loaded. */
   start(): void {
-    const { values, tombstones } = this.#parts.map.size()
+    const { values, tombstones } = this.#deps.map.size()
     this.#isNew = values + tombstones === 0
   }
 
   /** True while a session is open, or a peer sends records or is about to. Another peer would send the same ones. */
   get isBusy(): boolean {
-    return this.#opened !== null || this.#hasEnoughToTake() || this.#parts.isMerging()
+    return this.#opened !== null || this.#hasEnoughToTake() || this.#deps.isMerging()
   }
 
   /** A peer has the same root. */
@@ -101,21 +101,21 @@ export class AntiEntropy {
 
   /** Starts a session with a peer. Requires `isBusy` to be false. */
   open(now: Now, peer: Address): void {
-    const { map, random } = this.#parts
-    const session = new SyncSession(map, random.uint32(), peer, this.#parts)
+    const { map, random } = this.#deps
+    const session = new SyncSession(map, random.uint32(), peer, this.#deps)
     session.startedMs = now.monotonicMs
     this.#opened = { session, news: [], roots: new Set(), theirAbsentSinceWallMs: 0 }
-    this.#parts.counters.add('syncs_started')
-    if (this.#parts.absences.isAbsent) session.pretendEmpty()
+    this.#deps.counters.add('syncs_started')
+    if (this.#deps.absences.isAbsent) session.pretendEmpty()
     else session.summarizeAll()
     this.#speak(now, this.#opened)
   }
 
   onFrame(now: Now, from: Address, frame: SyncFrame): void {
-    this.#parts.absences.onContact(now, from, frame.wallMs)
+    this.#deps.absences.onContact(now, from, frame.wallMs)
     const running = this.#find(from, frame.session) ?? (frame.turn === 0 ? this.#serve(now, from, frame) : undefined)
     if (running === undefined || frame.turn !== running.session.turn + 1) {
-      if (running !== undefined) this.#parts.counters.add('frames_dropped_stale')
+      if (running !== undefined) this.#deps.counters.add('frames_dropped_stale')
       this.#takeLate(now, frame)
       return
     }
@@ -124,11 +124,11 @@ export class AntiEntropy {
     session.theyJoin = frame.isJoining
     session.turn = frame.turn
     running.theirAbsentSinceWallMs = frame.absentSinceWallMs
-    this.#parts.counters.add('sync_records_received', frame.records.length)
+    this.#deps.counters.add('sync_records_received', frame.records.length)
     const records = this.#host.admit(now, frame.records)
     for (const record of this.#host.absorb(now, records)) running.news.push(record)
     // The peer's state shows whether this node must return to the mesh.
-    const returns = this.#parts.absences.mustReturnTo(frame.absentSinceWallMs)
+    const returns = this.#deps.absences.mustReturnTo(frame.absentSinceWallMs)
     if (returns && session.mentioned === null) session.pretendEmpty()
     if (!returns && session.mentioned !== null) session.stopPretending()
     session.take({ ...frame, records })
@@ -142,7 +142,7 @@ export class AntiEntropy {
 
   /** The session has ended, for example because the link was down. The next one needs fewer records then. */
   #takeLate(now: Now, { records }: SyncFrame): void {
-    const { absences } = this.#parts
+    const { absences } = this.#deps
     if (absences.isDecided && !absences.isAbsent) this.#host.absorb(now, this.#host.admit(now, records))
   }
 
@@ -154,10 +154,10 @@ export class AntiEntropy {
     if (!this.#isNew || !this.#isJoining || session.mentioned !== null || session.received === 0) return
     const { gathered } = session
     // The node has written or received these flags since its start.
-    if (gathered.some(({ key, value }) => value === null && this.#parts.map.get(key)?.value)) return
+    if (gathered.some(({ key, value }) => value === null && this.#deps.map.get(key)?.value)) return
     this.#isJoining = false
     for (const record of this.#host.absorbAll(now, gathered)) news.push(record)
-    this.#parts.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
+    this.#deps.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
   }
 
   onBusy(now: Now, from: Address, id: number): void {
@@ -167,11 +167,11 @@ export class AntiEntropy {
   onTimeout(now: Now, { peer, session, turn }: Extract<CollectionTimer, { kind: 'sync-timeout' }>): void {
     const running = this.#find(peer, session)
     if (running === undefined || running.session.turn !== turn) return
-    if (this.#parts.effects.isSending(peer)) {
+    if (this.#deps.effects.isSending(peer)) {
       this.#armTimeout(running.session)
       return
     }
-    this.#parts.counters.add('syncs_timed_out')
+    this.#deps.counters.add('syncs_timed_out')
     this.#end(now, running, 'silent')
   }
 
@@ -183,17 +183,17 @@ export class AntiEntropy {
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
     const crossing = this.#opened?.session.peer === from ? this.#opened : null
     // If both nodes open a session, the one of the lower address continues.
-    const isFull = this.#served.size >= syncsServedMax || (crossing !== null && this.#parts.self < from)
-    if (isFull || this.#parts.isMerging() || (crossing === null && this.#hasEnoughToTake())) {
-      this.#parts.counters.add('syncs_refused')
-      this.#parts.outbox.sendFrame(from, { kind: 'busy', session: frame.session })
+    const isFull = this.#served.size >= syncsServedMax || (crossing !== null && this.#deps.self < from)
+    if (isFull || this.#deps.isMerging() || (crossing === null && this.#hasEnoughToTake())) {
+      this.#deps.counters.add('syncs_refused')
+      this.#deps.outbox.sendFrame(from, { kind: 'busy', session: frame.session })
       return undefined
     }
-    const session = new SyncSession(this.#parts.map, frame.session, from, this.#parts)
+    const session = new SyncSession(this.#deps.map, frame.session, from, this.#deps)
     session.startedMs = now.monotonicMs
     const running: Running = { session, news: [], roots: new Set(), theirAbsentSinceWallMs: frame.absentSinceWallMs }
     this.#served.set(servedKey(from, frame.session), running)
-    this.#parts.counters.add('syncs_served')
+    this.#deps.counters.add('syncs_served')
     if (crossing !== null) this.#end(now, crossing, 'yielded')
     return running
   }
@@ -206,7 +206,7 @@ export class AntiEntropy {
 
   /** After an absence, every peer would send everything. One at a time is enough. */
   #hasEnoughToTake(): boolean {
-    const { values, tombstones } = this.#parts.map.size()
+    const { values, tombstones } = this.#deps.map.size()
     const isInTouch = this.#opened !== null || this.#served.size > 0
     return this.#isFilling() || (isInTouch && values + tombstones === 0)
   }
@@ -222,13 +222,13 @@ export class AntiEntropy {
       // Peers merge one frame while the next is on its way.
       const goesOn = room > 0 && session.hasOnlyRecords
       const turn = ++session.turn
-      this.#parts.counters.add('sync_records_sent', said.records.length)
-      const { absentSinceWallMs } = this.#parts.absences
+      this.#deps.counters.add('sync_records_sent', said.records.length)
+      const { absentSinceWallMs } = this.#deps.absences
       // The peer then has the same.
       if (said.done) this.#end(now, running, 'done')
-      const root = said.done ? this.#parts.map.root() : session.state.root
+      const root = said.done ? this.#deps.map.root() : session.state.root
       const state = { root, wallMs: wireWallMs(now), absentSinceWallMs }
-      this.#parts.outbox.sendFrame(peer, {
+      this.#deps.outbox.sendFrame(peer, {
         kind: 'sync',
         session: id,
         turn,
@@ -244,43 +244,43 @@ export class AntiEntropy {
   }
 
   #armTimeout({ id, peer, turn }: SyncSession): void {
-    this.#parts.effects.setTimer({ kind: 'sync-timeout', peer, session: id, turn }, sessionTimeoutMs)
+    this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, turn }, sessionTimeoutMs)
   }
 
   /** `theirRoot` is the root of the peer after the session, if it has sent the last frame. */
   #end(now: Now, running: Running, end: SyncOutcome, theirRoot?: string): void {
     const { session, news, roots, theirAbsentSinceWallMs } = running
-    const isSettled = this.#parts.map.root() === session.state.root
+    const isSettled = this.#deps.map.root() === session.state.root
     session.endedByPeer = theirRoot !== undefined
     const outcome = end === 'done' && roots.size > 1 && session.mentioned === null ? 'unsettled' : end
-    this.#parts.map.release(session.state)
+    this.#deps.map.release(session.state)
     if (running === this.#opened) this.#opened = null
     else this.#served.delete(servedKey(session.peer, session.id))
     if (outcome === 'done') {
       this.#isJoining = false
       for (const record of this.#host.absorbAll(now, session.gathered)) news.push(record)
-      this.#parts.counters.add('syncs_completed')
-      if (this.#parts.absences.isDecided) {
+      this.#deps.counters.add('syncs_completed')
+      if (this.#deps.absences.isDecided) {
         if (session.mentioned !== null) this.#forgetUnmentioned(session.mentioned)
-        this.#parts.absences.onSynced(now, theirAbsentSinceWallMs)
+        this.#deps.absences.onSynced(now, theirAbsentSinceWallMs)
       }
-      this.#parts.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
+      this.#deps.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
       // Without other changes meanwhile, the peer has the same as this node.
       const [lastRoot = ''] = [...roots].slice(-1)
-      this.#host.onRoot(now, session.peer, theirRoot ?? (isSettled ? this.#parts.map.root() : lastRoot))
+      this.#host.onRoot(now, session.peer, theirRoot ?? (isSettled ? this.#deps.map.root() : lastRoot))
     }
     this.#host.onEnd(now, session, outcome, news)
   }
 
   /** After an absence, registers that the mesh no longer has were deleted meanwhile. */
   #forgetUnmentioned(mentioned: ReadonlySet<string>): void {
-    const leftAtWallMs = this.#parts.absences.absentSinceWallMs
+    const leftAtWallMs = this.#deps.absences.absentSinceWallMs
     const gone: string[] = []
-    for (const { key, stamp } of this.#parts.map.records()) {
+    for (const { key, stamp } of this.#deps.map.records()) {
       if (!mentioned.has(key) && wallMsOf(stamp) < leftAtWallMs) gone.push(key)
     }
     this.#host.forget(gone)
-    this.#parts.effects.emit({ type: 'returned', absentSinceWallMs: leftAtWallMs, removed: gone })
+    this.#deps.effects.emit({ type: 'returned', absentSinceWallMs: leftAtWallMs, removed: gone })
   }
 }
 

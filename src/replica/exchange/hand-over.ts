@@ -2,7 +2,7 @@ import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
-import type { CollectionParts } from '../collection-parts.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
 import type { PendingWrites } from '../pending-writes.ts'
 import type { Address } from '../ports.ts'
 import type { Packet } from '../wire/wire-fields.ts'
@@ -21,7 +21,7 @@ const noFarewell = 1
 /** The field has 16 bits. A node that asks for longer repeats its last number. */
 const farewellMax = 65_535
 
-type HandOverParts = Pick<CollectionParts, 'effects' | 'map' | 'peers' | 'outbox' | 'absences'> & {
+type HandOverDeps = Pick<CollectionDeps, 'effects' | 'map' | 'peers' | 'outbox' | 'absences'> & {
   readonly pendingWrites: PendingWrites
   /** True if all local writes are merged or refused. */
   readonly isSettled: () => boolean
@@ -36,7 +36,7 @@ type HandOverParts = Pick<CollectionParts, 'effects' | 'map' | 'peers' | 'outbox
  * the last local write. Two nodes that stop at the same time never rely on each other, because neither confirms.
  */
 export class HandOver {
-  readonly #parts: HandOverParts
+  readonly #deps: HandOverDeps
   #state: 'staying' | 'settling' | 'asking' | 'done' = 'staying'
   #limitMs = 0
   #settledMs = 0
@@ -46,9 +46,9 @@ export class HandOver {
 
   readonly #confirmations: Confirmations
 
-  constructor(parts: HandOverParts) {
-    this.#parts = parts
-    this.#confirmations = new Confirmations(parts)
+  constructor(deps: HandOverDeps) {
+    this.#deps = deps
+    this.#confirmations = new Confirmations(deps)
   }
 
   get isLeaving(): boolean {
@@ -76,7 +76,7 @@ export class HandOver {
   }
 
   onTimer(now: Now): void {
-    const { effects, peers, isSettled, requestSync } = this.#parts
+    const { effects, peers, isSettled, requestSync } = this.#deps
     if (this.#state === 'done') return
     if (this.#state === 'settling' && isSettled()) {
       this.#state = 'asking'
@@ -113,7 +113,7 @@ export class HandOver {
   onPacket(now: Now, from: Address, { root, durable, leaving, farewell, answer }: Packet): void {
     if (leaving && answer && !this.isLeaving) this.#confirmations.onRequest(now, from, farewell)
     if (this.#state !== 'asking' || leaving || farewell === noFarewell) return
-    const isEqual = root === this.#parts.map.root()
+    const isEqual = root === this.#deps.map.root()
     const complete = this.#complete.get(from)
     const isSaved =
       farewell === fromEarlierRelease
@@ -130,24 +130,24 @@ export class HandOver {
   }
 
   #ask(now: Now, peers: readonly Address[]): void {
-    this.#parts.outbox.sendPacket(now, peers, { answer: true })
+    this.#deps.outbox.sendPacket(now, peers, { answer: true })
   }
 
   #end(to: Address | null): void {
     this.#state = 'done'
-    this.#parts.effects.emit({ type: 'handed-over', to, unshared: to === null ? this.#unsharedWrites() : 0 })
+    this.#deps.effects.emit({ type: 'handed-over', to, unshared: to === null ? this.#unsharedWrites() : 0 })
   }
 
   /** Returns the number of writes since a peer last had the same registers on disk. */
   #unsharedWrites(): number {
-    const { map, absences } = this.#parts
+    const { map, absences } = this.#deps
     const stamps = new Set<Stamp>()
     for (const { stamp } of map.records()) if (wallMsOf(stamp) > absences.lastAgreementWallMs) stamps.add(stamp)
     return stamps.size
   }
 }
 
-type ConfirmationsParts = Pick<HandOverParts, 'map' | 'outbox' | 'pendingWrites'>
+type ConfirmationsDeps = Pick<HandOverDeps, 'map' | 'outbox' | 'pendingWrites'>
 
 interface Unconfirmed {
   readonly farewell: number
@@ -156,16 +156,16 @@ interface Unconfirmed {
 
 /** Confirms the requests of leaving peers as soon as the registers of that time are on disk. */
 class Confirmations {
-  readonly #parts: ConfirmationsParts
+  readonly #deps: ConfirmationsDeps
   readonly #unconfirmed = new Map<Address, Unconfirmed>()
 
-  constructor(parts: ConfirmationsParts) {
-    this.#parts = parts
+  constructor(deps: ConfirmationsDeps) {
+    this.#deps = deps
   }
 
   onRequest(now: Now, from: Address, farewell: number): void {
     if (this.#unconfirmed.has(from)) return
-    const { map, pendingWrites } = this.#parts
+    const { map, pendingWrites } = this.#deps
     const unsaved = new Map(Array.from(pendingWrites.unsavedKeys(), (key) => [key, map.get(key)?.stamp]))
     this.#unconfirmed.set(from, { farewell, unsaved })
     pendingWrites.flushSoon()
@@ -174,7 +174,7 @@ class Confirmations {
 
   /** Call it when the disk has saved records. */
   flush(now: Now): void {
-    const { map, outbox, pendingWrites } = this.#parts
+    const { map, outbox, pendingWrites } = this.#deps
     for (const [peer, { farewell, unsaved }] of this.#unconfirmed) {
       // A newer value is on the disk of its author.
       const isPending = (key: string) => !pendingWrites.isSaved(key) && map.get(key)?.stamp === unsaved.get(key)

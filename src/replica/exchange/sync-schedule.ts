@@ -1,6 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { below, unit } from '../../base/random.ts'
-import type { CollectionParts } from '../collection-parts.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import type { AntiEntropy, SyncOutcome } from './anti-entropy.ts'
 
@@ -19,42 +19,42 @@ const urgentMs = 1_000
 const backoffMsMin = 1_000
 const backoffMsMax = 15_000
 
-export type SyncScheduleParts = Omit<CollectionParts, 'self' | 'counters' | 'absences'> & {
+export type SyncScheduleDeps = Omit<CollectionDeps, 'self' | 'counters' | 'absences'> & {
   readonly antiEntropy: AntiEntropy
 }
 
 /** Decides when to synchronize, and with which peer, from the roots that peers report. */
 export class SyncSchedule {
-  readonly #parts: SyncScheduleParts
+  readonly #deps: SyncScheduleDeps
   #restUntilMs = Number.NEGATIVE_INFINITY
   #dueMs: number | null = null
   #urgentUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(parts: SyncScheduleParts) {
-    this.#parts = parts
+  constructor(deps: SyncScheduleDeps) {
+    this.#deps = deps
   }
 
   start(): void {
-    this.#parts.effects.setTimer({ kind: 'probe' }, below(this.#parts.random, this.#parts.profile.probeMs))
-    this.#parts.effects.setTimer({ kind: 'sync-routine' }, below(this.#parts.random, this.#parts.profile.routineMs))
+    this.#deps.effects.setTimer({ kind: 'probe' }, below(this.#deps.random, this.#deps.profile.probeMs))
+    this.#deps.effects.setTimer({ kind: 'sync-routine' }, below(this.#deps.random, this.#deps.profile.routineMs))
   }
 
   onProbeTimer(now: Now): void {
-    this.#parts.effects.setTimer({ kind: 'probe' }, this.#parts.profile.probeMs)
-    this.#probe(now, this.#parts.peers.pick(this.#parts.random, 1))
+    this.#deps.effects.setTimer({ kind: 'probe' }, this.#deps.profile.probeMs)
+    this.#probe(now, this.#deps.peers.pick(this.#deps.random, 1))
   }
 
   onRoutineTimer(now: Now): void {
-    this.#parts.effects.setTimer(
+    this.#deps.effects.setTimer(
       { kind: 'sync-routine' },
-      this.#parts.profile.routineMs * (0.75 + unit(this.#parts.random) / 2),
+      this.#deps.profile.routineMs * (0.75 + unit(this.#deps.random) / 2),
     )
-    const [peer] = this.#parts.peers.pick(this.#parts.random, 1)
-    if (peer !== undefined && !this.#parts.antiEntropy.isBusy) this.#parts.antiEntropy.open(now, peer.address)
+    const [peer] = this.#deps.peers.pick(this.#deps.random, 1)
+    if (peer !== undefined && !this.#deps.antiEntropy.isBusy) this.#deps.antiEntropy.open(now, peer.address)
   }
 
   onUp(now: Now, peer: Peer): void {
-    if (below(this.#parts.random, this.#parts.peers.size) < this.#parts.profile.greetedMax) this.#probe(now, [peer])
+    if (below(this.#deps.random, this.#deps.peers.size) < this.#deps.profile.greetedMax) this.#probe(now, [peer])
   }
 
   /** A packet or frame contained the peer's root. */
@@ -66,7 +66,7 @@ export class SyncSchedule {
       peer.awaitsAnswer = false
       peer.syncNotBeforeMs = now.monotonicMs
     }
-    if (root === this.#parts.map.root()) {
+    if (root === this.#deps.map.root()) {
       peer.differsSinceMs = null
       return
     }
@@ -74,7 +74,7 @@ export class SyncSchedule {
       peer.differsSinceMs = now.monotonicMs
       peer.syncDueMs = now.monotonicMs + this.#patienceMs(isFirst)
     }
-    if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#parts.random) * syncHintJitterMs)
+    if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#deps.random) * syncHintJitterMs)
     if (now.monotonicMs < this.#urgentUntilMs) this.#hasten(peer, now.monotonicMs)
     this.#arm(now, whenMs(peer))
   }
@@ -84,22 +84,22 @@ export class SyncSchedule {
     this.#urgentUntilMs = now.monotonicMs + urgentMs
     this.#restUntilMs = Number.NEGATIVE_INFINITY
     for (const peer of this.#differing()) this.#hasten(peer, now.monotonicMs)
-    this.#probe(now, this.#parts.peers.pick(this.#parts.random, urgentProbes))
+    this.#probe(now, this.#deps.peers.pick(this.#deps.random, urgentProbes))
     this.#arm(now, now.monotonicMs)
   }
 
   onDueTimer(now: Now, dueMs: number): void {
     if (dueMs !== this.#dueMs) return
     this.#dueMs = null
-    if (this.#parts.antiEntropy.isBusy) return
+    if (this.#deps.antiEntropy.isBusy) return
     if (now.monotonicMs < this.#restUntilMs) {
       this.#armNext(now)
       return
     }
     const due = this.#differing().filter((peer) => whenMs(peer) <= now.monotonicMs)
-    const peer = due[below(this.#parts.random, due.length)]
+    const peer = due[below(this.#deps.random, due.length)]
     if (peer !== undefined && now.monotonicMs - peer.lastHeardMs <= freshMs) {
-      this.#parts.antiEntropy.open(now, peer.address)
+      this.#deps.antiEntropy.open(now, peer.address)
       return
     }
     if (peer !== undefined) {
@@ -112,14 +112,14 @@ export class SyncSchedule {
 
   /** A session with this peer has ended. `applied` is the number of new records. */
   onEnd(now: Now, peer: Peer, outcome: SyncOutcome, applied: number): void {
-    const differs = peer.root !== this.#parts.map.root()
-    if (outcome === 'done') this.#restUntilMs = now.monotonicMs + this.#parts.profile.restMs
-    if (outcome === 'busy') peer.syncNotBeforeMs = now.monotonicMs + 100 + below(this.#parts.random, 300)
+    const differs = peer.root !== this.#deps.map.root()
+    if (outcome === 'done') this.#restUntilMs = now.monotonicMs + this.#deps.profile.restMs
+    if (outcome === 'busy') peer.syncNotBeforeMs = now.monotonicMs + 100 + below(this.#deps.random, 300)
     else if (outcome === 'silent' || (outcome === 'done' && differs && applied === 0)) this.#backOff(now, peer)
     else if (outcome === 'done') peer.syncFailures = 0
     if (outcome === 'done' && differs) {
       peer.differsSinceMs = now.monotonicMs
-      peer.syncDueMs = now.monotonicMs + unit(this.#parts.random) * firstContactJitterMs
+      peer.syncDueMs = now.monotonicMs + unit(this.#deps.random) * firstContactJitterMs
     }
     this.#armNext(now)
   }
@@ -128,13 +128,13 @@ export class SyncSchedule {
   #backOff(now: Now, peer: Peer): void {
     const fullMs = Math.min(backoffMsMax, backoffMsMin * 2 ** peer.syncFailures)
     peer.syncFailures++
-    peer.syncNotBeforeMs = now.monotonicMs + fullMs * (0.5 + unit(this.#parts.random) / 2)
+    peer.syncNotBeforeMs = now.monotonicMs + fullMs * (0.5 + unit(this.#deps.random) / 2)
   }
 
   #patienceMs(isFirst: boolean): number {
     return isFirst
-      ? unit(this.#parts.random) * firstContactJitterMs
-      : this.#parts.profile.patienceMs * (1 + unit(this.#parts.random))
+      ? unit(this.#deps.random) * firstContactJitterMs
+      : this.#deps.profile.patienceMs * (1 + unit(this.#deps.random))
   }
 
   #hasten(peer: Peer, dueMs: number): void {
@@ -143,12 +143,12 @@ export class SyncSchedule {
 
   #probe(now: Now, peers: readonly Peer[]): void {
     const to = peers.map((peer) => peer.address)
-    this.#parts.outbox.sendPacket(now, to, { answer: true })
+    this.#deps.outbox.sendPacket(now, to, { answer: true })
   }
 
   #differing(): Peer[] {
-    const root = this.#parts.map.root()
-    return this.#parts.peers
+    const root = this.#deps.map.root()
+    return this.#deps.peers
       .all()
       .filter((peer) => peer.differsSinceMs !== null && peer.root !== root && !peer.isLeaving)
   }
@@ -165,7 +165,7 @@ export class SyncSchedule {
     if (this.#dueMs !== null && this.#dueMs <= dueMs) return
     this.#dueMs = dueMs
     // At least one millisecond, so that a timer that fires slightly early does not cause a busy loop.
-    this.#parts.effects.setTimer({ kind: 'sync-due', atMs: dueMs }, Math.max(1, Math.ceil(dueMs - now.monotonicMs)))
+    this.#deps.effects.setTimer({ kind: 'sync-due', atMs: dueMs }, Math.max(1, Math.ceil(dueMs - now.monotonicMs)))
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Now } from '../../base/clock.ts'
 import { rumorsMax } from '../../base/limits.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
-import type { CollectionParts } from '../collection-parts.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
 import type { Address } from '../ports.ts'
 import type { Rumor } from '../wire/wire-fields.ts'
 import type { Peer } from './peers.ts'
@@ -37,7 +37,7 @@ interface Arrival {
   readonly toAll: boolean
 }
 
-export type GossipParts = Omit<CollectionParts, 'absences'>
+export type GossipDeps = Omit<CollectionDeps, 'absences'>
 
 /** Records per burst. */
 export const publishedAtOnceMax = 64
@@ -54,7 +54,7 @@ export const publishedAtOnceMax = 64
  * Maintenance", 1987: feedback and counter; the number is memberlist's). Anti-entropy repairs what gossip misses.
  */
 export class Gossip {
-  readonly #parts: GossipParts
+  readonly #deps: GossipDeps
   /** By register key, the oldest first. A newer value replaces the older one. */
   readonly #queue = new Map<string, Queued>()
   /** Keys of queued rumors that were not sent yet. */
@@ -67,23 +67,23 @@ export class Gossip {
   #pushArmed = false
   #tickDueMs: number | null = null
 
-  constructor(parts: GossipParts) {
-    this.#parts = parts
+  constructor(deps: GossipDeps) {
+    this.#deps = deps
   }
 
   /**
    * Queues a delta that changed the local state. Does nothing without peers, because the first contact synchronizes.
    */
   spread(now: Now, rumors: readonly Rumor[], arrival?: Arrival): void {
-    if (rumors.length === 0 || this.#parts.peers.size === 0) return
+    if (rumors.length === 0 || this.#deps.peers.size === 0) return
     const from = arrival?.from
-    const isKnown = arrival?.toAll === true && this.#parts.profile.isEager
+    const isKnown = arrival?.toAll === true && this.#deps.profile.isEager
     if (rumors.length > deltaRecordsMax) {
-      if (!this.#parts.profile.isEager) return
+      if (!this.#deps.profile.isEager) return
       // There are too many changes for gossip, so peers synchronize.
       const to = this.#select(this.#randomFanout(), (peer) => peer === from)
-      this.#parts.outbox.sendPacket(now, to, { syncHint: true })
-      this.#parts.counters.add('nudges_sent', to.length)
+      this.#deps.outbox.sendPacket(now, to, { syncHint: true })
+      this.#deps.counters.add('nudges_sent', to.length)
       return
     }
     for (const rumor of rumors) {
@@ -95,10 +95,10 @@ export class Gossip {
       if (this.#queue.size <= rumorsMax) continue
       const [oldest] = this.#queue.keys()
       this.#drop(oldest as string)
-      this.#parts.counters.add('rumors_dropped')
+      this.#deps.counters.add('rumors_dropped')
     }
-    if (!this.#parts.profile.isEager) {
-      this.#armTick(now, this.#parts.profile.tickMs)
+    if (!this.#deps.profile.isEager) {
+      this.#armTick(now, this.#deps.profile.tickMs)
       return
     }
     const waitMs = this.#pushedAtMs + pushIntervalMs - now.monotonicMs
@@ -126,7 +126,7 @@ export class Gossip {
     if (queued === undefined || queued.rumor.record.stamp !== stamp) return
     queued.holders.add(from)
     queued.transmits++
-    if (queued.transmits >= transmitsMax(this.#parts.peers.size + 1)) this.#drop(key)
+    if (queued.transmits >= transmitsMax(this.#deps.peers.size + 1)) this.#drop(key)
   }
 
   onPushTimer(now: Now): void {
@@ -138,7 +138,7 @@ export class Gossip {
   onTickTimer(now: Now, dueMs: number): void {
     if (dueMs !== this.#tickDueMs) return
     this.#tickDueMs = null
-    const neighbours = this.#parts.peers.neighbours(this.#parts.self)
+    const neighbours = this.#deps.peers.neighbours(this.#deps.self)
     for (const [key, { holders }] of this.#queue) {
       const isMissing = neighbours.some((peer) => this.#lacks(peer, (address) => holders.has(address)))
       if (!isMissing && !this.#fresh.has(key) && !this.#known.has(key)) this.#drop(key)
@@ -147,15 +147,15 @@ export class Gossip {
       now,
       this.#queue.keys().filter((key) => !this.#known.has(key)),
     )
-    this.#armTick(now, this.#parts.profile.tickMs)
+    this.#armTick(now, this.#deps.profile.tickMs)
   }
 
   /** Shows both neighbors that this node has the rumors, which they fetch if they missed them. */
   #announce(now: Now): void {
     const rumors = Array.from(this.#known, (key) => (this.#queue.get(key) as Queued).rumor)
     this.#known.clear()
-    const neighbours = this.#parts.peers.neighbours(this.#parts.self).map(({ address }) => address)
-    for (const packet of packetsOf(rumors, 0)) this.#parts.outbox.sendPacket(now, neighbours, packet)
+    const neighbours = this.#deps.peers.neighbours(this.#deps.self).map(({ address }) => address)
+    for (const packet of packetsOf(rumors, 0)) this.#deps.outbox.sendPacket(now, neighbours, packet)
   }
 
   #push(now: Now, fanoutMin = 0): void {
@@ -172,10 +172,10 @@ export class Gossip {
     )
     const sendPackets = (queued: readonly Queued[], receivers: readonly Address[]) => {
       const rumors = queued.map(({ rumor }) => rumor)
-      for (const packet of packetsOf(rumors, this.#parts.profile.inlineBytesMax))
-        this.#parts.outbox.sendPacket(now, receivers, { ...packet, toAll })
+      for (const packet of packetsOf(rumors, this.#deps.profile.inlineBytesMax))
+        this.#deps.outbox.sendPacket(now, receivers, { ...packet, toAll })
     }
-    const toAll = to.length === this.#parts.peers.size
+    const toAll = to.length === this.#deps.peers.size
     const hasSome = (peer: Address) => burst.some(({ holders }) => holders.has(peer))
     sendPackets(
       burst,
@@ -185,21 +185,21 @@ export class Gossip {
       const others = burst.filter(({ holders }) => !holders.has(holder))
       sendPackets(others, [holder])
     }
-    this.#parts.counters.add('rumors_sent', burst.length * to.length)
+    this.#deps.counters.add('rumors_sent', burst.length * to.length)
     for (const queued of burst) {
       const { key } = queued.rumor.record
       this.#drop(key)
       queued.transmits += to.length
-      if (to.length > 0 && queued.transmits < transmitsMax(this.#parts.peers.size + 1)) this.#queue.set(key, queued)
+      if (to.length > 0 && queued.transmits < transmitsMax(this.#deps.peers.size + 1)) this.#queue.set(key, queued)
     }
   }
 
   /** Returns both neighbors in the ring and `count` random peers, without those that need nothing. */
   #select(count: number, isHolder: (peer: Address) => boolean): readonly Address[] {
-    const neighbours = this.#parts.peers.neighbours(this.#parts.self)
+    const neighbours = this.#deps.peers.neighbours(this.#deps.self)
     const isWanted = (peer: Peer) => this.#lacks(peer, isHolder)
-    const others = this.#parts.peers.pick(
-      this.#parts.random,
+    const others = this.#deps.peers.pick(
+      this.#deps.random,
       count,
       (peer) => !neighbours.includes(peer) && isWanted(peer),
     )
@@ -208,7 +208,7 @@ export class Gossip {
 
   /** Peers with the same root have every rumor. */
   #lacks({ root, address }: Peer, isHolder: (peer: Address) => boolean): boolean {
-    return root !== this.#parts.map.root() && !isHolder(address)
+    return root !== this.#deps.map.root() && !isHolder(address)
   }
 
   /**
@@ -216,7 +216,7 @@ export class Gossip {
    * of its size.
    */
   #randomFanout(): number {
-    return 1 + Math.max(0, Math.ceil(Math.log((this.#parts.peers.size + 1) / (writeFanout + 3))))
+    return 1 + Math.max(0, Math.ceil(Math.log((this.#deps.peers.size + 1) / (writeFanout + 3))))
   }
 
   #drop(key: string): void {
@@ -228,7 +228,7 @@ export class Gossip {
   #armPush(afterMs: number): void {
     if (this.#pushArmed) return
     this.#pushArmed = true
-    this.#parts.effects.setTimer({ kind: 'gossip-push' }, afterMs)
+    this.#deps.effects.setTimer({ kind: 'gossip-push' }, afterMs)
   }
 
   /** Only the earliest requested tick is active. */
@@ -236,7 +236,7 @@ export class Gossip {
     const dueMs = now.monotonicMs + afterMs
     if (this.#queue.size === 0 || (this.#tickDueMs !== null && this.#tickDueMs <= dueMs)) return
     this.#tickDueMs = dueMs
-    this.#parts.effects.setTimer({ kind: 'gossip-tick', atMs: dueMs }, afterMs)
+    this.#deps.effects.setTimer({ kind: 'gossip-tick', atMs: dueMs }, afterMs)
   }
 }
 

@@ -77,8 +77,8 @@ export abstract class Connection {
     const onFailure = (fault: unknown) => this.fail(new FlagsClientError('CACHE', `Cannot use the ${fault}`))
     try {
       const { openStorages } = await import('../storages.ts')
-      const parts = { reporter: this.reporter, content: () => this.content(), onFailure, use }
-      Object.assign(this, await openStorages(this.#settings, this, parts))
+      const deps = { reporter: this.reporter, content: () => this.content(), onFailure, use }
+      Object.assign(this, await openStorages(this.#settings, this, deps))
     } catch (error) {
       onFailure(`options: ${error}`)
     }

@@ -8,7 +8,7 @@ import type { Outcome, Plan, Step } from './plan.ts'
 /** Milliseconds to block a stream after an oversized event. */
 const tooLargeMs = 5 * 60_000
 
-export interface FollowerParts {
+export interface FollowerDeps {
   readonly api: NodeApi
   readonly plan: Plan
   /** Aborted when the client closes. */
@@ -29,14 +29,14 @@ export interface FollowerParts {
 
 /** Runs the steps of the plan in sequence until the client closes. */
 export class Follower {
-  readonly #parts: FollowerParts
+  readonly #deps: FollowerDeps
 
-  constructor(parts: FollowerParts) {
-    this.#parts = parts
+  constructor(deps: FollowerDeps) {
+    this.#deps = deps
   }
 
   async run(): Promise<void> {
-    const { plan, signal } = this.#parts
+    const { plan, signal } = this.#deps
     let step = plan.start(Date.now())
     while (!signal.aborted) step = plan.next(await this.#do(step), Date.now())
   }
@@ -47,7 +47,7 @@ export class Follower {
    */
   async refresh(last: string | undefined, api: NodeApi): Promise<void> {
     let failure: FlagsClientError | undefined
-    for (const node of new Set([last, ...this.#parts.plan.nodes])) {
+    for (const node of new Set([last, ...this.#deps.plan.nodes])) {
       if (!node) continue
       try {
         return await this.#load(node, api)
@@ -60,7 +60,7 @@ export class Follower {
 
   async #do(step: Step): Promise<Outcome> {
     if (step.do === 'wait') {
-      await pause(step.ms, this.#parts.signal)
+      await pause(step.ms, this.#deps.signal)
       return { what: 'waited' }
     }
     try {
@@ -73,19 +73,19 @@ export class Follower {
   }
 
   #failed(failure: FlagsClientError): Outcome {
-    if (!this.#parts.signal.aborted) this.#parts.onLost(failure)
+    if (!this.#deps.signal.aborted) this.#deps.onLost(failure)
     if (failure.code === 'REFUSED') return { what: 'refused' }
     return isUnreadable(failure) ? { what: 'unreadable' } : { what: 'failed', retryAfterMs: failure.retryAfterMs }
   }
 
-  async #load(node: string, api = this.#parts.api): Promise<void> {
-    const { plan, load, onAlive } = this.#parts
+  async #load(node: string, api = this.#deps.api): Promise<void> {
+    const { plan, load, onAlive } = this.#deps
     plan.learn(await load(api, node))
     onAlive(node)
   }
 
   async #follow(node: string): Promise<Outcome> {
-    const { api, plan, root, streamed, onAlive } = this.#parts
+    const { api, plan, root, streamed, onAlive } = this.#deps
     let aliveSinceMs: number | undefined
     const signs = {
       onAlive: () => {
@@ -101,7 +101,7 @@ export class Follower {
     } catch (error) {
       const failure = toClientError(error, `The stream of ${node} ended`)
       if (failure.code === 'TOO_LARGE') {
-        this.#parts.onLost(failure)
+        this.#deps.onLost(failure)
         return { what: 'blocked', retryAfterMs: tooLargeMs }
       }
       if (isUseless(failure, aliveSinceMs)) return { what: 'blocked', retryAfterMs: failure.retryAfterMs }
@@ -110,7 +110,7 @@ export class Follower {
         return this.#failed(failure)
     }
     if (isHidden()) return { what: 'hidden' }
-    this.#parts.onLost()
+    this.#deps.onLost()
     return { what: 'ended', livedMs: Date.now() - (aliveSinceMs ?? Date.now()) }
   }
 
@@ -118,10 +118,10 @@ export class Follower {
   async #hear(node: string, event: string | undefined, data: string): Promise<void> {
     // Confirms that the client has applied all earlier events.
     if (event === 'confirm')
-      void this.#parts.api.ask(node, { path: '/stream', body: data }, (response) => response.text()).catch(() => {})
+      void this.#deps.api.ask(node, { path: '/stream', body: data }, (response) => response.text()).catch(() => {})
     if (event !== 'change' && event !== 'resync') return
     const change: unknown = JSON.parse(data)
-    const isApplied = event === 'change' && isObject(change) && (await this.#parts.apply(change))
+    const isApplied = event === 'change' && isObject(change) && (await this.#deps.apply(change))
     if (!isApplied) await this.#load(node)
   }
 }

@@ -8,7 +8,7 @@ const unknownMs = 3_600_000
 /** A report as an object or as JSON. */
 export type Report = object | string
 
-export interface OutboxParts {
+export interface OutboxDeps {
   /** Returns the next report, or undefined if there is none. */
   readonly next: () => Report | undefined
   /** Called after each confirmation. */
@@ -20,21 +20,21 @@ export interface OutboxParts {
 /** Sends reports to one route in sequence. Repeats each until a node accepts it. */
 export class Outbox {
   readonly #path: string
-  readonly #parts: OutboxParts
+  readonly #deps: OutboxDeps
   /** Reports without confirmation, the oldest first. The first one can be in transit. */
   readonly reports: Report[] = []
   #failures = 0
   #restsUntilMs = 0
 
-  constructor(path: string, parts: OutboxParts) {
+  constructor(path: string, deps: OutboxDeps) {
     this.#path = path
-    this.#parts = parts
+    this.#deps = deps
   }
 
   /** Adds reports to `reports` until there are `most`, and returns them. */
   fill(most: number): readonly Report[] {
     for (let report: Report | undefined; this.reports.length < most; this.reports.push(report)) {
-      report = this.#parts.next()
+      report = this.#deps.next()
       if (!report) break
     }
     return this.reports
@@ -50,7 +50,7 @@ export class Outbox {
     { everyMs, isUrgent }: { readonly everyMs: number; readonly isUrgent: boolean },
   ): Promise<FlagsClientError | undefined> {
     if (!isUrgent && Date.now() < this.#restsUntilMs) return undefined
-    const { onDone, onRejected } = this.#parts
+    const { onDone, onRejected } = this.#deps
     try {
       for (let [report] = this.fill(1); report; [report] = this.fill(1)) {
         const rejection = await send(api, node, this.#path, report)

@@ -14,7 +14,7 @@ const countsMax = 1_000
 /** Maximum milliseconds that closing waits for the confirmation of a report. */
 const lastReportMs = 2_000
 
-export interface ReporterParts {
+export interface ReporterDeps {
   readonly api: NodeApi
   /** Counts evaluations. Without it, the reports contain only events. */
   readonly usage?: UsageTally | undefined
@@ -32,7 +32,7 @@ export interface ReporterParts {
  * Reports local evaluations and tracked events to the nodes at intervals. A failed report does not affect evaluations.
  */
 export class Reporter {
-  readonly #parts: ReporterParts
+  readonly #deps: ReporterDeps
   readonly usage: UsageTally | undefined
   /** Does not use `crypto`, which React Native lacks. */
   readonly #client = Math.random().toString(36)
@@ -51,13 +51,13 @@ export class Reporter {
   #sending: Promise<unknown> = Promise.resolve()
   readonly #forget: () => void
 
-  constructor(parts: ReporterParts) {
-    this.#parts = parts
-    this.usage = parts.usage
-    const { onFailure } = parts
+  constructor(deps: ReporterDeps) {
+    this.#deps = deps
+    this.usage = deps.usage
+    const { onFailure } = deps
     const onDropped = (count: number) =>
       onFailure(new FlagsClientError('DROPPED', `The client dropped ${count} events.`))
-    this.#exposures = parts.usage?.createQueue(onDropped)
+    this.#exposures = deps.usage?.createQueue(onDropped)
     this.#events = this.#exposures ?? new EventQueue(onDropped)
     const onDone = () => void this.#confirmed++
     this.outboxes = [
@@ -66,7 +66,7 @@ export class Reporter {
     ]
     // The user may leave the page next, and most visits are shorter than the interval.
     this.#forget = onVisibility(() => {
-      if (isHidden()) void this.#send(parts.api)
+      if (isHidden()) void this.#send(deps.api)
     })
     this.#wait()
   }
@@ -116,7 +116,7 @@ export class Reporter {
     while (!(await Promise.race([sent.then(() => true), pause(lastReportMs)])) && confirmed < this.#confirmed)
     for (const outbox of this.outboxes) outbox.fill(savedMax)
     if ((this.isWaiting && !savedMax) || !this.#events.isEmpty)
-      this.#parts.onFailure(new FlagsClientError('DROPPED', 'The client dropped its last reports.'))
+      this.#deps.onFailure(new FlagsClientError('DROPPED', 'The client dropped its last reports.'))
   }
 
   /** Sends a full report before its time. */
@@ -130,7 +130,7 @@ export class Reporter {
 
   /** Waits for a random time between half and all of the interval, to spread the clients. */
   #wait(): void {
-    const { everyMs } = this.#parts
+    const { everyMs } = this.#deps
     const send = () => this.#send().then(() => this.#wait())
     this.#timer = released(setTimeout(send, everyMs * (0.5 + Math.random() / 2)))
   }
@@ -138,7 +138,7 @@ export class Reporter {
   /** Sends reports in sequence. With an `urgent` API, it ignores delays after failures. Resolves with the failure. */
   #send(urgent?: NodeApi): Promise<FlagsClientError | undefined> {
     const sent = this.#sending.then(async () => {
-      const { api, everyMs, node } = this.#parts
+      const { api, everyMs, node } = this.#deps
       const to = node()
       if (to === undefined) {
         for (const outbox of this.outboxes) outbox.fill(1)
@@ -148,11 +148,11 @@ export class Reporter {
         this.outboxes.map((outbox) => outbox.send(urgent ?? api, to, { everyMs, isUrgent: urgent !== undefined })),
       )
       const failure = failures.find(Boolean)
-      if (failure?.code === 'REFUSED') this.#parts.onFailure(failure)
+      if (failure?.code === 'REFUSED') this.#deps.onFailure(failure)
       return failure
     })
     this.#sending = sent
-    void sent.then(this.#parts.onAttempt)
+    void sent.then(this.#deps.onAttempt)
     return sent
   }
 

@@ -9,7 +9,7 @@ const reportsMax = 100
 /** What a client saves, as JSON. */
 export type SavedContent = Readonly<Record<string, unknown>>
 
-export interface CacheParts {
+export interface CacheDeps {
   readonly cache: RulesetCache
   /** undefined if reports are disabled. */
   readonly reporter: Reporter | undefined
@@ -23,19 +23,19 @@ export interface CacheParts {
  * demand, and bundlers would split the shared code.
  */
 export class CacheKeeper {
-  readonly #parts: CacheParts
+  readonly #deps: CacheDeps
   #hasSavedReports = false
   #isClosed = false
   #timer: ReturnType<typeof setTimeout> | undefined
   #saving: Promise<void> = Promise.resolve()
 
-  constructor(parts: CacheParts) {
-    this.#parts = parts
+  constructor(deps: CacheDeps) {
+    this.#deps = deps
   }
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, reporter } = this.#parts
+    const { cache, reporter } = this.#deps
     try {
       const { reports, ...content } = JSON.parse((await cache.load()) ?? '{}')
       // Nodes know the reports by name, and count each once.
@@ -55,7 +55,7 @@ export class CacheKeeper {
 
   /** Call it after each attempt to send reports. Without any to save or to remove, it does nothing. */
   reported(): void {
-    if (this.#hasSavedReports || this.#parts.reporter?.isWaiting) this.changed()
+    if (this.#hasSavedReports || this.#deps.reporter?.isWaiting) this.changed()
   }
 
   /**
@@ -74,7 +74,7 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, reporter, content } = this.#parts
+    const { cache, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
     const text = JSON.stringify({ ...content(), reports })
@@ -82,6 +82,6 @@ export class CacheKeeper {
   }
 
   #fail(error: unknown): void {
-    this.#parts.onFailure(`cache: ${error instanceof Error ? error.message : error}`)
+    this.#deps.onFailure(`cache: ${error instanceof Error ? error.message : error}`)
   }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { type PastParts, rulesetAt } from '../../../src/catalog/audit-log/past-ruleset.ts'
+import { type PastDeps, rulesetAt } from '../../../src/catalog/audit-log/past-ruleset.ts'
 import { flagModelOf, segmentModelOf } from '../../../src/catalog/model/resource-model.ts'
 import type { Flag, Segment } from '../../../src/evaluation/model/model.ts'
 import { createTestMesh, type TestNode } from '../testbed.ts'
@@ -86,7 +86,7 @@ test('the error names the oldest known change, and flags created later do not ex
 })
 
 /** Returns the log as version 0.1.0 wrote it: its entries do not name the life of the flag. */
-function withoutLives({ catalog, rules }: TestNode): PastParts<Flag, Segment> {
+function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
   const log = { history, oldest: () => history().at(-1) }

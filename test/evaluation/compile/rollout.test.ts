@@ -172,18 +172,18 @@ test('two flags, and who takes part and who gets which variation, are independen
     fallthrough: rollout({ a: 5_000, b: 5_000 }, { coverage: 2_000 }),
   })
   const pairs = [0, 0, 0, 0]
-  const parts = { a: 0, b: 0, none: 0 }
+  const deps = { a: 0, b: 0, none: 0 }
   const subjects = 200_000
   for (let i = 0; i < subjects; i++) {
     const context = { targetingKey: `user-${i}` }
     const pair = (one.evaluate(context, 0).value ? 2 : 0) + (two.evaluate(context, 0).value ? 1 : 0)
     pairs[pair] = (pairs[pair] as number) + 1
-    parts[covered.evaluate(context, 0).value as keyof typeof parts]++
+    deps[covered.evaluate(context, 0).value as keyof typeof deps]++
   }
   const shares = (...parts: number[]) => parts.map((part) => part * subjects)
   // The limits for 3 and 2 degrees of freedom, exceeded once in a thousand samples, are 16.27 and 13.82.
   expect(chiSquare(pairs, shares(0.49, 0.21, 0.21, 0.09))).toBeLessThan(16.27)
-  expect(chiSquare([parts.a, parts.b, parts.none], shares(0.1, 0.1, 0.8))).toBeLessThan(13.82)
+  expect(chiSquare([deps.a, deps.b, deps.none], shares(0.1, 0.1, 0.8))).toBeLessThan(13.82)
 })
 
 test('who does not take part gets nothing where there is no off variation', () => {

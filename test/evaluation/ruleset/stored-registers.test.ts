@@ -116,12 +116,12 @@ const garbage: [name: string, content: unknown, why: string][] = [
 ]
 
 test.each(garbage)('a register with %s costs its own flag and no other', (_name, content, why) => {
-  const parts = {
+  const deps = {
     definition: 'definition',
     'switch|default': 'switch of "default"',
     'targeting|default': 'targeting of "default"',
   }
-  for (const [part, name] of Object.entries(parts)) {
+  for (const [part, name] of Object.entries(deps)) {
     const ruleset = rulesetFrom(created(flagOf()), created(parseFlag('default', { key: 'other', enabled: true })))
     ruleset.apply([register(`flag|default|f|${part}`, content)])
     const broken = ruleset.find('default', 'default', 'f')

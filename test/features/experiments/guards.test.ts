@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type ErrorCode, FlagsError } from '../../../src/base/errors.ts'
 import type { CatalogCore } from '../../../src/catalog/catalog.ts'
-import { type GuardParts, guardRollouts } from '../../../src/features/experiments/guards.ts'
+import { type GuardDeps, guardRollouts } from '../../../src/features/experiments/guards.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 
 /** Starts guards, of which one has found that a flag must be turned off. */
@@ -22,7 +22,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     nodeName: 'a',
     logger,
-  } as unknown as GuardParts)
+  } as unknown as GuardDeps)
   onTestFinished(() => guards.stop())
   guards.start()
   return logger

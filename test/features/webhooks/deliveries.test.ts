@@ -39,8 +39,8 @@ async function nodesWith(
   }
   const nodes = marks.map((own, index) => {
     const shared = { hooks: hooksOf(catalog), log: catalog.log, pageUrl: null, logger }
-    const parts = { ...shared, marks: own, allowPrivate: reaches(index) }
-    const deliveries = new Deliveries({ ...parts, rank: () => index })
+    const deps = { ...shared, marks: own, allowPrivate: reaches(index) }
+    const deliveries = new Deliveries({ ...deps, rank: () => index })
     deliveries.start()
     onTestFinished(() => deliveries.stop())
     return deliveries

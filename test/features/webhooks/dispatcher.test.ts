@@ -17,7 +17,7 @@ test('after a restart of all nodes, webhooks get every change that no node had d
   const marks = new DeliveryMarks({ run: 'run1', publish: () => undefined, monotonicMs: () => 0 })
   const entries = catalog.log.query({ limit: 100 }).entries.filter(({ kind }) => kind === 'flag')
   for (const { id } of entries) marks.finish(hook.id, id)
-  const parts = {
+  const deps = {
     hooks: hooksOf(catalog),
     log: catalog.log,
     marks,
@@ -25,7 +25,7 @@ test('after a restart of all nodes, webhooks get every change that no node had d
     pageUrl: null,
     logger: pino({ level: 'silent' }),
   }
-  const deliveries = new Deliveries({ ...parts, rank: () => 0 })
+  const deliveries = new Deliveries({ ...deps, rank: () => 0 })
   await offerUndelivered({ hooks: hooksOf(catalog), log: catalog.log, deliveries }, Date.now() + 1)
   expect(deliveries.waiting).toBe(flags.length - entries.length)
 })

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { freeUdpPort } from '../../../scripts/cluster/free-ports.ts'
-import { type HintParts, Hints } from '../../../src/mesh/diagnosis/hints.ts'
+import { type HintDeps, Hints } from '../../../src/mesh/diagnosis/hints.ts'
 import { HostWatch } from '../../../src/mesh/diagnosis/host-watch.ts'
 import { ReachWatch } from '../../../src/mesh/diagnosis/reach-watch.ts'
 import { SilentSenders } from '../../../src/mesh/diagnosis/silent-senders.ts'
@@ -57,7 +57,7 @@ test('an isolated node names the lost peers and the command that removes them, a
 })
 
 /** Returns the peers whose requests have failed for `failingMs`. */
-function failing(failingMs: number, failure: string): Pick<HintParts, 'unreachable'> {
+function failing(failingMs: number, failure: string): Pick<HintDeps, 'unreachable'> {
   const reach = new ReachWatch({ info: vi.fn(), warn: vi.fn(), debug: vi.fn() } as never)
   for (const startedMs of [0, failingMs])
     reach.onDelivery({ to: '10.0.0.2:7946', url: 'http://10.0.0.2:8080', startedMs, endedMs: startedMs, failure })
@@ -65,14 +65,14 @@ function failing(failingMs: number, failure: string): Pick<HintParts, 'unreachab
 }
 
 /** Returns a node that has announced itself for `forMs`, and was last a member or not. */
-function announcing(forMs: number, isMember = false): Pick<HintParts, 'silent'> {
+function announcing(forMs: number, isMember = false): Pick<HintDeps, 'silent'> {
   const senders = new SilentSenders({ info: vi.fn(), warn: vi.fn(), debug: vi.fn() }, () => isMember)
   for (const ms of [0, forMs]) senders.onHello('192.168.1.2:7946', { host: '10.0.0.3', port: 7946 }, ms)
   return { silent: () => senders.list(forMs) }
 }
 
 /** Returns the host of a node that sent its last packet of an unknown version before `agoMs`. */
-function incompatible(agoMs: number): Pick<HintParts, 'incompatibleHosts'> {
+function incompatible(agoMs: number): Pick<HintDeps, 'incompatibleHosts'> {
   const versions = new HostWatch()
   versions.onPacket({ host: '10.0.0.3', port: 7946 }, 0)
   return { incompatibleHosts: () => versions.hosts(agoMs) }
@@ -84,7 +84,7 @@ const seeds = (...states: ('met' | 'unanswered' | 'unresolved')[]) => ({
 
 const [refused, cutOff] = ['ECONNREFUSED', 'connected, but no answer within 5 s']
 
-type Row = [problem: string, healthy: string, hint: RegExp, parts: Partial<HintParts>, similar: Partial<HintParts>]
+type Row = [problem: string, healthy: string, hint: RegExp, parts: Partial<HintDeps>, similar: Partial<HintDeps>]
 
 test.each<Row>([
   ['no network', 'a network without peers', /^no network/, { isOffline: () => true }, {}],
@@ -110,7 +110,7 @@ test.each<Row>([
   ],
 ])('%s causes a hint, and %s causes none', (_problem, _healthy, hint, parts, similar) => {
   const nobody = () => []
-  const quiet: HintParts = {
+  const quiet: HintDeps = {
     incompatibleHosts: nobody,
     otherKeyHosts: nobody,
     seeds: nobody,

@@ -1,13 +1,13 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type CatalogCore, type CatalogParts, createCatalog } from '../../../src/catalog/catalog.ts'
+import { type CatalogCore, type CatalogDeps, createCatalog } from '../../../src/catalog/catalog.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { createMemoryReplica, type MemoryReplica } from './replica.ts'
 
 /** Creates the real catalog on a replica without mesh and disk. */
 export function createMemoryCatalog(
-  settings: Partial<Pick<CatalogParts, 'rulesetBytesMax' | 'serverNamespaces'>> = {},
+  settings: Partial<Pick<CatalogDeps, 'rulesetBytesMax' | 'serverNamespaces'>> = {},
 ): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
   const replica = createMemoryReplica((event) => catalog.onReplicaEvent(event))
   const catalog = createCatalog({

@@ -3,7 +3,7 @@ import { type Compilation, compilePart, type Evaluator } from '../compilation.ts
 import { compileAttribute, subjectText } from '../conditions/attribute.ts'
 import type { HideId } from '../conditions/hidden-ids.ts'
 import type { Trace } from '../explain/trace.ts'
-import { type FlagParts, serveVariation } from './serve.ts'
+import { type FlagDeps, serveVariation } from './serve.ts'
 
 /** Returns the override for a context, or undefined. Throws EvaluationError like `Evaluator`. */
 export type Override = (context: EvaluationContext, nowMs: number, trace: Trace | undefined) => Evaluation | undefined
@@ -30,7 +30,7 @@ export function compileOverrides(
   overrides: Overrides,
   offVariation: string | undefined,
   at: string,
-  flag: FlagParts,
+  flag: FlagDeps,
   compilation: Compilation,
 ): Override | undefined {
   const levels = Object.entries(overrides)

@@ -27,7 +27,7 @@ export interface CompiledServe {
 }
 
 /** Shared by the parts of one flag. */
-export interface FlagParts {
+export interface FlagDeps {
   readonly key: string
   readonly experiment: FlagDefinition['experiment']
   readonly variations: ReadonlyMap<string, Json>
@@ -44,7 +44,7 @@ export interface ServeFrame {
 
 /** Creates the result for a variation. Throws CompileError if the flag does not have it. */
 export function serveVariation(
-  flag: FlagParts,
+  flag: FlagDeps,
   variation: string,
   reason: Reason,
   ruleId: string | undefined,
@@ -57,12 +57,7 @@ export function serveVariation(
 }
 
 /** Compiles the serve of a rule or the fallthrough. Never throws. */
-export function compileServe(
-  serve: Serve,
-  frame: ServeFrame,
-  flag: FlagParts,
-  compilation: Compilation,
-): CompiledServe {
+export function compileServe(serve: Serve, frame: ServeFrame, flag: FlagDeps, compilation: Compilation): CompiledServe {
   const compiled = compilePart(compilation, frame.at, (): CompiledServe => {
     if ('rollout' in serve) return compileRollout(serve.rollout, frame, flag, compilation)
     if ('jsonLogic' in serve)
@@ -87,7 +82,7 @@ function servingOne(evaluation: Evaluation, at: string): Serving {
 function compileExpression(
   expression: Json,
   { at, ruleId }: ServeFrame,
-  flag: FlagParts,
+  flag: FlagDeps,
   compilation: Compilation,
 ): Serving {
   const { run } = library('jsonLogic').compile(expression, `${at}.jsonLogic`, compilation)
@@ -120,7 +115,7 @@ function compileShare(
   variation: string,
   at: string,
   ruleId: string | undefined,
-  flag: FlagParts,
+  flag: FlagDeps,
   compilation: Compilation,
 ): Share {
   const result = compilePart(compilation, at, () => serveVariation(flag, variation, 'SPLIT', ruleId, '.variation'))
@@ -148,7 +143,7 @@ function attributesText(bucketBy: string | readonly string[]): string {
  * Returns whether a subject participates in the rollout, or undefined if all do. Contexts without a subject
  * participate, because the rollout handles them.
  */
-export function compileCoverage(serve: Serve, at: string, flag: FlagParts): Test | undefined {
+export function compileCoverage(serve: Serve, at: string, flag: FlagDeps): Test | undefined {
   if (!('rollout' in serve) || serve.rollout.coverage === undefined) return undefined
   const { coverage, bucketBy = 'targetingKey', salt = flag.key } = serve.rollout
   const read = compileSubject(bucketBy)
@@ -170,7 +165,7 @@ export function compileCoverage(serve: Serve, at: string, flag: FlagParts): Test
   }
 }
 
-function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagParts, compilation: Compilation): CompiledServe {
+function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagDeps, compilation: Compilation): CompiledServe {
   const { algorithm = 'flags' } = rollout
   const at = `${frame.at}.rollout`
   const parts = compilePart(compilation, at, () => {

@@ -20,7 +20,7 @@ export type Compared = Omit<Comparison, 'id'>
 
 export type Sha256 = (text: string) => string
 
-export interface ComparisonParts {
+export interface ComparisonDeps {
   readonly ruleset: Pick<Ruleset, 'lastWrites'>
   readonly sha256: Sha256
 }
@@ -38,7 +38,7 @@ export function experimentIn(flag: Flag, environment: string, sha256: Sha256): C
 export function guardedIn(
   flag: Flag,
   environment: string,
-  { ruleset, sha256 }: ComparisonParts,
+  { ruleset, sha256 }: ComparisonDeps,
 ): Comparison | undefined {
   const guards = guardsIn(flag, environment)
   if (guards.length === 0) return undefined
@@ -74,11 +74,11 @@ export function rolloutIn(flag: Flag, environment: string): Rollout | undefined 
 }
 
 /** Returns all comparisons of a flag in an environment. */
-export function comparisonsOf(flag: Flag, environment: string, parts: ComparisonParts): readonly Comparison[] {
-  const { sha256 } = parts
+export function comparisonsOf(flag: Flag, environment: string, deps: ComparisonDeps): readonly Comparison[] {
+  const { sha256 } = deps
   return [
     experimentIn(flag, environment, sha256),
-    guardedIn(flag, environment, parts),
+    guardedIn(flag, environment, deps),
     banditIn(flag, environment, sha256),
   ].filter((comparison) => comparison !== undefined)
 }

@@ -159,9 +159,9 @@ export class OutcomeTracker implements OutcomeObserver {
   #comparisonsOf(flag: CompiledFlag): readonly Comparison[] {
     const held = this.#comparisons.get(flag)
     if (held) return held
-    const parts = { ruleset: this.#ruleset, sha256: this.#sha256 }
-    const definition = parts.ruleset.flag(flag.namespace, flag.key)
-    const comparisons = definition ? comparisonsOf(definition, flag.environment, parts) : []
+    const deps = { ruleset: this.#ruleset, sha256: this.#sha256 }
+    const definition = deps.ruleset.flag(flag.namespace, flag.key)
+    const comparisons = definition ? comparisonsOf(definition, flag.environment, deps) : []
     this.#comparisons.set(flag, comparisons)
     return comparisons
   }

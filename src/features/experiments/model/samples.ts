@@ -21,7 +21,7 @@ export interface ServedSubject extends SampledSubject {
   readonly stratum: Stratum
 }
 
-export interface SamplesParts {
+export interface SamplesDeps {
   readonly run: RunId
   /** Returns the value of a register. */
   readonly read: (key: string) => Uint8Array | null | undefined
@@ -30,7 +30,7 @@ export interface SamplesParts {
 /** The samples of all comparisons that this node uses, with the data of all nodes. */
 export class Samples implements CounterSource {
   #run: RunId
-  readonly #read: SamplesParts['read']
+  readonly #read: SamplesDeps['read']
   /** Maps comparisons to the keys of their non-empty registers, of all writers. */
   readonly #registers = new Map<string, Set<string>>()
   /** Maps comparisons to their data. Before the first request, the data stays in the registers. */
@@ -40,7 +40,7 @@ export class Samples implements CounterSource {
   /** Evaluations and events beyond the limits for variations and for changes of weights. */
   readonly counters = { dropped: 0 }
 
-  constructor({ run, read }: SamplesParts) {
+  constructor({ run, read }: SamplesDeps) {
     this.#run = run
     this.#read = read
   }

@@ -39,7 +39,7 @@ export function historyRoutes(
   historyRoutesOf(app, 'segment', { resources: catalog.segments, log: catalog.log, warn: segmentWarningsOf })
 }
 
-interface HistoryParts<T> {
+interface HistoryDeps<T> {
   readonly resources: ResourceStore<T>
   readonly log: Catalog['log']
   readonly warn: Warn<T>
@@ -48,7 +48,7 @@ interface HistoryParts<T> {
 function historyRoutesOf<T extends Resource>(
   app: App,
   kind: 'flag' | 'segment',
-  { resources, log, warn }: HistoryParts<T>,
+  { resources, log, warn }: HistoryDeps<T>,
 ): void {
   const url = `/${kind}s/:key` as const
 
@@ -107,7 +107,7 @@ function historyRoutesOf<T extends Resource>(
 function historyWritesOf<T extends Resource>(
   app: App,
   kind: 'flag' | 'segment',
-  { resources, warn }: Pick<HistoryParts<T>, 'resources' | 'warn'>,
+  { resources, warn }: Pick<HistoryDeps<T>, 'resources' | 'warn'>,
 ): void {
   const url = `/${kind}s/:key` as const
 

@@ -20,7 +20,7 @@ import { contextQuery, keyWithSlash } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
-export type EvaluateByGetParts = Pick<RouteServices, 'catalog' | 'meter'>
+export type EvaluateByGetDeps = Pick<RouteServices, 'catalog' | 'meter'>
 
 interface EvaluateByGet {
   Params: { key: string }
@@ -38,14 +38,14 @@ const evaluateSuffix = '/evaluate'
  * Adds `GET /flags/:key/evaluate`, the most frequent route. It has no schema, because any query parameter can be an
  * attribute.
  */
-export function evaluateByGetRoute(app: App, parts: EvaluateByGetParts): void {
+export function evaluateByGetRoute(app: App, deps: EvaluateByGetDeps): void {
   app.route<EvaluateByGet>({
     method: 'GET',
     url: '/flags/:key/evaluate',
     config: {
       hot: true,
       access: evaluating,
-      fastHandler: usualGet(parts),
+      fastHandler: usualGet(deps),
       operation: {
         tag: 'Evaluation',
         summary: 'Evaluate a flag for the context in the query',
@@ -54,12 +54,12 @@ export function evaluateByGetRoute(app: App, parts: EvaluateByGetParts): void {
         responses: { 200: 'evaluationByGet' },
       },
     },
-    handler: (request, reply) => respond(request.params.key, reply, request.query, parts),
+    handler: (request, reply) => respond(request.params.key, reply, request.query, deps),
   })
 }
 
 /** Adds the same route for keys with an unencoded "/". */
-export function evaluateUnencodedRoute(app: App, parts: EvaluateByGetParts): void {
+export function evaluateUnencodedRoute(app: App, deps: EvaluateByGetDeps): void {
   app.route<EvaluateUnencoded>({
     method: 'GET',
     url: '/flags/*',
@@ -70,14 +70,14 @@ export function evaluateUnencodedRoute(app: App, parts: EvaluateByGetParts): voi
     },
     handler(request, reply) {
       const path = keyWithSlash(request.params['*'])
-      if (path.endsWith(evaluateSuffix)) respond(path.slice(0, -evaluateSuffix.length), reply, request.query, parts)
+      if (path.endsWith(evaluateSuffix)) respond(path.slice(0, -evaluateSuffix.length), reply, request.query, deps)
       else reply.callNotFound()
     },
   })
 }
 
-function respond(key: string, reply: FastifyReply, query: Query, parts: EvaluateByGetParts): FastifyReply {
-  const { catalog, meter } = parts
+function respond(key: string, reply: FastifyReply, query: Query, deps: EvaluateByGetDeps): FastifyReply {
+  const { catalog, meter } = deps
   const scope = scopeOf(query)
   const { context, warning } = contextFromQuery(query)
   addWarning(reply, warning)
@@ -89,7 +89,7 @@ function respond(key: string, reply: FastifyReply, query: Query, parts: Evaluate
   }
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
   const requester = { headers: reply.request.headers, trust: meter.askerOf(reply.request).trust }
-  return sendResponse(reply, handleGet(parts, flag, context, requester, warning))
+  return sendResponse(reply, handleGet(deps, flag, context, requester, warning))
 }
 
 /** Answers for a missing flag: with the `default` of the caller, otherwise 404. */

@@ -45,33 +45,33 @@ const batchBody = z.strictObject({
 /** Both reveal rules and segment lists, or read the history, and therefore require a higher role. */
 const explaining = 'An evaluation with explain=true or at=…'
 
-type EvaluateParts = Pick<RouteServices, 'catalog' | 'meter'>
+type EvaluateDeps = Pick<RouteServices, 'catalog' | 'meter'>
 
-interface OwnParts {
+interface OwnDeps {
   readonly ruleset: Ruleset
   readonly meter: EvaluationMeter
 }
 
 /** Returns the flags that the caller may receive. */
-function partsFor({ catalog, meter }: EvaluateParts, { caller }: FastifyRequest): OwnParts {
+function partsFor({ catalog, meter }: EvaluateDeps, { caller }: FastifyRequest): OwnDeps {
   return { ruleset: rulesetFor(catalog.ruleset, caller), meter }
 }
 
 /** Adds `POST /evaluate` and `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
-export function evaluateRoutes(app: App, parts: EvaluateParts): void {
-  evaluateRoute(app, parts)
-  batchRoute(app, parts)
+export function evaluateRoutes(app: App, deps: EvaluateDeps): void {
+  evaluateRoute(app, deps)
+  batchRoute(app, deps)
 }
 
-function evaluateRoute(app: App, parts: EvaluateParts): void {
-  const { catalog } = parts
+function evaluateRoute(app: App, deps: EvaluateDeps): void {
+  const { catalog } = deps
 
   app.route({
     method: 'POST',
     url: '/evaluate',
     config: {
       access: evaluating,
-      fastHandler: usualPost(parts),
+      fastHandler: usualPost(deps),
       operation: {
         tag: 'Evaluation',
         summary: 'Evaluate a flag',
@@ -85,20 +85,20 @@ function evaluateRoute(app: App, parts: EvaluateParts): void {
       const { body } = request
       const context = contextOf(body)
       addWarning(reply, subjectWarning(context))
-      const options = begin(parts, request.query, reply)
+      const options = begin(deps, request.query, reply)
       if (options.isPast) return pastResponse(catalog, body, options)
-      const own = partsFor(parts, request)
+      const own = partsFor(deps, request)
       const flag = own.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(body))
       if (!flag || options.explain) return reply.send(evaluate(own, body, options))
       return sendResponse(
         reply,
-        handlePost(parts, flag, context, { headers: request.headers, trust: options.trust }, body),
+        handlePost(deps, flag, context, { headers: request.headers, trust: options.trust }, body),
       )
     },
   })
 }
 
-function batchRoute(app: App, parts: EvaluateParts): void {
+function batchRoute(app: App, deps: EvaluateDeps): void {
   app.route({
     method: 'POST',
     url: '/evaluate/batch',
@@ -113,13 +113,13 @@ function batchRoute(app: App, parts: EvaluateParts): void {
     },
     schema: { querystring: evaluateQuery, body: batchBody },
     async handler(request, reply) {
-      const options = begin(parts, request.query, reply)
+      const options = begin(deps, request.query, reply)
       const work = new WorkBudget(request)
       const results: string[] = []
-      const own = partsFor(parts, request)
+      const own = partsFor(deps, request)
       for (const one of request.body.requests) {
         const response = options.isPast
-          ? await pastResponse(parts.catalog, one, options, work).catch(toProblem)
+          ? await pastResponse(deps.catalog, one, options, work).catch(toProblem)
           : responseOrProblem(own, one, options, work)
         results.push(textOf(response, work))
         const pause = work.pause()
@@ -131,7 +131,7 @@ function batchRoute(app: App, parts: EvaluateParts): void {
 }
 
 /** Checks the role for special options, and sets the headers that apply to the whole response. */
-function begin({ catalog, meter }: EvaluateParts, query: z.infer<typeof evaluateQuery>, reply: FastifyReply): Options {
+function begin({ catalog, meter }: EvaluateDeps, query: z.infer<typeof evaluateQuery>, reply: FastifyReply): Options {
   const { explain, at, ...scope } = query
   const isPast = at !== undefined
   if (explain || isPast) requireRole(reply.request, 'read', explaining)
@@ -160,7 +160,7 @@ async function pastResponse(
   return nativeResponse(past, request, contextOf(request), options)
 }
 
-function evaluate({ ruleset, meter }: OwnParts, request: NativeRequest, options: Options): NativeResponse {
+function evaluate({ ruleset, meter }: OwnDeps, request: NativeRequest, options: Options): NativeResponse {
   const key = flagKeyOf(request)
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
   // An explanation is for a person or an agent. Counted, it would keep a flag in use, and add a user to experiments.
@@ -173,16 +173,16 @@ function evaluate({ ruleset, meter }: OwnParts, request: NativeRequest, options:
 }
 
 function responseOrProblem(
-  parts: OwnParts,
+  deps: OwnDeps,
   request: unknown,
   options: Options,
   work: WorkBudget,
 ): NativeResponse | Problem {
   try {
     const one = parsed(evaluateBody, request)
-    const flag = parts.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(one))
+    const flag = deps.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(one))
     work.spendSteps(flag?.steps ?? 0)
-    return evaluate(parts, one, options)
+    return evaluate(deps, one, options)
   } catch (error) {
     return toProblem(error)
   }

@@ -21,7 +21,7 @@ import type { App } from '../../types.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
 import { knows, sendJson } from '../../writes/writing.ts'
 
-export type OfrepParts = Pick<
+export type OfrepDeps = Pick<
   RouteServices,
   'catalog' | 'clients' | 'freshness' | 'headersForPages' | 'isolated' | 'logError' | 'meter' | 'streamToken'
 >
@@ -52,21 +52,21 @@ const described = {
 } as const
 
 /** Adds the evaluation routes of the OpenFeature Remote Evaluation Protocol 0.3, for one flag and for all flags. */
-export function ofrepRoutes(app: App, parts: OfrepParts): void {
-  app.setErrorHandler(ofrepErrors(parts.logError))
-  oneFlagRoutes(app, parts)
-  allFlagsRoutes(app, parts)
+export function ofrepRoutes(app: App, deps: OfrepDeps): void {
+  app.setErrorHandler(ofrepErrors(deps.logError))
+  oneFlagRoutes(app, deps)
+  allFlagsRoutes(app, deps)
 }
 
-function oneFlagRoutes(app: App, parts: OfrepParts): void {
-  const { catalog, meter, isolated } = parts
+function oneFlagRoutes(app: App, deps: OfrepDeps): void {
+  const { catalog, meter, isolated } = deps
 
   app.route({
     method: 'POST',
     url: '/evaluate/flags/:key',
     config: {
       access: evaluatingOfrep,
-      fastHandler: usualOfrep(parts),
+      fastHandler: usualOfrep(deps),
       operation: {
         ...described,
         summary: 'Evaluate a flag',
@@ -97,15 +97,15 @@ function oneFlagRoutes(app: App, parts: OfrepParts): void {
       return reply.code(404).send({ key, errorCode: 'FLAG_NOT_FOUND', errorDetails: `There is no flag "${key}".` })
     }
     const asker = meter.askerOf(request)
-    const result = handleOfrep(parts, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
+    const result = handleOfrep(deps, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
     if (!('failure' in result)) return sendResponse(reply, result)
     meter.count(flag, result.evaluation, { context, nowMs: result.nowMs, ...asker })
     return reply.code(400).send(result.failure)
   }
 }
 
-function allFlagsRoutes(app: App, parts: OfrepParts): void {
-  const { catalog, clients, meter, freshness, isolated } = parts
+function allFlagsRoutes(app: App, deps: OfrepDeps): void {
+  const { catalog, clients, meter, freshness, isolated } = deps
 
   app.route({
     method: 'POST',
@@ -113,7 +113,7 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
     config: {
       access: evaluatingOfrep,
       client: 'OpenFeature',
-      fastHandler: usualOfrepBulk(parts),
+      fastHandler: usualOfrepBulk(deps),
       operation: {
         ...described,
         summary: 'Evaluate all flags, or some of them',
@@ -143,7 +143,7 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
     const ruleset = rulesetFor(catalog.ruleset, caller)
     const selection = selectionOf(request.query)
     warnOfSelection(reply, ruleset, scope.namespace, selection)
-    const { bulk, etag } = openBulk(parts, {
+    const { bulk, etag } = openBulk(deps, {
       scope,
       context,
       caller,
@@ -160,7 +160,7 @@ function allFlagsRoutes(app: App, parts: OfrepParts): void {
 }
 
 function warn(
-  { catalog, meter }: Pick<OfrepParts, 'catalog' | 'meter'>,
+  { catalog, meter }: Pick<OfrepDeps, 'catalog' | 'meter'>,
   { scope, context }: { readonly scope: Scope; readonly context: EvaluationContext },
   reply: FastifyReply,
 ): void {

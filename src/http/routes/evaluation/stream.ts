@@ -13,7 +13,7 @@ import type { App } from '../../types.ts'
 import { schemaIn } from '../../views/older-clients.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
 
-export type StreamParts = Pick<
+export type StreamDeps = Pick<
   RouteServices,
   'catalog' | 'changes' | 'clients' | 'frames' | 'isAdmitted' | 'nodes' | 'streams'
 >
@@ -26,7 +26,7 @@ const definitions = trueOrFalse.describe('Include small changes in the events, i
  * Adds `GET /stream`, which sends the changes of a namespace. `Last-Event-ID` resumes a stream if this node remembers
  * that root.
  */
-export function streamRoute(app: App, parts: StreamParts): void {
+export function streamRoute(app: App, deps: StreamDeps): void {
   app.route({
     method: 'GET',
     url: '',
@@ -42,7 +42,7 @@ export function streamRoute(app: App, parts: StreamParts): void {
       const { namespace, environment } = request.query
       const { view } = request
       const forPage = request.caller?.browser === true
-      if (!view.sees('rules')) return follow(request, reply, { dialect: 'keysOnly', namespace, forPage }, parts)
+      if (!view.sees('rules')) return follow(request, reply, { dialect: 'keysOnly', namespace, forPage }, deps)
       const isPrivate = request.query.private || !view.userIds
       const definitionsOf = request.query.definitions
         ? {
@@ -54,7 +54,7 @@ export function streamRoute(app: App, parts: StreamParts): void {
             selection: selectionOf(request.query),
           }
         : undefined
-      return follow(request, reply, { dialect: 'native', namespace, forPage, definitionsOf }, parts)
+      return follow(request, reply, { dialect: 'native', namespace, forPage, definitionsOf }, deps)
     },
   })
 }
@@ -89,7 +89,7 @@ export function confirmRoute(
 }
 
 /** Adds `GET /ofrep/v1/stream`, which notifies OpenFeature clients to evaluate again. Ignores unknown parameters. */
-export function ofrepStreamRoute(app: App, parts: StreamParts): void {
+export function ofrepStreamRoute(app: App, deps: StreamDeps): void {
   app.route({
     method: 'GET',
     url: '/stream',
@@ -108,7 +108,7 @@ export function ofrepStreamRoute(app: App, parts: StreamParts): void {
         request,
         reply,
         { dialect: 'ofrep', namespace: request.query.namespace, forPage: request.caller?.browser === true },
-        parts,
+        deps,
       ),
   })
 }
@@ -119,7 +119,7 @@ function follow(
   request: FastifyRequest,
   reply: FastifyReply,
   asked: Reader,
-  { catalog, changes, clients, frames, streams, isAdmitted, nodes }: StreamParts,
+  { catalog, changes, clients, frames, streams, isAdmitted, nodes }: StreamDeps,
 ): FastifyReply {
   const reader = frames.shared(asked)
   const lastSeen = request.headers['last-event-id']

@@ -15,13 +15,13 @@ export const flagWriteQuery = writeQuery.extend({
   environment: key.optional().describe('Change only the settings of this environment'),
 })
 
-export interface FlagWriteParts {
+export interface FlagWriteDeps {
   readonly catalog: Catalog
   readonly warn: Warn<FlagDefinition>
 }
 
 /** Adds the routes that replace or change a flag, whole or in one environment. */
-export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWriteParts): void {
+export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWriteDeps): void {
   const schema = { params: keyParams, querystring: flagWriteQuery, body: z.unknown() }
 
   app.route({

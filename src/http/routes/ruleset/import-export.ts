@@ -48,9 +48,9 @@ const exportQuery = z
   })
 
 /** Adds `POST /import`, which stores everything or nothing, and `GET /export`, which returns a document for import. */
-export function importExportRoutes(app: App, parts: RouteServices): void {
-  const { catalog, documents, budgets, features, warner, node } = parts
-  const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(parts)
+export function importExportRoutes(app: App, deps: RouteServices): void {
+  const { catalog, documents, budgets, features, warner, node } = deps
+  const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(deps)
   app.register(importRoute)
 
   /** Throws NOT_READY while a new node waits for the flags of its peers. */

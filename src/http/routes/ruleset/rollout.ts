@@ -10,7 +10,7 @@ import type { App } from '../../types.ts'
 import { rolloutPatch } from '../../writes/rollout-patch.ts'
 import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
-import { type FlagWriteParts, flagWriteQuery } from './flag-writes.ts'
+import { type FlagWriteDeps, flagWriteQuery } from './flag-writes.ts'
 
 /** The documented body. */
 const rolloutShape = z.strictObject({
@@ -60,7 +60,7 @@ const anyRolloutBody = z.preprocess((body) => {
   return { percentage, ...rest }
 }, rolloutBody)
 
-export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteParts): void {
+export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteDeps): void {
   app.route({
     method: 'POST',
     url: '/flags/:key/rollout',

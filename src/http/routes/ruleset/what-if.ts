@@ -35,10 +35,10 @@ const whatIfBody = z
     message: 'must have either flag, or key and patch',
   })
 
-type WhatIfParts = Pick<RouteServices, 'catalog' | 'meter' | 'warner'>
+type WhatIfDeps = Pick<RouteServices, 'catalog' | 'meter' | 'warner'>
 
 /** Adds `POST /whatif`, which finds the contexts for which a draft changes the result. */
-export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfParts): void {
+export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): void {
   const { ruleset } = catalog
 
   app.route({

@@ -98,7 +98,7 @@ describe.each(cases)('$name', ({ input, expected }) => {
   })
 
   test('samples of parts, of all, and joined in both orders have the numbers of the reference', () => {
-    const parts = { A: armsOf(input, input.A), B: armsOf(input, input.B), C: armsOf(input, input.C) }
+    const deps = { A: armsOf(input, input.A), B: armsOf(input, input.B), C: armsOf(input, input.C) }
     const whole = armsOf(input, [0, input.B[1]])
     const join = (first: typeof whole, second: typeof whole) => {
       const arms = armsOf(input, [0, 0])
@@ -108,7 +108,7 @@ describe.each(cases)('$name', ({ input, expected }) => {
       }
       return arms
     }
-    const all = { ...parts, whole, AB: join(parts.A, parts.B), BA: join(parts.B, parts.A) }
+    const all = { ...deps, whole, AB: join(deps.A, deps.B), BA: join(deps.B, deps.A) }
     const digests = new Map<string, string>()
     for (const [name, { control, variation }] of Object.entries(all)) {
       const wanted = expected[name as keyof typeof all]

@@ -29,7 +29,7 @@ import type { ConnectionCuts } from './transport/http-server.ts'
 import type { HttpSettings } from './transport/limits.ts'
 import { createWarner } from './writes/change-warnings.ts'
 
-export interface AppParts extends NodeApi {
+export interface AppDeps extends NodeApi {
   readonly logger: Logger
   /** Receives the evaluation counts for the mesh. */
   readonly evaluations: Pick<EvaluationCounter, 'feedFrom'>
@@ -44,27 +44,27 @@ const noObserver: OutcomeObserver = { served: () => undefined, track: () => 'unk
 const { version } = manifest
 
 /** What the routes of a node share, except for the list of the routes. */
-export interface SharedParts extends Omit<RouteServices, 'routes'> {
+export interface SharedDeps extends Omit<RouteServices, 'routes'> {
   /** Ends the open streams and stops following the catalog. */
   stop(): void
 }
 
-export function createSharedParts(
-  parts: AppParts,
+export function createSharedDeps(
+  deps: AppDeps,
   { logError, cuts }: { readonly logError: ErrorLog; readonly cuts: ConnectionCuts },
-): SharedParts {
-  const { catalog, features, node, settings, logger, requestSync } = parts
+): SharedDeps {
+  const { catalog, features, node, settings, logger, requestSync } = deps
   const outcomes = features.find(({ observer }) => observer)?.observer ?? noObserver
   const meter = createEvaluationMeter({
     outcomes,
-    events: parts.events,
+    events: deps.events,
     exists: (namespace, key) => catalog.ruleset.flag(namespace, key) !== undefined,
   })
-  const counted = { meter, reports: new ReportedSequences(parts.claim) }
-  parts.evaluations.feedFrom(meter.drain)
+  const counted = { meter, reports: new ReportedSequences(deps.claim) }
+  deps.evaluations.feedFrom(meter.drain)
   const budgets = createBudgets()
   const streams = createEventStreams({ byKey: budgets.streams, byAddress: budgets.addresses, logger })
-  const registry = createRegistry({ ...parts, ...counted, streams, budgets, cuts })
+  const registry = createRegistry({ ...deps, ...counted, streams, budgets, cuts })
   for (const feature of features) feature.metrics?.(registry)
   const recent = recentChanges(catalog)
   const flagTimes = new FlagTimes(catalog)
@@ -72,14 +72,14 @@ export function createSharedParts(
   // the time at which a round started.
   const changes = new ChangeRounds(catalog)
   const reachParts = { catalog, clients: new ConnectedClients(() => changes.notify()), flagTimes }
-  const callers = callersOf(parts)
-  if (callers) parts.keyUses.feedFrom(() => callers.uses.lastUses())
+  const callers = callersOf(deps)
+  if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
   const translations = createTranslations(catalog, recent.current, formats)
-  const sdkUses = new SdkUses(parts.keyUses, translations)
+  const sdkUses = new SdkUses(deps.keyUses, translations)
   const stopReviewing = catalog.keys.onChange(() => streams.review())
   return {
-    ...parts,
+    ...deps,
     ...counted,
     outcomes,
     budgets,
@@ -120,7 +120,7 @@ export function createSharedParts(
 }
 
 /** Returns undefined without an admin key, which means that the node is open. */
-function callersOf({ catalog, features, settings }: AppParts): Callers | undefined {
+function callersOf({ catalog, features, settings }: AppDeps): Callers | undefined {
   const { adminKey, adminRateLimitPerMinute = 0 } = settings
   if (adminKey === undefined) return undefined
   return createCallers({

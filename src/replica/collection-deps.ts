@@ -11,7 +11,7 @@ import type { Address, CollectionEffects, Effects, MeshEffects } from './ports.t
 import type { Retention } from './retention.ts'
 
 /** Shared by the parts of a collection. */
-export interface CollectionParts {
+export interface CollectionDeps {
   /** A getter, because the address can change. */
   readonly self: Address
   readonly random: Random
@@ -40,7 +40,7 @@ export interface CollectionDeclaration {
 }
 
 /** Shared by the collections of a node. */
-export interface MeshParts {
+export interface MeshDeps {
   /** A getter if it can change. */
   readonly self: Address
   readonly random: Random
