@@ -3,8 +3,8 @@ import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
-import type { DeliveriesResponse, ListedHook, MadeHook, SendResponse } from './schemas.ts'
-import { hookEvents, withoutSecrets } from './webhooks.ts'
+import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
+import { webhookEvents, withoutSecrets } from './webhooks.ts'
 
 /** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
 export function addWebhookCommands(program: Command, start: Start): void {
@@ -19,9 +19,9 @@ export function addWebhookCommands(program: Command, start: Start): void {
   ).action(
     start(async ({ api, print }) => {
       const { hooks } = (await api.request({ method: 'GET', path: '/hooks' })) as {
-        readonly hooks: readonly ListedHook[]
+        readonly hooks: readonly ListedWebhook[]
       }
-      const shown = hooks.map((hook) => ({ ...hook, url: withoutSecrets(hook.url) }))
+      const shown = hooks.map((webhook) => ({ ...webhook, url: withoutSecrets(webhook.url) }))
       await print({ hooks: shown }, () => tableOf(shown))
     }),
   )
@@ -31,7 +31,9 @@ export function addWebhookCommands(program: Command, start: Start): void {
     .description('send changes to a URL, and print the secret that signs them, which is shown only once')
     .argument('<url>', 'http or https URL of the receiver')
     .addOption(
-      new Option('--event <names...>', 'events to send').choices(hookEvents).default(['flag.changed'], 'flag.changed'),
+      new Option('--event <names...>', 'events to send')
+        .choices(webhookEvents)
+        .default(['flag.changed'], 'flag.changed'),
     )
   talking(add).action(
     start(async ({ api, print, terminal }, url: string, { event }: { readonly event: readonly string[] }) => {
@@ -40,7 +42,7 @@ export function addWebhookCommands(program: Command, start: Start): void {
         path: '/hooks',
         body: JSON.stringify({ url, events: event }),
       })
-      const { id, secret } = response as MadeHook
+      const { id, secret } = response as MadeWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.
       await print(response, () => {
         terminal.err(`Webhook ${id} receives ${event.join(', ')}; its secret, which is shown only once:\n`)
@@ -89,14 +91,14 @@ async function sendTo({ api, print }: Session, path: string): Promise<void> {
   if (!delivered) throw new CommandError(response)
 }
 
-function stateOf(last: ListedHook['lastDelivery']): string {
+function stateOf(last: ListedWebhook['lastDelivery']): string {
   return last?.delivered === false ? `failing: ${last.answer}` : 'active'
 }
 
-function tableOf(hooks: readonly ListedHook[]): string {
+function tableOf(webhooks: readonly ListedWebhook[]): string {
   return formatTable([
     ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
-    ...hooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
+    ...webhooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
       id,
       url,
       events.join(),

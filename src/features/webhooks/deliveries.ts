@@ -8,8 +8,15 @@ import type { DeliveryMarks } from './delivery-marks.ts'
 import { bodyOf, type News, signedMessage } from './message.ts'
 import { Outages } from './outages.ts'
 import { post, resultOf } from './post.ts'
-import type { Hooks } from './webhooks.ts'
-import { type Hook, type HookEvent, type HookTest, hookEventOf, type StoredHook, withoutSecrets } from './webhooks.ts'
+import type { Webhooks } from './webhooks.ts'
+import {
+  type StoredWebhook,
+  type Webhook,
+  type WebhookEvent,
+  type WebhookTest,
+  webhookEventOf,
+  withoutSecrets,
+} from './webhooks.ts'
 
 /** Milliseconds until each retry, similar to the proposal of Standard Webhooks. */
 const retryMs = [5_000, 30_000, 300_000, 1_800_000, 7_200_000, 18_000_000, 36_000_000, 54_000_000]
@@ -30,7 +37,7 @@ const unavailable: readonly number[] = [502, 503, 504]
 const tooMany = 429
 
 export interface DeliveriesDeps {
-  readonly hooks: Pick<Hooks, 'list' | 'find' | 'disable'>
+  readonly hooks: Pick<Webhooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
   readonly marks: DeliveryMarks
   /**
@@ -56,7 +63,7 @@ interface Delivery {
  */
 export class Deliveries {
   readonly #deps: DeliveriesDeps
-  /** Hook -> entry -> delivery, in order of arrival. */
+  /** Webhook -> entry -> delivery, in order of arrival. */
   readonly #waiting = new Map<string, Map<string, Delivery>>()
   /** Webhooks with a request in flight. Each gets one message at a time, so a slow receiver does not delay others. */
   readonly #working = new Set<string>()
@@ -75,17 +82,17 @@ export class Deliveries {
   start(): void {
     this.#timer = setInterval(() => {
       this.#deps.marks.flush()
-      for (const hook of this.#waiting.keys()) {
-        if (this.#working.has(hook)) continue
-        this.#working.add(hook)
-        void this.#work(hook).finally(() => this.#working.delete(hook))
+      for (const webhook of this.#waiting.keys()) {
+        if (this.#working.has(webhook)) continue
+        this.#working.add(webhook)
+        void this.#work(webhook).finally(() => this.#working.delete(webhook))
       }
     }, lookEveryMs).unref()
   }
 
   stop(): void {
     clearInterval(this.#timer)
-    for (const hook of this.#working) this.#deps.marks.publishFinished(hook)
+    for (const webhook of this.#working) this.#deps.marks.publishFinished(webhook)
     this.#deps.marks.flush(true)
   }
 
@@ -99,38 +106,40 @@ export class Deliveries {
   offer(entry: LogEntry, restMs = 0): void {
     const { hooks, log } = this.#deps
     // All webhooks with the same event share a body.
-    const bodies = new Map<HookEvent, string>()
-    for (const hook of hooks.list()) {
-      const type = hookEventOf(hook, entry)
+    const bodies = new Map<WebhookEvent, string>()
+    for (const webhook of hooks.list()) {
+      const type = webhookEventOf(webhook, entry)
       if (type === undefined) continue
       const body = bodies.get(type) ?? bodyOf(type, entry, log.definitionsOf(entry))
       bodies.set(type, body)
-      this.tell(hook, { id: entry.id, at: entry.at, body }, restMs)
+      this.tell(webhook, { id: entry.id, at: entry.at, body }, restMs)
     }
   }
 
   /** True if a webhook wants this entry and no node has delivered it. */
   isWaitingFor(entry: LogEntry): boolean {
     const { hooks, marks } = this.#deps
-    return hooks.list().some((hook) => hookEventOf(hook, entry) !== undefined && !marks.isDone(hook.id, entry.id))
+    return hooks
+      .list()
+      .some((webhook) => webhookEventOf(webhook, entry) !== undefined && !marks.isDone(webhook.id, entry.id))
   }
 
   /** Queues a message, unless it is older than the webhook or was delivered. */
-  tell(hook: Hook, { id, at, body }: News, restMs = 0): void {
-    if (at < hook.createdAt || hook.disabledAt !== undefined || this.#deps.marks.isDone(hook.id, id)) return
+  tell(webhook: Webhook, { id, at, body }: News, restMs = 0): void {
+    if (at < webhook.createdAt || webhook.disabledAt !== undefined || this.#deps.marks.isDone(webhook.id, id)) return
     const offeredMs = nodeTime.wallMs()
     const dueMs = offeredMs + restMs + this.#deps.rank() * turnMs
-    const queue = this.#waiting.get(hook.id) ?? new Map<string, Delivery>()
+    const queue = this.#waiting.get(webhook.id) ?? new Map<string, Delivery>()
     // A repeated message must not start its retries again.
     if (queue.has(id)) return
-    this.#waiting.set(hook.id, queue.set(id, { body, offeredMs, tries: 0, dueMs }))
+    this.#waiting.set(webhook.id, queue.set(id, { body, offeredMs, tries: 0, dueMs }))
     if (queue.size <= deliveriesMax) return
     const [oldest = ''] = queue.keys()
     queue.delete(oldest)
     this.counters.dropped++
-    if (this.#overflowing.has(hook.id)) return
-    this.#overflowing.add(hook.id)
-    const fields = { hook: hook.id, limit: deliveriesMax }
+    if (this.#overflowing.has(webhook.id)) return
+    this.#overflowing.add(webhook.id)
+    const fields = { hook: webhook.id, limit: deliveriesMax }
     this.#deps.logger.warn(fields, 'too many webhook deliveries wait, dropping the oldest')
   }
 
@@ -166,12 +175,12 @@ export class Deliveries {
    * Sends one of the last messages again, also if it was delivered. Resolves with the response of the receiver, or
    * undefined if the audit log does not have the change.
    */
-  async sendAgain(stored: StoredHook, id: string): Promise<HookTest | undefined> {
+  async sendAgain(stored: StoredWebhook, id: string): Promise<WebhookTest | undefined> {
     const { allowPrivate, pageUrl, log, marks } = this.#deps
     const key = marks.recent(stored.hook.id).find((one) => one.id === id)?.key
     const { entries } = key === undefined ? { entries: [] } : log.query({ key, limit: pageEntriesMax })
     const entry = withScheduled(entries, nodeTime.wallMs(), true).find((one) => one.id === id)
-    const type = entry && hookEventOf(stored.hook, entry)
+    const type = entry && webhookEventOf(stored.hook, entry)
     if (!type) return undefined
     const body = bodyOf(type, entry, log.definitionsOf(entry))
     const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
@@ -190,10 +199,10 @@ export class Deliveries {
   }
 
   /** Sends what waits for a receiver that works again. Retries can be 15 hours away. */
-  #recover(hook: string): void {
+  #recover(webhook: string): void {
     const nowMs = nodeTime.wallMs()
-    if (!this.#outages.ended(hook, nowMs)) return
-    for (const delivery of this.#waiting.get(hook)?.values() ?? []) {
+    if (!this.#outages.ended(webhook, nowMs)) return
+    for (const delivery of this.#waiting.get(webhook)?.values() ?? []) {
       if (delivery.tries === 0) continue
       delivery.dueMs = Math.min(delivery.dueMs, nowMs)
       // The additional attempt must not shorten the time in which a message is retried.
@@ -208,7 +217,7 @@ export class Deliveries {
   }
 
   /** Returns true if the delivery is finished: received or dropped. */
-  async #tell(stored: StoredHook, id: string, delivery: Delivery): Promise<boolean> {
+  async #tell(stored: StoredWebhook, id: string, delivery: Delivery): Promise<boolean> {
     const { hooks, logger, allowPrivate, pageUrl, marks } = this.#deps
     const hook = stored.hook.id
     const message = signedMessage(stored, { entryId: id, body: delivery.body, pageUrl }, nodeTime.wallMs())

@@ -14,7 +14,7 @@ import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 /** Ids of messages in one register, which is published again with each further one. */
 const pageSize = 512
 /**
- * Pages that a run keeps for a hook, before it overwrites the oldest. They hold as many messages as the queue of a
+ * Pages that a run keeps for a webhook, before it overwrites the oldest. They hold as many messages as the queue of a
  * node, so a restart repeats none.
  */
 const pagesMax = Math.ceil(deliveriesMax / pageSize) + 1
@@ -122,11 +122,11 @@ export class DeliveryMarks {
   take(key: string, value: Uint8Array | null): void {
     const { kind, run, name } = parseCounterKey(key)
     if (kind !== deliveryKind || run === this.#run) return
-    const [hook = '', page] = name.split('.')
-    if (page === lastPage) this.#noteLast(hook, readJson(value))
-    else if (page === recentPage) this.#recentOf(hook).set(run, deliveriesIn(readJson(value)))
-    else if (page === undefined) this.#heardMs.set(hook, this.#deps.monotonicMs())
-    else this.#pagesOf(hook).set(key, new Set(readIds(value)))
+    const [webhook = '', page] = name.split('.')
+    if (page === lastPage) this.#noteLast(webhook, readJson(value))
+    else if (page === recentPage) this.#recentOf(webhook).set(run, deliveriesIn(readJson(value)))
+    else if (page === undefined) this.#heardMs.set(webhook, this.#deps.monotonicMs())
+    else this.#pagesOf(webhook).set(key, new Set(readIds(value)))
   }
 
   /** Publishes in another run from now on. The messages of the earlier one stay finished. */
@@ -138,96 +138,97 @@ export class DeliveryMarks {
     this.#outbox.clear()
   }
 
-  isDone(hook: string, message: string): boolean {
+  isDone(webhook: string, message: string): boolean {
     const id = message.slice(0, idDigits)
-    for (const ids of this.#pagesOf(hook).values()) if (ids.has(id)) return true
+    for (const ids of this.#pagesOf(webhook).values()) if (ids.has(id)) return true
     return false
   }
 
   /** Marks a message as delivered or dropped. Other nodes learn it within a second, or from `publishFinished`. */
-  finish(hook: string, message: string): void {
-    const count = this.#counts.get(hook) ?? 0
-    this.#counts.set(hook, count + 1)
+  finish(webhook: string, message: string): void {
+    const count = this.#counts.get(webhook) ?? 0
+    this.#counts.set(webhook, count + 1)
     const page = Math.floor(count / pageSize) % pagesMax
-    const key = this.#keyOf(`${hook}.${page}`)
-    const ids = (count % pageSize > 0 && this.#pagesOf(hook).get(key)) || new Set<string>()
-    this.#pagesOf(hook).set(key, ids.add(message.slice(0, idDigits)))
-    const unpublished = this.#unpublishedPages.get(hook) ?? { keys: new Set(), sinceMs: this.#deps.monotonicMs() }
-    this.#unpublishedPages.set(hook, unpublished)
+    const key = this.#keyOf(`${webhook}.${page}`)
+    const ids = (count % pageSize > 0 && this.#pagesOf(webhook).get(key)) || new Set<string>()
+    this.#pagesOf(webhook).set(key, ids.add(message.slice(0, idDigits)))
+    const unpublished = this.#unpublishedPages.get(webhook) ?? { keys: new Set(), sinceMs: this.#deps.monotonicMs() }
+    this.#unpublishedPages.set(webhook, unpublished)
     unpublished.keys.add(key)
-    if (this.#deps.monotonicMs() - unpublished.sinceMs >= publishEveryMs) this.publishFinished(hook)
+    if (this.#deps.monotonicMs() - unpublished.sinceMs >= publishEveryMs) this.publishFinished(webhook)
   }
 
   /** Publishes which messages are finished. Call it after the last of several. */
-  publishFinished(hook: string): void {
-    const pages = this.#pagesOf(hook)
-    const keys = [...(this.#unpublishedPages.get(hook)?.keys ?? [])]
-    this.#unpublishedPages.delete(hook)
+  publishFinished(webhook: string): void {
+    const pages = this.#pagesOf(webhook)
+    const keys = [...(this.#unpublishedPages.get(webhook)?.keys ?? [])]
+    this.#unpublishedPages.delete(webhook)
     for (const key of keys) this.#publish(key, writeJson([...(pages.get(key) ?? [])]))
   }
 
   /** Records an attempt. Other nodes learn of each failure, and of a success after a failure or a minute. */
-  attempted(hook: string, delivery: Delivery): void {
+  attempted(webhook: string, delivery: Delivery): void {
     const { id, type: _t, key: _k, ...attempt } = delivery
-    const before = this.#last.get(hook)
-    this.#last.set(hook, attempt)
-    const recent = this.#recentOf(hook)
+    const before = this.#last.get(webhook)
+    this.#last.set(webhook, attempt)
+    const recent = this.#recentOf(webhook)
     const others = (recent.get(this.#run) ?? []).filter((one) => one.id !== id)
     recent.set(this.#run, [delivery, ...others].slice(0, recentMax))
-    this.#unpublished.add(hook)
+    this.#unpublished.add(webhook)
     const isKnown = before?.delivered && attempt.delivered && msBetween(before, attempt) < busyMs
     if (isKnown) return
-    this.#publish(this.#keyOf(`${hook}.${lastPage}`), writeJson(attempt))
-    this.settled(hook)
+    this.#publish(this.#keyOf(`${webhook}.${lastPage}`), writeJson(attempt))
+    this.settled(webhook)
   }
 
   /** Publishes the last messages to the other nodes. Call it when no message waits. */
-  settled(hook: string): void {
-    if (!this.#unpublished.delete(hook)) return
-    this.#publish(this.#keyOf(`${hook}.${recentPage}`), writeJson(this.#recentOf(hook).get(this.#run)))
+  settled(webhook: string): void {
+    if (!this.#unpublished.delete(webhook)) return
+    this.#publish(this.#keyOf(`${webhook}.${recentPage}`), writeJson(this.#recentOf(webhook).get(this.#run)))
   }
 
   /** Returns the last messages of a webhook by all nodes, each with its last attempt, newest first. */
-  recent(hook: string): readonly Delivery[] {
-    const all = [...this.#recentOf(hook).values()].flat().sort((a, b) => b.at.localeCompare(a.at))
+  recent(webhook: string): readonly Delivery[] {
+    const all = [...this.#recentOf(webhook).values()].flat().sort((a, b) => b.at.localeCompare(a.at))
     const seen = new Set<string>()
     return all.filter(({ id }) => !seen.has(id) && seen.add(id)).slice(0, recentMax)
   }
 
   /** Returns the last attempt of any node, or undefined without one in the last 35 days. */
-  lastAttempt(hook: string): LastDelivery | undefined {
-    return this.#last.get(hook)
+  lastAttempt(webhook: string): LastDelivery | undefined {
+    return this.#last.get(webhook)
   }
 
   /** Returns false while another node takes care of the webhook. Otherwise, this node does, and informs the others. */
-  claim(hook: string): boolean {
+  claim(webhook: string): boolean {
     const nowMs = this.#deps.monotonicMs()
-    const saidMs = this.#saidMs.get(hook) ?? Number.NEGATIVE_INFINITY
-    const heardMs = this.#heardMs.get(hook) ?? Number.NEGATIVE_INFINITY
+    const saidMs = this.#saidMs.get(webhook) ?? Number.NEGATIVE_INFINITY
+    const heardMs = this.#heardMs.get(webhook) ?? Number.NEGATIVE_INFINITY
     // Two nodes can start at the same time, for example in a partition. Both continue, and learn which messages the
     // other one has finished.
     if (nowMs - saidMs > busyMs && nowMs - heardMs <= busyMs) return false
     if (nowMs - saidMs > busyMs / 3) {
-      this.#saidMs.set(hook, nowMs)
-      this.#deps.publish([{ key: this.#keyOf(hook), value: writeJson(++this.#beats) }])
+      this.#saidMs.set(webhook, nowMs)
+      this.#deps.publish([{ key: this.#keyOf(webhook), value: writeJson(++this.#beats) }])
     }
     return true
   }
 
-  #noteLast(hook: string, value: unknown): void {
+  #noteLast(webhook: string, value: unknown): void {
     const attempt = value as LastDelivery | undefined
-    if (typeof attempt?.at === 'string' && attempt.at > (this.#last.get(hook)?.at ?? '')) this.#last.set(hook, attempt)
+    if (typeof attempt?.at === 'string' && attempt.at > (this.#last.get(webhook)?.at ?? ''))
+      this.#last.set(webhook, attempt)
   }
 
-  #recentOf(hook: string): Map<RunId, readonly Delivery[]> {
-    const held = this.#recent.get(hook) ?? new Map<RunId, readonly Delivery[]>()
-    this.#recent.set(hook, held)
+  #recentOf(webhook: string): Map<RunId, readonly Delivery[]> {
+    const held = this.#recent.get(webhook) ?? new Map<RunId, readonly Delivery[]>()
+    this.#recent.set(webhook, held)
     return held
   }
 
-  #pagesOf(hook: string): Map<string, Set<string>> {
-    const held = this.#done.get(hook) ?? new Map<string, Set<string>>()
-    this.#done.set(hook, held)
+  #pagesOf(webhook: string): Map<string, Set<string>> {
+    const held = this.#done.get(webhook) ?? new Map<string, Set<string>>()
+    this.#done.set(webhook, held)
     return held
   }
 

@@ -14,7 +14,7 @@ import { DeliveryMarks } from './delivery-marks.ts'
 import type { News } from './message.ts'
 import { expiredNews, type NewsSources, staleNews } from './news.ts'
 import { sendTest } from './send-test.ts'
-import type { HookEvent, Hooks, StoredHook } from './webhooks.ts'
+import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'
 
 /** Webhooks skip older changes. This is longer than all retries of a delivery take. */
 const newsMs = 2 * 86_400_000
@@ -25,8 +25,8 @@ const entriesAtOnceMax = 100
 /** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
 const settleMs = 180_000
 
-export interface HookDeps extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
-  readonly hooks: Hooks
+export interface WebhookDeps extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
+  readonly hooks: Webhooks
   readonly sources: NewsSources
   readonly allowPrivate: boolean
   /** The setting --public-url. */
@@ -36,7 +36,7 @@ export interface HookDeps extends Pick<NodeServices, 'catalog' | 'counters' | 'c
 }
 
 /** Connects webhooks with the audit log and with the counters, in which nodes share what they have delivered. */
-export function deliverHooks(deps: HookDeps) {
+export function deliverWebhooks(deps: WebhookDeps) {
   const { catalog, counting, counters, nodeId, rank, allowPrivate, pageUrl, now, logger } = deps
   const { hooks } = deps
   const { log } = catalog
@@ -88,10 +88,10 @@ export function deliverHooks(deps: HookDeps) {
   return {
     counters: deliveries.counters,
     waiting: () => deliveries.waiting,
-    testHook: (hook: StoredHook) => sendTest(hook, { allowPrivate, pageUrl }),
-    lastDelivery: (hook: string) => marks.lastAttempt(hook),
-    deliveriesOf: (hook: string) => marks.recent(hook),
-    sendAgain: (hook: StoredHook, id: string) => deliveries.sendAgain(hook, id),
+    testHook: (webhook: StoredWebhook) => sendTest(webhook, { allowPrivate, pageUrl }),
+    lastDelivery: (webhook: string) => marks.lastAttempt(webhook),
+    deliveriesOf: (webhook: string) => marks.recent(webhook),
+    sendAgain: (webhook: StoredWebhook, id: string) => deliveries.sendAgain(webhook, id),
 
     /** Takes every event of the ruleset's collection. */
     onEvent(event: ReplicaEvent): void {
@@ -121,10 +121,10 @@ export function deliverHooks(deps: HookDeps) {
 }
 
 /** Offers what happened without a write. */
-async function offerNews({ hooks, sources, now }: HookDeps, deliveries: Deliveries): Promise<void> {
-  const offer = (type: HookEvent, found: readonly News[] = []) => {
-    for (const hook of hooks.list())
-      if (hook.events.includes(type)) for (const news of found) deliveries.tell(hook, news)
+async function offerNews({ hooks, sources, now }: WebhookDeps, deliveries: Deliveries): Promise<void> {
+  const offer = (type: WebhookEvent, found: readonly News[] = []) => {
+    for (const webhook of hooks.list())
+      if (webhook.events.includes(type)) for (const news of found) deliveries.tell(webhook, news)
   }
   offer('proposal.changed', sources.expiredProposals?.().map(expiredNews))
   if (!hooks.list().some(({ events }) => events.includes('flag.stale'))) return
@@ -136,7 +136,7 @@ async function offerNews({ hooks, sources, now }: HookDeps, deliveries: Deliveri
 }
 
 /** Connects the marks of finished messages with the counters. They are published immediately, not with each flush. */
-function shareMarks({ counting, counters, now }: Pick<HookDeps, 'counting' | 'counters' | 'now'>): DeliveryMarks {
+function shareMarks({ counting, counters, now }: Pick<WebhookDeps, 'counting' | 'counters' | 'now'>): DeliveryMarks {
   const marks = new DeliveryMarks({
     run: counting.newRun(),
     publish: (changes) => counters.publish(now(), changes),
@@ -148,7 +148,7 @@ function shareMarks({ counting, counters, now }: Pick<HookDeps, 'counting' | 'co
 }
 
 interface Undelivered {
-  readonly hooks: Pick<Hooks, 'list'>
+  readonly hooks: Pick<Webhooks, 'list'>
   readonly log: Pick<Catalog['log'], 'query' | 'registerOf' | 'entry' | 'definitionBefore'>
   readonly deliveries: Deliveries
 }

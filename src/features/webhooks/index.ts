@@ -1,23 +1,23 @@
 import { secrets } from '../../node/crypto.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
-import { deliverHooks } from './dispatcher.ts'
+import { deliverWebhooks } from './dispatcher.ts'
 import type { NewsSources } from './news.ts'
-import { hookRoutes } from './routes.ts'
-import { createHooks } from './webhooks.ts'
+import { webhookRoutes } from './routes.ts'
+import { createWebhooks } from './webhooks.ts'
 
 /** Sends signed messages about changes to other services and to chats. */
 export function webhooks(node: NodeServices, sources: NewsSources): Feature {
   const { catalog, config, logger } = node
   const allowPrivate = config.hooksPrivate
-  const hooks = createHooks({ catalog, secrets, allowPrivate })
+  const hooks = createWebhooks({ catalog, secrets, allowPrivate })
   const ids = hooks.list().map(({ id }) => id)
   // The changes of a copy, such as a staging mesh, also reach the receivers of the original.
   if (config.renameMesh && ids.length > 0)
     logger.warn({ ids }, 'the copy sends messages to the webhooks of the original mesh')
-  const sender = deliverHooks({ ...node, hooks, sources, allowPrivate, pageUrl: config.publicUrl })
+  const sender = deliverWebhooks({ ...node, hooks, sources, allowPrivate, pageUrl: config.publicUrl })
   node.onEvent(sender.onEvent)
   return {
-    routes: (app) => hookRoutes(app, hooks, sender),
+    routes: (app) => webhookRoutes(app, hooks, sender),
     counters: { webhooks: sender.counters },
     start: sender.start,
     stop: sender.stop,

@@ -4,7 +4,7 @@ import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { changeText, describeChanges } from '../../evaluation/model/description/describe-changes.ts'
 import { bodyFor } from './chat.ts'
-import type { HookEvent, StoredHook } from './webhooks.ts'
+import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
 /** An HTTP request to a webhook. */
 export interface Message {
@@ -26,7 +26,7 @@ export interface News {
 const changesCharactersMax = 4_000
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
-export function bodyOf(type: HookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
+export function bodyOf(type: WebhookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
   const { namespace, kind, key, change, version, actor, reason, approval, node } = entry
   const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, node }
   return JSON.stringify({ type, timestamp: entry.at, data: { ...data, ...changesIn(entry, definitions) } })
@@ -56,7 +56,7 @@ export interface Unsigned {
 /**
  * Signs a message according to Standard Webhooks 1.0: HMAC-SHA256 of id, time and body. A chat gets a text.
  */
-export function signedMessage({ hook, secret }: StoredHook, unsigned: Unsigned, nowMs: number): Message {
+export function signedMessage({ hook, secret }: StoredWebhook, unsigned: Unsigned, nowMs: number): Message {
   const { entryId, pageUrl } = unsigned
   const body = bodyFor(hook.url, unsigned.body, pageUrl)
   const id = `msg_${entryId}`

@@ -16,27 +16,27 @@ export class Outages {
   readonly #outages = new Map<string, Outage>()
 
   /** Notes a failed message, and the time of its next attempt if the receiver is unavailable. Others wait for it. */
-  failed(hook: string, nowMs: number, nextMs: number | undefined, isUnreachable: boolean): void {
-    const { sinceMs, untilMs } = this.#outages.get(hook) ?? { sinceMs: nowMs, untilMs: nowMs }
+  failed(webhook: string, nowMs: number, nextMs: number | undefined, isUnreachable: boolean): void {
+    const { sinceMs, untilMs } = this.#outages.get(webhook) ?? { sinceMs: nowMs, untilMs: nowMs }
     // A new message has shorter retries than the others.
     const laterMs = nextMs === undefined ? nowMs : Math.max(untilMs, nextMs)
-    this.#outages.set(hook, { sinceMs, lastMs: nowMs, untilMs: laterMs, isUnreachable })
+    this.#outages.set(webhook, { sinceMs, lastMs: nowMs, untilMs: laterMs, isUnreachable })
   }
 
-  isUnreachable(hook: string): boolean {
-    return this.#outages.get(hook)?.isUnreachable === true
+  isUnreachable(webhook: string): boolean {
+    return this.#outages.get(webhook)?.isUnreachable === true
   }
 
   /** Returns whether a message waits for the next attempt of another one. Messages after the last failure do not. */
-  holds(hook: string, offeredMs: number, nowMs: number): boolean {
-    const outage = this.#outages.get(hook)
+  holds(webhook: string, offeredMs: number, nowMs: number): boolean {
+    const outage = this.#outages.get(webhook)
     return outage !== undefined && offeredMs < outage.lastMs && nowMs < outage.untilMs
   }
 
   /** Notes a success. Returns whether the receiver had failed for long, so that retries are far away. */
-  ended(hook: string, nowMs: number): boolean {
-    const outage = this.#outages.get(hook)
-    this.#outages.delete(hook)
+  ended(webhook: string, nowMs: number): boolean {
+    const outage = this.#outages.get(webhook)
+    this.#outages.delete(webhook)
     return outage !== undefined && nowMs - outage.sinceMs >= longMs
   }
 }

@@ -4,7 +4,7 @@ import { request as requestHttp } from '../../base/node-http.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Message } from './message.ts'
 import { isPrivateHost, isPublicAddress } from './public-address.ts'
-import type { HookTest } from './webhooks.ts'
+import type { WebhookTest } from './webhooks.ts'
 
 /** Standard Webhooks asks receivers to answer within 15 to 30 s. */
 const responseWithinMs = 15_000
@@ -49,7 +49,7 @@ export function post({ url, headers, body }: Message, allowPrivate: boolean): Pr
 }
 
 /** Returns what administrators see of a response. */
-export function resultOf(response: ReceiverResponse | Error): HookTest {
+export function resultOf(response: ReceiverResponse | Error): WebhookTest {
   if (response instanceof Error) return { delivered: false, reason: response.message }
   return { delivered: response.status >= 200 && response.status < 300, status: response.status }
 }

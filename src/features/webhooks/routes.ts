@@ -7,40 +7,42 @@ import { missing } from '../../http/openapi/operation.ts'
 import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
-import type { deliverHooks } from './dispatcher.ts'
-import { deliveriesResponse, hooksResponse, madeHook, sendResponse } from './schemas.ts'
-import type { Hooks } from './webhooks.ts'
-import { type Hook, hookEvents, noHook } from './webhooks.ts'
+import type { deliverWebhooks } from './dispatcher.ts'
+import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
+import type { Webhooks } from './webhooks.ts'
+import { noWebhook, type Webhook, webhookEvents } from './webhooks.ts'
 
-const newHookBody = z.strictObject({
+const newWebhookBody = z.strictObject({
   url: z
     .url({ protocol: /^https?$/ })
     .max(reasonCharactersMax)
     .describe('The http or https URL of the receiver'),
-  events: z.array(z.enum(hookEvents)).min(1).max(hookEvents.length),
+  events: z.array(z.enum(webhookEvents)).min(1).max(webhookEvents.length),
   secret: z
     .string()
     .regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'must be whsec_ and 24 to 64 bytes in base64')
     .optional()
     .describe('Signs the messages. The node generates it if it is absent'),
 })
-const hooksQuery = z.strictObject(ackFields)
+const webhooksQuery = z.strictObject(ackFields)
 
-type Sender = Pick<ReturnType<typeof deliverHooks>, 'testHook' | 'lastDelivery' | 'deliveriesOf' | 'sendAgain'>
+type Sender = Pick<ReturnType<typeof deliverWebhooks>, 'testHook' | 'lastDelivery' | 'deliveriesOf' | 'sendAgain'>
 
 /** Adds `/hooks`, which manages the webhooks that receive signed messages about changes. */
-export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
+export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): void {
   const { testHook, lastDelivery } = sender
-  deliveryRoutes(app, hooks, sender)
+  deliveryRoutes(app, webhooks, sender)
 
   app.route({
     method: 'GET',
     url: '/hooks',
     config: {
       access: administeringAll,
-      operation: { tag: 'Webhooks', summary: 'List webhooks', responses: { 200: hooksResponse } },
+      operation: { tag: 'Webhooks', summary: 'List webhooks', responses: { 200: webhooksResponse } },
     },
-    handler: () => ({ hooks: hooks.list().map((hook) => ({ ...hook, lastDelivery: lastDelivery(hook.id) })) }),
+    handler: () => ({
+      hooks: webhooks.list().map((webhook) => ({ ...webhook, lastDelivery: lastDelivery(webhook.id) })),
+    }),
   })
 
   app.route({
@@ -52,13 +54,13 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
         tag: 'Webhooks',
         summary: 'Create a webhook',
         example: { url: 'https://ci.example/flags', events: ['flag.changed'] },
-        responses: { 201: madeHook },
+        responses: { 201: madeWebhook },
       },
     },
-    schema: { querystring: hooksQuery, body: newHookBody },
+    schema: { querystring: webhooksQuery, body: newWebhookBody },
     async handler(request, reply) {
-      const { hook, secret } = await hooks.create(request.body, authorOptions(request, request.query))
-      addWarning(reply, ...duplicateWarnings(hook, hooks.list()))
+      const { hook, secret } = await webhooks.create(request.body, authorOptions(request, request.query))
+      addWarning(reply, ...duplicateWarnings(hook, webhooks.list()))
       return reply
         .code(201)
         .header('cache-control', 'no-store')
@@ -80,9 +82,9 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
     },
     schema: { params: z.object({ id: z.string() }) },
     async handler({ params: { id } }) {
-      const hook = hooks.find(id)
-      if (!hook) throw noHook(id)
-      return testHook(hook)
+      const webhook = webhooks.find(id)
+      if (!webhook) throw noWebhook(id)
+      return testHook(webhook)
     },
   })
 
@@ -93,16 +95,16 @@ export function hookRoutes(app: App, hooks: Hooks, sender: Sender): void {
       access: administeringAll,
       operation: { tag: 'Webhooks', summary: 'Delete a webhook', refusals: missing, responses: { 204: null } },
     },
-    schema: { params: z.object({ id: z.string() }), querystring: hooksQuery },
+    schema: { params: z.object({ id: z.string() }), querystring: webhooksQuery },
     async handler(request, reply) {
-      await hooks.remove(request.params.id, authorOptions(request, request.query))
+      await webhooks.remove(request.params.id, authorOptions(request, request.query))
       return reply.code(204).send()
     },
   })
 }
 
 /** Returns a warning for each other active webhook with the same URL and a common event. The URL can be a secret. */
-function duplicateWarnings(added: Hook, all: readonly Hook[]): readonly string[] {
+function duplicateWarnings(added: Webhook, all: readonly Webhook[]): readonly string[] {
   const { href } = new URL(added.url)
   return all.flatMap(({ id, url, events, disabledAt }) => {
     const common = events.filter((event) => added.events.includes(event))
@@ -112,7 +114,7 @@ function duplicateWarnings(added: Hook, all: readonly Hook[]): readonly string[]
 }
 
 /** Adds the list of the last messages of a webhook, each of which can be sent again. */
-function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sender): void {
+function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain }: Sender): void {
   app.route({
     method: 'GET',
     url: '/hooks/:id/deliveries',
@@ -127,7 +129,7 @@ function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sen
     },
     schema: { params: z.object({ id: z.string() }) },
     handler({ params: { id } }) {
-      if (!hooks.find(id)) throw noHook(id)
+      if (!webhooks.find(id)) throw noWebhook(id)
       return { deliveries: deliveriesOf(id) }
     },
   })
@@ -146,9 +148,9 @@ function deliveryRoutes(app: App, hooks: Hooks, { deliveriesOf, sendAgain }: Sen
     },
     schema: { params: z.object({ id: z.string(), message: z.string() }) },
     async handler({ params: { id, message } }) {
-      const hook = hooks.find(id)
-      if (!hook) throw noHook(id)
-      const result = await sendAgain(hook, message)
+      const webhook = webhooks.find(id)
+      if (!webhook) throw noWebhook(id)
+      const result = await sendAgain(webhook, message)
       if (result) return result
       throw new FlagsError('NOT_FOUND', `The audit log does not have the change of the message ${message}.`)
     },

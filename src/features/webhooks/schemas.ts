@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { hookEvents } from './webhooks.ts'
+import { webhookEvents } from './webhooks.ts'
 
 /** Answers about webhooks, only for the API document. */
 
@@ -9,10 +9,10 @@ const attemptShape = {
   answer: z.string().describe('The status of the response, or the reason why there was none'),
   nextAt: z.string().optional().describe('The time of the next attempt'),
 }
-const hookShape = {
+const webhookShape = {
   id: z.string(),
   url: z.string(),
-  events: z.array(z.enum(hookEvents)),
+  events: z.array(z.enum(webhookEvents)),
   createdAt: z.string(),
   createdBy: z.string(),
   disabledAt: z
@@ -21,9 +21,9 @@ const hookShape = {
     .describe('The time at which the receiver returned 410. It gets no further messages'),
   lastDelivery: z.object(attemptShape).optional(),
 }
-export const hooksResponse = () => z.object({ hooks: z.array(z.object(hookShape)) })
-export const madeHook = () =>
-  z.object({ ...hookShape, secret: z.string().describe('Signs the messages. No other response contains it') })
+export const webhooksResponse = () => z.object({ hooks: z.array(z.object(webhookShape)) })
+export const madeWebhook = () =>
+  z.object({ ...webhookShape, secret: z.string().describe('Signs the messages. No other response contains it') })
 
 export const sendResponse = () =>
   z.object({
@@ -44,7 +44,7 @@ export const deliveriesResponse = () =>
     ),
   })
 
-export type ListedHook = z.infer<ReturnType<typeof hooksResponse>>['hooks'][number]
-export type MadeHook = z.infer<ReturnType<typeof madeHook>>
+export type ListedWebhook = z.infer<ReturnType<typeof webhooksResponse>>['hooks'][number]
+export type MadeWebhook = z.infer<ReturnType<typeof madeWebhook>>
 export type SendResponse = z.infer<ReturnType<typeof sendResponse>>
 export type DeliveriesResponse = z.infer<ReturnType<typeof deliveriesResponse>>

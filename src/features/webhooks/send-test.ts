@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto'
 import { nodeTime } from '../../base/node-time.ts'
 import { signedMessage } from './message.ts'
 import { post, resultOf } from './post.ts'
-import type { HookTest, StoredHook } from './webhooks.ts'
+import type { StoredWebhook, WebhookTest } from './webhooks.ts'
 
 /** Sends one signed message without changes, and returns the response of the receiver. Never retries. */
 export async function sendTest(
-  hook: StoredHook,
+  webhook: StoredWebhook,
   { allowPrivate, pageUrl }: { readonly allowPrivate: boolean; readonly pageUrl: string | null },
-): Promise<HookTest> {
+): Promise<WebhookTest> {
   const wallMs = nodeTime.wallMs()
   const body = JSON.stringify({ type: 'webhook.test', timestamp: new Date(wallMs).toISOString(), data: {} })
   const entryId = randomBytes(16).toString('hex')
-  const message = signedMessage(hook, { entryId, body, pageUrl }, wallMs)
+  const message = signedMessage(webhook, { entryId, body, pageUrl }, wallMs)
   return resultOf(await post(message, allowPrivate).catch((error: Error) => error))
 }

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { hooksMax } from '../../base/limits.ts'
+import { webhooksMax } from '../../base/limits.ts'
 import { guardActor, type LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
@@ -7,7 +7,7 @@ import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { isPrivateHost } from './public-address.ts'
 
 /** Events that a webhook can receive. */
-export const hookEvents = [
+export const webhookEvents = [
   'flag.changed',
   'segment.changed',
   'guard.fired',
@@ -16,31 +16,31 @@ export const hookEvents = [
   'protection.changed',
   'protection.overridden',
 ] as const
-export type HookEvent = (typeof hookEvents)[number]
+export type WebhookEvent = (typeof webhookEvents)[number]
 
 /** A webhook without its secret. */
-export interface Hook extends Origin {
+export interface Webhook extends Origin {
   /** 16 lowercase hex digits. */
   readonly id: string
   readonly url: string
-  readonly events: readonly HookEvent[]
+  readonly events: readonly WebhookEvent[]
   /** Time at which the webhook was disabled, because its receiver responded with 410. */
   readonly disabledAt?: string
 }
 
-export interface NewHook extends Pick<Hook, 'url' | 'events'> {
+export interface NewWebhook extends Pick<Webhook, 'url' | 'events'> {
   /** `whsec_` and 24 to 64 bytes in base64, as in Standard Webhooks. Generated if undefined. */
   readonly secret?: string | undefined
 }
 
 /** A webhook with the secret that signs its messages. */
-export interface StoredHook {
-  readonly hook: Hook
+export interface StoredWebhook {
+  readonly hook: Webhook
   readonly secret: string
 }
 
 /** The result of a test message. */
-export interface HookTest {
+export interface WebhookTest {
   /** True if the receiver responded with 2xx. */
   readonly delivered: boolean
   /** The status of the response. Undefined if there was none. */
@@ -50,22 +50,22 @@ export interface HookTest {
 }
 
 /** Webhooks as replicated registers. All nodes hold the secrets, because any node may deliver. */
-export interface Hooks {
+export interface Webhooks {
   /**
    * Returns the secret, which no other call returns. Throws LIMIT_EXCEEDED, and INVALID for an address that nodes
    * refuse.
    */
-  create(hook: NewHook, options: WriteOptions): Promise<StoredHook>
+  create(webhook: NewWebhook, options: WriteOptions): Promise<StoredWebhook>
   /** Sorted by creation. */
-  list(): readonly Hook[]
+  list(): readonly Webhook[]
   remove(id: string, options: WriteOptions): Promise<void>
   /** Ends the messages to a webhook on all nodes. Does nothing if it is disabled or deleted. */
   disable(id: string, options: WriteOptions): Promise<void>
   /** Returns undefined for a deleted webhook. */
-  find(id: string): StoredHook | undefined
+  find(id: string): StoredWebhook | undefined
 }
 
-export interface HooksDeps {
+export interface WebhooksDeps {
   readonly catalog: Pick<Catalog, 'table'>
   readonly secrets: { newId(): string; newSecret(): string }
   /** Allows webhooks in private networks. */
@@ -73,26 +73,26 @@ export interface HooksDeps {
 }
 
 /** Returns the event type for an audit log entry, or undefined if the webhook does not receive it. */
-export function hookEventOf(
-  { events }: Pick<Hook, 'events'>,
+export function webhookEventOf(
+  { events }: Pick<Webhook, 'events'>,
   { kind, actor, approval }: Pick<LogEntry, 'kind' | 'actor' | 'approval'>,
-): HookEvent | undefined {
+): WebhookEvent | undefined {
   const isEmergency = approval && 'because' in approval && approval.because === 'emergency' && kind !== 'proposal'
   if (isEmergency && events.includes('protection.overridden')) return 'protection.overridden'
   if (actor.id === guardActor && events.includes('guard.fired')) return 'guard.fired'
   return events.find((event) => event === `${kind}.changed`)
 }
 
-export function createHooks({ catalog, secrets, allowPrivate }: HooksDeps): Hooks {
-  const hooks = catalog.table<StoredHook, HookContent>({ kind: 'hook', prefix: 'hook', read: readHook })
+export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps): Webhooks {
+  const webhooks = catalog.table<StoredWebhook, WebhookContent>({ kind: 'hook', prefix: 'hook', read: readWebhook })
 
   return {
     list: () =>
-      hooks
+      webhooks
         .rows()
         .map(({ hook }) => hook)
         .sort(byCreation),
-    find: (id) => hooks.get(id),
+    find: (id) => webhooks.get(id),
 
     async create({ secret = `whsec_${toBase64(secrets.newSecret())}`, ...wanted }, options) {
       if (!allowPrivate && isPrivateHost(new URL(wanted.url))) {
@@ -101,31 +101,31 @@ export function createHooks({ catalog, secrets, allowPrivate }: HooksDeps): Hook
           faults: [{ path: 'url', message }],
         })
       }
-      if (hooks.size >= hooksMax)
-        throw new FlagsError('LIMIT_EXCEEDED', `The mesh already has ${hooksMax} webhooks. Delete one first.`)
+      if (webhooks.size >= webhooksMax)
+        throw new FlagsError('LIMIT_EXCEEDED', `The mesh already has ${webhooksMax} webhooks. Delete one first.`)
       const id = secrets.newId()
       const logged = { ...wanted, url: withoutSecrets(wanted.url) }
-      const origin = await hooks.write(id, { secret, data: wanted }, logged, options)
+      const origin = await webhooks.write(id, { secret, data: wanted }, logged, options)
       return { hook: { ...wanted, id, ...origin }, secret }
     },
 
     async remove(id, options) {
-      if (!hooks.get(id)) throw noHook(id)
-      await hooks.write(id, null, null, options)
+      if (!webhooks.get(id)) throw noWebhook(id)
+      await webhooks.write(id, null, null, options)
     },
 
     async disable(id, options) {
-      const stored = hooks.get(id)
+      const stored = webhooks.get(id)
       if (!stored || stored.hook.disabledAt !== undefined) return
       const { url, events, createdAt, createdBy } = stored.hook
       const data = { url, events, createdAt, isDisabled: true }
       const content = { by: createdBy, secret: stored.secret, data }
-      await hooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
+      await webhooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
     },
   }
 }
 
-export function noHook(id: string): FlagsError {
+export function noWebhook(id: string): FlagsError {
   return new FlagsError('NOT_FOUND', `There is no webhook with the id "${id}". GET /hooks lists them.`)
 }
 
@@ -141,14 +141,18 @@ function toBase64(text: string): string {
   return padded.replaceAll('-', '+').replaceAll('_', '/')
 }
 
-interface HookContent {
+interface WebhookContent {
   /** The author of the webhook, if another one wrote the register. */
   readonly by?: string
   readonly secret: string
-  readonly data: Pick<Hook, 'url' | 'events'> & { readonly createdAt?: string; readonly isDisabled?: boolean }
+  readonly data: Pick<Webhook, 'url' | 'events'> & { readonly createdAt?: string; readonly isDisabled?: boolean }
 }
 
-function readHook(id: string, { secret, data }: Partial<HookContent>, written: Origin): StoredHook | undefined {
+function readWebhook(
+  id: string,
+  { secret, data }: Partial<WebhookContent>,
+  written: Origin,
+): StoredWebhook | undefined {
   if (!data || typeof secret !== 'string' || !URL.canParse(data.url) || !Array.isArray(data.events)) return undefined
   const { url, events, createdAt = written.createdAt, isDisabled } = data
   const disabled = isDisabled && { disabledAt: written.createdAt }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withSender } from '../../features/webhooks/memory-hooks.ts'
+import { withSender } from '../../features/webhooks/memory-webhooks.ts'
 import { adminKey, createGuardedTestbed } from '../../http/access-keys.ts'
 import { openPage } from './open-page.ts'
 

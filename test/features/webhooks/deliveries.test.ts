@@ -9,7 +9,7 @@ import { Deliveries } from '../../../src/features/webhooks/deliveries.ts'
 import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { goneStatus } from '../../conformance/contracts/standard-webhooks.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
-import { hooksOf } from './memory-hooks.ts'
+import { webhooksOf } from './memory-webhooks.ts'
 import { receive } from './receiver.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
@@ -29,7 +29,7 @@ async function nodesWith(
   reaches: (index: number) => boolean = () => true,
 ) {
   const { catalog } = createMemoryCatalog()
-  const { secret, hook } = await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  const { secret, hook } = await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   const marks: DeliveryMarks[] = []
   for (let index = 0; index < count; index++) {
     const publish = (changes: readonly RegisterChange[]) => {
@@ -38,7 +38,7 @@ async function nodesWith(
     marks.push(new DeliveryMarks({ run: `run${index}`, publish, monotonicMs: () => Date.now() }))
   }
   const nodes = marks.map((own, index) => {
-    const shared = { hooks: hooksOf(catalog), log: catalog.log, pageUrl: null, logger }
+    const shared = { hooks: webhooksOf(catalog), log: catalog.log, pageUrl: null, logger }
     const deps = { ...shared, marks: own, allowPrivate: reaches(index) }
     const deliveries = new Deliveries({ ...deps, rank: () => index })
     deliveries.start()
@@ -198,7 +198,7 @@ test('a receiver with too many pending messages loses its oldest ones, and other
   const [node] = nodes
   const at = new Date().toISOString()
   for (let index = 0; index < deliveriesMax + 2; index++) node!.tell(hook, { id: `${index}`, at, body: '{}' }, 600_000)
-  await hooksOf(catalog).create({ url, events: ['segment.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['segment.changed'] }, { actor })
   for (const key of ['a', 'b']) await catalog.segments.create('default', { key }, { actor })
   for (const entry of catalog.log.query({ limit: 2 }).entries) node!.offer(entry)
   await pass(1)
@@ -212,7 +212,7 @@ test('a receiver that returns 410 gets no more messages from any node, and its w
   const { nodes, change, catalog, hook } = await nodesWith(url, 2)
   await change('a')
   await pass(1)
-  await expect.poll(() => hooksOf(catalog).list()).toMatchObject([{ ...hook, disabledAt: expect.any(String) }])
+  await expect.poll(() => webhooksOf(catalog).list()).toMatchObject([{ ...hook, disabledAt: expect.any(String) }])
   await expect.poll(() => nodes[0]!.counters).toEqual({ delivered: 0, failed: 1, dropped: 1 })
   await change('b')
   await pass(100)
@@ -224,7 +224,7 @@ test('a webhook that is deleted gets nothing that waited for it', async () => {
   const { received, url } = await receive(() => [200])
   const { nodes, change, catalog, hook } = await nodesWith(url, 1)
   await change('a')
-  await hooksOf(catalog).remove(hook.id, { actor })
+  await webhooksOf(catalog).remove(hook.id, { actor })
   await pass(3)
   expect([nodes[0]!.waiting, received.length]).toEqual([0, 0])
 })
@@ -248,7 +248,7 @@ test('a pause also applies to later messages, to other webhooks with the same UR
   await change('a')
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
-  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   await change('b')
   await pass(80)
   expect(received.length).toBe(1)
@@ -286,7 +286,7 @@ test('a webhook does not receive changes from before its creation', async () => 
   const entry = await change('a')
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
-  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   nodes[0]!.offer(entry)
   await pass(3)
   expect(received.length).toBe(1)
@@ -319,7 +319,7 @@ test('every node lists the last messages with their responses, and sends one aga
   const failed = { id: first.id, type: 'flag.changed', key: 'a', delivered: false, answer: '500' }
   for (const own of marks)
     expect(own.recent(hook.id)).toEqual([{ ...failed, at: expect.any(String), nextAt: expect.any(String) }])
-  const stored = hooksOf(catalog).find(hook.id)!
+  const stored = webhooksOf(catalog).find(hook.id)!
   expect(await nodes[1]!.sendAgain(stored, first.id)).toEqual({ delivered: true, status: 204 })
   // The node that would retry knows that the message has arrived.
   for (let index = 0; index < 25; index++) await change(`later-${index}`)
@@ -346,7 +346,7 @@ test('a message about a scheduled change can be sent again', async () => {
   nodes[0]!.offer(scheduled!)
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
-  expect(await nodes[0]!.sendAgain(hooksOf(catalog).find(hook.id)!, scheduled!.id)).toEqual({
+  expect(await nodes[0]!.sendAgain(webhooksOf(catalog).find(hook.id)!, scheduled!.id)).toEqual({
     delivered: true,
     status: 200,
   })

@@ -66,7 +66,7 @@ test('finished messages are published once a second, because an import has thous
 
 test('another node does not take over 50 webhooks while the first one delivers an import, or after it', () => {
   const { clock, first, second, published } = twoNodes()
-  const hooks = Array.from({ length: 50 }, (_, index) => `hook${index}`)
+  const webhooks = Array.from({ length: 50 }, (_, index) => `hook${index}`)
   const [messages, seconds] = [2_000, 50]
   const onTheWay = new Map<string, Uint8Array | null>()
   /** Passes a second, in which gossip delivers 16 registers. */
@@ -84,17 +84,17 @@ test('another node does not take over 50 webhooks while the first one delivers a
     }
   }
   for (let message = 0; message < messages; message++) {
-    for (const hook of hooks) {
-      first.claim(hook)
-      first.finish(hook, idOf(message))
+    for (const webhook of webhooks) {
+      first.claim(webhook)
+      first.finish(webhook, idOf(message))
     }
     if (message % (messages / seconds) > 0) continue
     pass()
-    if (clock.ms > 30_000) expect(hooks.filter((hook) => second.claim(hook))).toEqual([])
+    if (clock.ms > 30_000) expect(webhooks.filter((webhook) => second.claim(webhook))).toEqual([])
   }
-  for (const hook of hooks) first.publishFinished(hook)
+  for (const webhook of webhooks) first.publishFinished(webhook)
   for (let after = 0; after < 40; after++) pass()
-  expect(hooks.filter((hook) => second.claim(hook) || !second.isDone(hook, idOf(messages - 1)))).toEqual([])
+  expect(webhooks.filter((webhook) => second.claim(webhook) || !second.isDone(webhook, idOf(messages - 1)))).toEqual([])
 })
 
 test('foreign registers are ignored', () => {

@@ -5,20 +5,20 @@ import { Deliveries } from '../../../src/features/webhooks/deliveries.ts'
 import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { offerUndelivered } from '../../../src/features/webhooks/dispatcher.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
-import { hooksOf } from './memory-hooks.ts'
+import { webhooksOf } from './memory-webhooks.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 
 test('after a restart of all nodes, webhooks get every change that no node had delivered', async () => {
   const { catalog } = createMemoryCatalog()
-  const { hook } = await hooksOf(catalog).create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
+  const { hook } = await webhooksOf(catalog).create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
   const flags = Array.from({ length: 1_500 }, (_, index) => ({ key: `f${index}` }))
   await catalog.importDocument({ flags }, 'merge', 'default', { actor })
   const marks = new DeliveryMarks({ run: 'run1', publish: () => undefined, monotonicMs: () => 0 })
   const entries = catalog.log.query({ limit: 100 }).entries.filter(({ kind }) => kind === 'flag')
   for (const { id } of entries) marks.finish(hook.id, id)
   const deps = {
-    hooks: hooksOf(catalog),
+    hooks: webhooksOf(catalog),
     log: catalog.log,
     marks,
     allowPrivate: true,
@@ -26,14 +26,14 @@ test('after a restart of all nodes, webhooks get every change that no node had d
     logger: pino({ level: 'silent' }),
   }
   const deliveries = new Deliveries({ ...deps, rank: () => 0 })
-  await offerUndelivered({ hooks: hooksOf(catalog), log: catalog.log, deliveries }, Date.now() + 1)
+  await offerUndelivered({ hooks: webhooksOf(catalog), log: catalog.log, deliveries }, Date.now() + 1)
   expect(deliveries.waiting).toBe(flags.length - entries.length)
 })
 
 test('after a restart of all nodes, webhooks get a scheduled change whose schedule was replaced', async () => {
   const { catalog } = createMemoryCatalog()
   const { log, flags } = catalog
-  const hooks = hooksOf(catalog)
+  const hooks = webhooksOf(catalog)
   await hooks.create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
@@ -55,7 +55,7 @@ test('after a restart of all nodes, webhooks get a scheduled change whose schedu
 
 test('a node without webhooks does not read the audit log for them', async () => {
   const { catalog } = createMemoryCatalog()
-  const [hooks, log] = [hooksOf(catalog), catalog.log]
+  const [hooks, log] = [webhooksOf(catalog), catalog.log]
   const marks = new DeliveryMarks({ run: 'run1', publish: () => undefined, monotonicMs: () => 0 })
   const deliveries = new Deliveries({
     hooks,

@@ -1,11 +1,11 @@
 import { Webhook } from 'standardwebhooks'
 import { expect, test } from 'vitest'
 import { sendTest } from '../../../src/features/webhooks/send-test.ts'
-import type { StoredHook } from '../../../src/features/webhooks/webhooks.ts'
+import type { StoredWebhook } from '../../../src/features/webhooks/webhooks.ts'
 import { receive } from './receiver.ts'
 
 const secret = `whsec_${Buffer.alloc(32, 7).toString('base64')}`
-const to = (url: string): StoredHook => ({
+const to = (url: string): StoredWebhook => ({
   secret,
   hook: { id: 'a', url, events: ['flag.changed'], createdAt: '', createdBy: '' },
 })

@@ -7,7 +7,7 @@ import { createFeatures } from '../../../src/features/server.ts'
 import type { HttpSettings } from '../../../src/http/transport/limits.ts'
 import type { Feature, NodeServices } from '../../../src/node/feature.ts'
 import { rememberApprovals } from '../../features/approvals/approvals-of.ts'
-import { memoryHooks } from '../../features/webhooks/memory-hooks.ts'
+import { memoryWebhooks } from '../../features/webhooks/memory-webhooks.ts'
 import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
@@ -35,6 +35,6 @@ export function createMemoryFeatures(
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
   // Tests create webhooks with any URL, so these must send nothing.
   all.webhooks.stop?.()
-  const features: readonly Feature[] = Object.values({ ...all, webhooks: memoryHooks(catalog) })
+  const features: readonly Feature[] = Object.values({ ...all, webhooks: memoryWebhooks(catalog) })
   return { features, evaluations, keyUses }
 }

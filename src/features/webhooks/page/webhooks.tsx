@@ -9,7 +9,7 @@ import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { SecretDialog } from '../../../dashboard/components/secret-dialog.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { texts } from '../../../dashboard/texts.ts'
-import type { ListedHook } from '../schemas.ts'
+import type { ListedWebhook } from '../schemas.ts'
 import { Deliveries, send } from './deliveries.tsx'
 import { webhookTexts } from './texts.ts'
 
@@ -40,7 +40,7 @@ function NewWebhook({ onClose }: { readonly onClose: () => void }) {
   )
 }
 
-function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: ListedHook }) {
+function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: ListedWebhook }) {
   if (disabledAt) return <span class="badge warn">{t.disabled}</span>
   if (!last) return <span class="badge ok">{t.active}</span>
   return (
@@ -57,7 +57,7 @@ function State({ hook: { disabledAt, lastDelivery: last } }: { readonly hook: Li
 /** Lists, creates and deletes webhooks. */
 export function WebhooksScreen() {
   return (
-    <ListScreen<ListedHook>
+    <ListScreen<ListedWebhook>
       heading={webhookTexts.title}
       create={t.create}
       path="/hooks"
@@ -77,12 +77,12 @@ export function WebhooksScreen() {
 }
 
 interface WebhookTableProps {
-  readonly items: readonly ListedHook[]
-  readonly onRemove: (hook: ListedHook) => void
+  readonly items: readonly ListedWebhook[]
+  readonly onRemove: (webhook: ListedWebhook) => void
 }
 
 function WebhookTable({ items, onRemove }: WebhookTableProps) {
-  const [opened, setOpened] = useState<ListedHook>()
+  const [opened, setOpened] = useState<ListedWebhook>()
   return (
     <div class="card tablecard">
       {opened && <Deliveries hook={opened} onClose={() => setOpened(undefined)} />}
@@ -92,21 +92,21 @@ function WebhookTable({ items, onRemove }: WebhookTableProps) {
         columns={{
           [t.url]: ({ url }) => url,
           [t.receives]: ({ events }) => events.map((event) => t.events[event]).join(', '),
-          [t.state]: (hook) => <State hook={hook} />,
+          [t.state]: (webhook) => <State hook={webhook} />,
           [texts.apiKeys.made]: ({ createdAt, createdBy }) => <Ago at={createdAt} by={createdBy} />,
         }}
-        actions={(hook) => (
+        actions={(webhook) => (
           <>
-            <Button aria-label={t.deliveriesOf(hook.url)} onClick={() => setOpened(hook)}>
+            <Button aria-label={t.deliveriesOf(webhook.url)} onClick={() => setOpened(webhook)}>
               {t.deliveries}
             </Button>{' '}
             <Button
-              aria-label={`${t.test} ${hook.url}`}
-              onClick={() => void send(`/hooks/${encodeURIComponent(hook.id)}/test`)}
+              aria-label={`${t.test} ${webhook.url}`}
+              onClick={() => void send(`/hooks/${encodeURIComponent(webhook.id)}/test`)}
             >
               {t.test}
             </Button>{' '}
-            <Button look="danger" aria-label={`${t.delete} ${hook.url}`} onClick={() => onRemove(hook)}>
+            <Button look="danger" aria-label={`${t.delete} ${webhook.url}`} onClick={() => onRemove(webhook)}>
               {t.delete}
             </Button>
           </>

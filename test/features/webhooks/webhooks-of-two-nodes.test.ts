@@ -1,15 +1,15 @@
 import { expect, test, vi } from 'vitest'
 import { approvalsOf } from '../approvals/approvals-of.ts'
-import { connectHooks } from './hooks-testbed.ts'
-import { hooksOf } from './memory-hooks.ts'
+import { webhooksOf } from './memory-webhooks.ts'
 import { receive } from './receiver.ts'
+import { connectWebhooks } from './webhooks-testbed.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 
 test('two nodes deliver a change once, also after the second node could have taken over', async () => {
   const { received, url } = await receive(() => [200])
-  const { catalog, replica, nodes } = connectHooks(2)
-  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  const { catalog, replica, nodes } = connectWebhooks(2)
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
   const keys = Array.from(replica.records(), ({ key }) => key)
   for (const node of nodes) node.onEvent({ type: 'changed', keys, local: true })
@@ -23,8 +23,8 @@ test('two nodes deliver a change once, also after the second node could have tak
 
 test('a webhook receives a scheduled change whose time passes while the write is being stored', async () => {
   const { received, url } = await receive(() => [200])
-  const { catalog, replica, nodes } = connectHooks(1)
-  await hooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  const { catalog, replica, nodes } = connectWebhooks(1)
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
   const atMs = Date.now() + 10
   const { write } = replica
   vi.spyOn(replica, 'write').mockImplementationOnce((...change) => {
@@ -45,8 +45,8 @@ test('a webhook receives a scheduled change whose time passes while the write is
 
 test('a webhook receives a message when a proposal expires, also if another change is proposed then', async () => {
   const { received, url } = await receive(() => [200])
-  const { catalog, nodes } = connectHooks(2)
-  await hooksOf(catalog).create({ url, events: ['proposal.changed'] }, { actor })
+  const { catalog, nodes } = connectWebhooks(2)
+  await webhooksOf(catalog).create({ url, events: ['proposal.changed'] }, { actor })
   const propose = (key: string) => {
     const change = { kind: 'flag', namespace: 'default', key, before: null, after: { key } } as const
     return approvalsOf(catalog).proposals.propose([change], { actor, reason: 'for the sale' })

@@ -2,11 +2,11 @@ import { pino } from 'pino'
 import { onTestFinished, vi } from 'vitest'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import { noStamp } from '../../../src/crdt/stamp.ts'
-import { deliverHooks } from '../../../src/features/webhooks/dispatcher.ts'
+import { deliverWebhooks } from '../../../src/features/webhooks/dispatcher.ts'
 import type { Counting } from '../../../src/node/counting.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { approvalsOf } from '../approvals/approvals-of.ts'
-import { hooksOf } from './memory-hooks.ts'
+import { webhooksOf } from './memory-webhooks.ts'
 
 type Listener = Parameters<Counting['listen']>[0]
 
@@ -14,7 +14,7 @@ type Listener = Parameters<Counting['listen']>[0]
  * Connects the webhooks of nodes, in the order of their ranks, with one catalog. Every node receives the counters of
  * the others immediately. Simulates the date and the intervals.
  */
-export function connectHooks(count: number) {
+export function connectWebhooks(count: number) {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
   const { catalog, replica } = createMemoryCatalog()
@@ -34,9 +34,9 @@ export function connectHooks(count: number) {
     newRun: () => `run${runs++}`,
   } as unknown as Counting
   const nodes = Array.from({ length: count }, (_, index) => {
-    const node = deliverHooks({
+    const node = deliverWebhooks({
       catalog,
-      hooks: hooksOf(catalog),
+      hooks: webhooksOf(catalog),
       counting,
       counters,
       sources: { expiredProposals: approvalsOf(catalog).proposals.expired },
