@@ -22,7 +22,7 @@ import { isLoaded } from './state/flags.ts'
 import { resumeSignIn } from './state/session.ts'
 
 /** Milliseconds for which the page waits for the first flags, because it renders faster once than twice. */
-const patienceMs = 150
+const timeoutMs = 150
 
 /** Resolves when the page can show the flags or the login, or after a short time. */
 function firstResponses(): Promise<void> {
@@ -30,7 +30,7 @@ function firstResponses(): Promise<void> {
     effect(() => {
       if (isLoaded.value || isLockedOut.value) resolve()
     })
-    setTimeout(resolve, patienceMs)
+    setTimeout(resolve, timeoutMs)
   })
 }
 

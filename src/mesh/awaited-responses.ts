@@ -4,12 +4,12 @@ import type { Address } from '../replica/ports.ts'
 /** Repeats questions to members until their responses arrive, because datagrams can be lost. */
 export class AwaitedResponses<Reply> {
   /** Milliseconds until each repetition, and from the last one until the member counts as silent. */
-  readonly #patienceMs: readonly number[]
+  readonly #timeoutMs: readonly number[]
   /** Maps member and question to the function that receives the response. */
   readonly #waiting = new Map<string, (response: Reply) => void>()
 
-  constructor(patienceMs: readonly number[]) {
-    this.#patienceMs = patienceMs
+  constructor(timeoutMs: readonly number[]) {
+    this.#timeoutMs = timeoutMs
   }
 
   /** Resolves with undefined if the member does not answer. `send` sends the question with this id. */
@@ -18,7 +18,7 @@ export class AwaitedResponses<Reply> {
     const asked = `${member} ${id}`
     this.#waiting.set(asked, resolve)
     try {
-      for (const waitMs of this.#patienceMs) {
+      for (const waitMs of this.#timeoutMs) {
         send()
         const response = await Promise.race([promise, delay(waitMs, undefined, { ref: false })])
         if (response !== undefined) return response

@@ -8,7 +8,7 @@ import { isCount, isId, parseFields } from './transport/fields.ts'
 /** Members that remember each name. */
 const keepersOfEach = 2
 /** Delays before the question to a member is repeated. It is skipped after 1.5 s. */
-const patienceMs = [50, 100, 200, 400, 800]
+const timeoutMs = [50, 100, 200, 400, 800]
 
 export interface ClaimsDeps {
   /** All live members, including this node. */
@@ -31,7 +31,7 @@ export class Claims {
   readonly #deps: ClaimsDeps
   readonly #book = new ClaimTable()
   /** True if the node is the first. */
-  readonly #responses = new AwaitedResponses<boolean>(patienceMs)
+  readonly #responses = new AwaitedResponses<boolean>(timeoutMs)
   readonly counters = { claimsUnanswered: 0 }
 
   constructor(deps: ClaimsDeps) {

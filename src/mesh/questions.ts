@@ -4,7 +4,7 @@ import { AwaitedResponses } from './awaited-responses.ts'
 import { isId, parseFields } from './transport/fields.ts'
 
 /** Delays before a question is repeated. The member counts as silent after 1.5 s. */
-const patienceMs = [300, 400, 800]
+const timeoutMs = [300, 400, 800]
 
 /** Returns the response to a question of another node, or undefined if it does not know the question. */
 export type Responder = (question: unknown) => Promise<unknown>
@@ -19,7 +19,7 @@ export type Responder = (question: unknown) => Promise<unknown>
 export class Questions {
   /** Sends a datagram without a guarantee. */
   readonly #send: (to: Address, body: Uint8Array) => void
-  readonly #responses = new AwaitedResponses<unknown>(patienceMs)
+  readonly #responses = new AwaitedResponses<unknown>(timeoutMs)
   answerer: Responder | undefined
 
   constructor(send: (to: Address, body: Uint8Array) => void) {

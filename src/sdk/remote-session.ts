@@ -105,10 +105,10 @@ export class RemoteSession extends Connection implements ResultSource {
       headers: { ...(this.#etag && { 'if-none-match': this.#etag }) },
       body: { context: sent },
     }
-    return api.ask(node, request, async (response, patience) => {
+    return api.ask(node, request, async (response, idleTimeout) => {
       if (response.status !== 304) {
         if (!response.ok) throw await refusal(node, response)
-        const results = parseResults(await textOf(response, patience), node)
+        const results = parseResults(await textOf(response, idleTimeout), node)
         // The user may have changed in the meantime.
         if (context === this.context) {
           this.#take(results, response.headers.get('etag'))

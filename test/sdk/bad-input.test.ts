@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Patience } from '../../src/sdk/connection/patience.ts'
+import { IdleTimeout } from '../../src/sdk/connection/idle-timeout.ts'
 import type { FlagsClient, FlagsClientError } from '../../src/sdk/index.ts'
 import { rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
 import { connect } from './testbed.ts'
@@ -73,12 +73,12 @@ test('a stream that never brings anything is given up after 5 s, and the node is
 
 test('a program that was held up reads what came meanwhile, and blames no node', async () => {
   vi.useRealTimers()
-  const patience = new Patience(new AbortController().signal)
-  patience.wait(10)
+  const idleTimeout = new IdleTimeout(new AbortController().signal)
+  idleTimeout.wait(10)
   for (const endMs = performance.now() + 600; performance.now() < endMs; );
   await new Promise((resolve) => setTimeout(resolve))
-  expect(patience.expired).toBe(false)
-  await expect.poll(() => patience.expired).toBe(true)
+  expect(idleTimeout.expired).toBe(false)
+  await expect.poll(() => idleTimeout.expired).toBe(true)
 })
 
 test('a silent stream is reopened', async () => {

@@ -3,7 +3,7 @@ import { clockTime, now } from '../components/format.ts'
 import { Icon } from '../components/icon.tsx'
 import { NotLoaded } from '../components/states.tsx'
 import { paths } from '../screens/paths.ts'
-import { lostSince, patienceMs } from '../state/connection.ts'
+import { lostSince, timeoutMs } from '../state/connection.ts'
 import { cutOffSince, home, mesh } from '../state/mesh.ts'
 import { texts } from '../texts.ts'
 
@@ -13,7 +13,7 @@ const t = texts.banner
 export function Banner() {
   const lost = lostSince.value
   const cutOff = cutOffSince.value
-  if (lost && now.value - lost.getTime() > patienceMs) return <Lost since={lost} />
+  if (lost && now.value - lost.getTime() > timeoutMs) return <Lost since={lost} />
   if (!mesh.value) return null
   if (!cutOff) return <Moved node={mesh.value.self.name} />
   return (

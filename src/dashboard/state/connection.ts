@@ -10,7 +10,7 @@ import { namespace, self } from './scope.ts'
 /** Time at which the connection was lost. Undefined while the node responds. */
 export const lostSince = signal<Date | undefined>(undefined)
 /** Milliseconds before the page reports a lost connection. A restart takes less. */
-export const patienceMs = 2_000
+export const timeoutMs = 2_000
 /** Milliseconds before the first repetition of a request without a response. */
 export const retryMsMin = 250
 const retryMsMax = 4_000
@@ -63,7 +63,7 @@ export async function follow(): Promise<void> {
     lostSince.value ??= new Date()
     await new Promise((resolve) => setTimeout(resolve, retryMs))
     retryMs = Math.min(retryMsMax, retryMs * 2)
-    if (Date.now() - lostSince.value.getTime() > patienceMs) await moveOn()
+    if (Date.now() - lostSince.value.getTime() > timeoutMs) await moveOn()
   }
 }
 

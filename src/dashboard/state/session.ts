@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
 import { type AskOptions, apiKey, ask, isLockedOut, type NodeResponse, Problem } from '../api/client.ts'
 import { root } from '../root.ts'
-import { patienceMs, retryMsMin, useKey } from './connection.ts'
+import { retryMsMin, timeoutMs, useKey } from './connection.ts'
 import { openLinkedScope } from './scope.ts'
 import { stored } from './stored.ts'
 
@@ -78,7 +78,7 @@ async function askPatiently<T>(path: string, options?: AskOptions): Promise<Node
       return await ask<T>(path, options)
     } catch (error) {
       // From the first failure, because a request can also fail after a long wait.
-      untilMs ??= performance.now() + patienceMs
+      untilMs ??= performance.now() + timeoutMs
       if (error instanceof Problem || performance.now() > untilMs) throw error
     }
     await new Promise((resolve) => setTimeout(resolve, retryMsMin))

@@ -4,7 +4,7 @@ import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { type ClientPaths, clientRoute, clientRoutes, clientTransferRoutes } from './client-routes.ts'
 import { eventRoutes } from './event-routes.ts'
-import { keepSdksTrying } from './keep-trying.ts'
+import { makeSdksRetry } from './retry.ts'
 import { serverRoutes } from './server-routes.ts'
 
 /** SDKs in browsers send the id of their key in the path, and SDKs in apps send the key in a header. */
@@ -46,7 +46,7 @@ export async function launchDarklyRoutes(
 ): Promise<void> {
   await app.register(
     async (scope: App) => {
-      keepSdksTrying(scope, deps.node)
+      makeSdksRetry(scope, deps.node)
       serverRoutes(scope, deps)
       eventRoutes(scope, ['/bulk', '/diagnostic'], readingUnleash, deps)
       scope.addHttpMethod('REPORT', { hasBody: true })

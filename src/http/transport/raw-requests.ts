@@ -1,10 +1,10 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { connectionEvent } from './connection-event.ts'
+import { DeferredRequests } from './deferred-requests.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
 import { HeldResponses, type RawResponse } from './held-responses.ts'
 import { connectionsCheckedMs } from './limits.ts'
-import { PatientRequests } from './patient-requests.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
 import { onInput } from './shared-input.ts'
 import { whileListening } from './while-listening.ts'
@@ -29,7 +29,7 @@ interface Reading extends RawRequests, Pick<EventLoopBudget, 'take'> {
   /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
   readonly holding: Set<() => void>
   readonly answers: HeldResponses
-  readonly patient: PatientRequests
+  readonly deferred: DeferredRequests
 }
 
 /**
@@ -49,8 +49,8 @@ type Connection = Socket & {
  * requests while the server has another listener for them.
  */
 export function handleRawRequests(server: Server, requests: RawRequests, take: EventLoopBudget['take']): void {
-  const [holding, answers, patient] = [new Set<() => void>(), new HeldResponses(server), new PatientRequests()]
-  const reading: Reading = { ...requests, server, take, holding, answers, patient }
+  const [holding, answers, deferred] = [new Set<() => void>(), new HeldResponses(server), new DeferredRequests()]
+  const reading: Reading = { ...requests, server, take, holding, answers, deferred }
 
   function passAll(): void {
     for (const pass of holding) pass()
@@ -61,7 +61,7 @@ export function handleRawRequests(server: Server, requests: RawRequests, take: E
   whileListening(server, connectionsCheckedMs, passAll)
   // `node:http` would close connections whose request or answer it does not know.
   beforeClosingIdle(server, () => {
-    patient.processAll()
+    deferred.processAll()
     passAll()
     answers.sendAll()
   })
@@ -110,7 +110,7 @@ function readRequests(socket: Connection, reading: Reading): void {
     if (!isPostponed) return
     if (isIdle(socket, server)) run()
     else pass()
-    // Writing takes most of the time, so it must count towards the turn of the patient requests.
+    // Writing takes most of the time, so it must count towards the turn of the deferred requests.
     answers.send(socket)
   }
 
@@ -131,7 +131,7 @@ function readRequests(socket: Connection, reading: Reading): void {
     if (later && !isEarly) {
       pending = later
       isPostponed = true
-      reading.patient.add(resume)
+      reading.deferred.add(resume)
     } else if (isEarly || !isIdle(socket, server)) pass()
     else {
       holding.add(pass)

@@ -9,7 +9,7 @@ import type { AckTarget, Announcement, Rumor } from '../wire/wire-fields.ts'
 import { frameBytesWanted, framesOf } from './record-frames.ts'
 
 /** Time until a missing announced record is requested again. */
-const patienceMs = 1_000
+const timeoutMs = 1_000
 /** Pending requests for announced records. Anti-entropy delivers further ones. */
 const pendingMax = 1_024
 /** Maximum keys and bytes per response. Anti-entropy delivers the rest. */
@@ -44,7 +44,7 @@ export class RecordFetcher {
       if (!isIssuable(stamp) || (this.#map.get(key)?.stamp ?? '') >= stamp) continue
       if ((this.#waiting?.get(key)?.stamp ?? '') >= stamp) continue
       const pull = this.#pending.get(key)
-      if (pull !== undefined && pull.stamp >= stamp && now.monotonicMs - pull.askedAtMs < patienceMs) continue
+      if (pull !== undefined && pull.stamp >= stamp && now.monotonicMs - pull.askedAtMs < timeoutMs) continue
       this.#pending.delete(key)
       this.#pending.set(key, { stamp, ask, askedAtMs: now.monotonicMs })
       keys.push(key)

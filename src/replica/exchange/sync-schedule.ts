@@ -72,7 +72,7 @@ export class SyncSchedule {
     }
     if (peer.differsSinceMs === null) {
       peer.differsSinceMs = now.monotonicMs
-      peer.syncDueMs = now.monotonicMs + this.#patienceMs(isFirst)
+      peer.syncDueMs = now.monotonicMs + this.#timeoutMs(isFirst)
     }
     if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#deps.random) * syncHintJitterMs)
     if (now.monotonicMs < this.#urgentUntilMs) this.#hasten(peer, now.monotonicMs)
@@ -131,7 +131,7 @@ export class SyncSchedule {
     peer.syncNotBeforeMs = now.monotonicMs + fullMs * (0.5 + unit(this.#deps.random) / 2)
   }
 
-  #patienceMs(isFirst: boolean): number {
+  #timeoutMs(isFirst: boolean): number {
     return isFirst
       ? unit(this.#deps.random) * firstContactJitterMs
       : this.#deps.profile.patienceMs * (1 + unit(this.#deps.random))

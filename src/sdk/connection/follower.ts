@@ -1,8 +1,8 @@
 import { isHidden } from '../../base/hidden-tab.ts'
 import { isObject } from '../../base/is-object.ts'
 import { type FlagsClientError, toClientError } from '../errors.ts'
+import { pause } from './idle-timeout.ts'
 import type { NodeApi, NodeRequest } from './node-api.ts'
-import { pause } from './patience.ts'
 import type { Outcome, Plan, Step } from './plan.ts'
 
 /** Milliseconds to block a stream after an oversized event. */

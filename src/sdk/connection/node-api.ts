@@ -3,8 +3,8 @@ import { isHidden } from '../../base/hidden-tab.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { schemaVersion } from '../../evaluation/ruleset/schema-version.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
+import { IdleTimeout } from './idle-timeout.ts'
 import type { NodeClock } from './node-clock.ts'
-import { Patience } from './patience.ts'
 import { releaseProcess } from './release-process.ts'
 import { chunksOf, objectIn } from './response-body.ts'
 
@@ -82,35 +82,35 @@ export class NodeApi {
   async ask<ReceivedResponse>(
     node: string,
     request: NodeRequest,
-    read: (response: Response, patience: Patience) => Promise<ReceivedResponse>,
+    read: (response: Response, idleTimeout: IdleTimeout) => Promise<ReceivedResponse>,
   ): Promise<ReceivedResponse> {
-    const patience = new Patience(this.#options.signal)
-    patience.wait(responseMs)
+    const idleTimeout = new IdleTimeout(this.#options.signal)
+    idleTimeout.wait(responseMs)
     try {
-      return await read(await this.#fetch(node, request, patience), patience)
+      return await read(await this.#fetch(node, request, idleTimeout), idleTimeout)
     } catch (error) {
-      throw explained(error, node, patience)
+      throw explained(error, node, idleTimeout)
     } finally {
-      patience.end()
+      idleTimeout.end()
     }
   }
 
   /** Opens the stream of changes after the root `since`. `query` selects the content of its events. */
   async follow(node: string, since: string, query: NodeRequest['query'], hear: StreamSigns): Promise<OpenStream> {
-    const patience = new Patience(this.#options.signal)
-    patience.wait(greetingMs)
+    const idleTimeout = new IdleTimeout(this.#options.signal)
+    idleTimeout.wait(greetingMs)
     try {
       const headers = { 'last-event-id': since, accept: `text/event-stream;${schemaRead}` }
-      const response = await this.#fetch(node, { path: '/stream', query, headers }, patience)
+      const response = await this.#fetch(node, { path: '/stream', query, headers }, idleTimeout)
       if (!response.ok) throw await refusal(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))
         throw new FlagsClientError('MALFORMED', `${node} does not return a stream.`)
       const chunks = chunksOf(response)
       if (!chunks) throw new FlagsClientError('MALFORMED', 'This `fetch` does not support streams.')
-      return { events: eventsOf(chunks, patience, hear, node), nodes: this.nodesIn(response) }
+      return { events: eventsOf(chunks, idleTimeout, hear, node), nodes: this.nodesIn(response) }
     } catch (error) {
-      patience.end()
-      throw explained(error, node, patience)
+      idleTimeout.end()
+      throw explained(error, node, idleTimeout)
     }
   }
 
@@ -122,7 +122,7 @@ export class NodeApi {
     return named?.map((url) => url.trim()).filter((url) => url.startsWith(allowed))
   }
 
-  async #fetch(node: string, { path, query, headers, body }: NodeRequest, { signal }: Patience): Promise<Response> {
+  async #fetch(node: string, { path, query, headers, body }: NodeRequest, { signal }: IdleTimeout): Promise<Response> {
     const { requestedScope, apiKey, fetch, clock } = this.#options
     const url = `${node}${path}?${new URLSearchParams({ ...requestedScope, ...query })}`
     const sentAtMs = Date.now()
@@ -185,18 +185,18 @@ function detailOf(text: string): string {
   return typeof detail === 'string' ? detail : ''
 }
 
-function explained(error: unknown, node: string, { expired }: Patience): FlagsClientError {
+function explained(error: unknown, node: string, { expired }: IdleTimeout): FlagsClientError {
   if (expired) return new FlagsClientError('TIMEOUT', `${node} does not respond in time.`)
   return toClientError(error, `Cannot reach ${node}`)
 }
 
-export async function textOf(response: Response, patience: Patience): Promise<string> {
+export async function textOf(response: Response, idleTimeout: IdleTimeout): Promise<string> {
   const chunks = chunksOf(response)
   if (!chunks) return response.text()
   const decoder = new TextDecoder()
   let [text, bytes] = ['', 0]
   for await (const chunk of chunks) {
-    patience.wait(responseMs)
+    idleTimeout.wait(responseMs)
     bytes += chunk.length
     if (bytes > rulesetBytesMax)
       throw new FlagsClientError('TOO_LARGE', `The ruleset has more than ${rulesetBytesMax} bytes.`)
@@ -207,7 +207,7 @@ export async function textOf(response: Response, patience: Patience): Promise<st
 
 async function* eventsOf(
   chunks: AsyncIterable<Uint8Array>,
-  patience: Patience,
+  idleTimeout: IdleTimeout,
   { onRetry, onAlive }: StreamSigns,
   node: string,
 ): AsyncGenerator<EventFields> {
@@ -215,7 +215,7 @@ async function* eventsOf(
   const parser = new EventParser()
   try {
     for await (const chunk of chunks) {
-      patience.wait(silenceMs)
+      idleTimeout.wait(silenceMs)
       onAlive()
       for (const event of parser.feed(decoder.decode(chunk, { stream: true }))) {
         if (/^\d+$/.test(event.retry ?? '')) onRetry(Number(event.retry))
@@ -227,8 +227,8 @@ async function* eventsOf(
       if (isHidden()) return
     }
   } catch (error) {
-    throw explained(error, node, patience)
+    throw explained(error, node, idleTimeout)
   } finally {
-    patience.end()
+    idleTimeout.end()
   }
 }

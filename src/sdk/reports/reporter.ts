@@ -1,7 +1,7 @@
 import { isHidden, onVisibility } from '../../base/hidden-tab.ts'
 import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
+import { pause } from '../connection/idle-timeout.ts'
 import type { NodeApi } from '../connection/node-api.ts'
-import { pause } from '../connection/patience.ts'
 import { released } from '../connection/release-process.ts'
 import { FlagsClientError } from '../errors.ts'
 import { EventQueue, type TrackedEvent } from './event-queue.ts'

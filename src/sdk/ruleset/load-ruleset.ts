@@ -24,11 +24,11 @@ export function loadRuleset(
       ...(since && { 'if-none-match': `"${since}"` }),
     },
   }
-  return api.ask(node, request, async (response, patience) => {
+  return api.ask(node, request, async (response, idleTimeout) => {
     const nodes = api.nodesIn(response)
     const warning = response.headers.get('flags-warning') ?? undefined
     if (response.status === 304) return { ruleset: undefined, nodes, warning }
     if (!response.ok) throw await refusal(node, response)
-    return { ruleset: parseRuleset(await textOf(response, patience)), nodes, warning }
+    return { ruleset: parseRuleset(await textOf(response, idleTimeout)), nodes, warning }
   })
 }

@@ -175,7 +175,7 @@ test('node:http soon receives a request without its body, and can then reject it
   expect(socket._httpMessage).not.toBeNull()
 })
 
-/** Stops the clock of the server, so that patient requests wait until the test starts it again. */
+/** Stops the clock of the server, so that deferred requests wait until the test starts it again. */
 function stopClock(): () => void {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now())
   const start = () => clock.mockRestore()
@@ -183,7 +183,7 @@ function stopClock(): () => void {
   return start
 }
 
-test('a patient request is noticed immediately, and answered when no more arrive', async () => {
+test('a deferred request is noticed immediately, and answered when no more arrive', async () => {
   const { ways, noticed, open } = await startServer()
   const [first, second, other] = [open(), open(), open()]
   await Promise.all([first.ask(post('a')), other.ask(post('a'))])
@@ -196,7 +196,7 @@ test('a patient request is noticed immediately, and answered when no more arrive
   expect((await Promise.all(responses)).map((response) => response.slice(-1))).toEqual(['b', 'c'])
 })
 
-test('a patient request is answered before the next request of its connection, its end, and that of the server', async () => {
+test('a deferred request is answered before the next request of its connection, its end, and that of the server', async () => {
   const { server, noticed, open } = await startServer()
   const clients = [open(), open(), open()] as const
   await Promise.all(clients.map((client) => client.ask(post('a'))))

@@ -1,15 +1,15 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { PatientRequests, patientMsMax } from '../../../src/http/transport/patient-requests.ts'
+import { DeferredRequests, deferredMsMax } from '../../../src/http/transport/deferred-requests.ts'
 
-test('patient requests are processed in order, even if more of them arrive without a pause', async () => {
-  const patient = new PatientRequests()
+test('deferred requests are processed in order, even if more of them arrive without a pause', async () => {
+  const deferred = new DeferredRequests()
   const processed: number[] = []
-  const deadlineMs = performance.now() + 30 * patientMsMax
+  const deadlineMs = performance.now() + 30 * deferredMsMax
   let added = 0
   while (processed.length === 0 && performance.now() < deadlineMs) {
     const number = added++
-    patient.add(() => processed.push(number))
+    deferred.add(() => processed.push(number))
     await setImmediate()
   }
   expect(processed.length).toBeGreaterThan(0)

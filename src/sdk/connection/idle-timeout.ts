@@ -11,7 +11,7 @@ const heldUpMs = 500
  * Aborts a request when its parent signal aborts or it makes no progress. `AbortSignal.any` keeps every request of a
  * long-lived signal in memory, and old platforms do not have it.
  */
-export class Patience {
+export class IdleTimeout {
   readonly #controller = new AbortController()
   readonly #parent: AbortSignal
   #timer: ReturnType<typeof setTimeout> | undefined

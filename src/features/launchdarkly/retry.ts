@@ -17,7 +17,7 @@ const unknownKeysMax = 1_000
  * node returns 503 while it is not ready, and for a key that may not have replicated yet: in the first minute of its
  * use, and while the node is isolated.
  */
-export function keepSdksTrying(app: App, node: Pick<NodeView, 'notReady' | 'isolated'>): void {
+export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isolated'>): void {
   /** Unknown keys -> first use in monotonic milliseconds. */
   const firstUses = new Map<string, number>()
 

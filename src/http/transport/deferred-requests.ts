@@ -8,10 +8,10 @@ import { Queue } from './event-loop-budget.ts'
  */
 const quietMs = 20
 /** Milliseconds after which requests are processed although more arrive. */
-export const patientMsMax = 1_000
+export const deferredMsMax = 1_000
 
 /** Postpones requests whose clients do not wait for the response, while more of them arrive. */
-export class PatientRequests {
+export class DeferredRequests {
   readonly #waiting = new Queue<() => void>()
   #addedMs = 0
   #isRunning = false
@@ -28,7 +28,7 @@ export class PatientRequests {
 
   async #run(): Promise<void> {
     this.#isRunning = true
-    const latestMs = performance.now() + patientMsMax
+    const latestMs = performance.now() + deferredMsMax
     while (this.#waiting.length > 0) {
       const nowMs = performance.now()
       if (nowMs < Math.min(this.#addedMs + quietMs, latestMs)) await delay(quietMs)
