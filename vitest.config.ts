@@ -26,7 +26,7 @@ const properties = [
   'test/{features/flagd/model/flagd,features/flagd/model/export-flagd,features/goff/model/export-goff,features/launchdarkly/model/same-results}.test.ts',
   'test/{catalog/gossip-order,catalog/history-model,catalog/past-document,features/approvals/protected-effects}.test.ts',
   'test/http/{one-result,sent-and-stored}.test.ts',
-  'test/formats/foreign-import.test.ts',
+  'test/formats/vendor-import.test.ts',
   'test/conformance/unleash/{unleash-client,frontend,export}.test.ts',
   'test/conformance/launchdarkly/{export,round-trip}.test.ts',
   'test/sdk/same-results.test.ts',

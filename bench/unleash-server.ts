@@ -1,5 +1,5 @@
 import { fastify } from 'fastify'
-import { foreignToDocument } from '../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../src/formats/vendor-import.ts'
 import { createApp } from '../src/http/app.ts'
 import { benchOptions, fullAppDeps, originOf, tellDriver } from './support/http-served.ts'
 import { makeFeatures } from './support/unleash-features.ts'
@@ -11,7 +11,7 @@ import { makeFeatures } from './support/unleash-features.ts'
 
 const path = '/api/client/features'
 const deps = await fullAppDeps()
-const { document } = foreignToDocument('unleash', { features: makeFeatures(1_000) }, 'default')
+const { document } = vendorToDocument('unleash', { features: makeFeatures(1_000) }, 'default')
 await deps.catalog.importDocument(document, 'replace', 'default', benchOptions)
 const app = await createApp({ ...deps, settings: {} })
 const { etag } = (await app.inject(path)).headers as { etag: string }

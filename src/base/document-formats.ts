@@ -3,4 +3,4 @@ export const documentFormats = ['flags', 'flagd', 'unleash', 'goff', 'launchdark
 export type DocumentFormat = (typeof documentFormats)[number]
 
 /** The formats of other servers, in alphabetical order. */
-export const foreignFormats = documentFormats.filter((format) => format !== 'flags').sort()
+export const vendorFormats = documentFormats.filter((format) => format !== 'flags').sort()

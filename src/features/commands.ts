@@ -1,5 +1,5 @@
-import type { ImportSource } from '../cli/connection/foreign-server.ts'
 import type { AddCommands } from '../cli/connection/session.ts'
+import type { ImportSource } from '../cli/connection/vendor-server.ts'
 import { addProposalCommands, addProtectCommand } from './approvals/cli.ts'
 import { addTypesCommand } from './codegen/cli/types.ts'
 import { addExperimentCommands } from './experiments/cli.ts'

@@ -1,4 +1,4 @@
-import type { Importers } from '../formats/read-foreign.ts'
+import type { Importers } from '../formats/read-vendor.ts'
 import { translateFlagd } from './flagd/model/translate-flagd.ts'
 import { translateGoff } from './goff/model/translate-goff.ts'
 import { translateLaunchDarkly } from './launchdarkly/model/translate-launchdarkly.ts'

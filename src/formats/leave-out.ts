@@ -1,7 +1,7 @@
 import { FlagsError, type InputFault } from '../base/errors.ts'
 import { isObject } from '../base/is-object.ts'
 
-/** Lists and maps of a foreign document whose items can be left out one by one. */
+/** Lists and maps of a vendor document whose items can be left out one by one. */
 const containers: ReadonlySet<string> = new Set(['flags', 'features', 'items'])
 
 interface LeftOut<Result> {

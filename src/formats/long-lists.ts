@@ -2,7 +2,7 @@ import { murmur32 } from '../base/hash.ts'
 import { flagBytesMax } from '../base/limits.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
-import type { Translated, TranslatedDocument } from './read-foreign.ts'
+import type { Translated, TranslatedDocument } from './read-vendor.ts'
 import { replaceComparisons } from './replace-comparisons.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { Condition, Targeting } from '../evaluation/model/model.ts'
-import type { Translated } from './read-foreign.ts'
+import type { Translated } from './read-vendor.ts'
 
 type Comparison = Extract<Condition, { readonly attribute: string }>
 

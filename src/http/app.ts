@@ -3,7 +3,7 @@ import { type FastifyInstance, fastify } from 'fastify'
 import type { ZodTypeProvider } from 'fastify-type-provider-zod'
 import { bodyBytesMax } from '../base/limits.ts'
 import { createServer } from '../base/node-http.ts'
-import { rejectForeignPages } from './access/foreign-pages.ts'
+import { rejectCrossOriginPages } from './access/cross-origin-pages.ts'
 import { guard } from './access/guard.ts'
 import { allRoutes, firstRoutes } from './all-routes.ts'
 import { honourMinVersion, tellIsolation } from './evaluation/freshness.ts'
@@ -57,7 +57,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     acceptJson(app, budgets.bodies)
     limitResponses(app, budgets.answers, cuts)
     guard(app, callers, deps.catalog.keys)
-    if (!callers) rejectForeignPages(app, node, deps.settings)
+    if (!callers) rejectCrossOriginPages(app, node, deps.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
     if (!isWatched) addFastHandlers(app, fastRouter, { callers, isOutdated: node.isolated, times })

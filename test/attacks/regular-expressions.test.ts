@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isSafe } from 'redos-detector'
 import { expect, test } from 'vitest'
 import { parseAst } from 'vitest/node'
-import { foreignToDocument } from '../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../src/formats/vendor-import.ts'
 
 /*
  * Some regular expressions take quadratic time or worse, because several repetitions can match the same part of the
@@ -74,6 +74,6 @@ test('regular expressions built at run time contain only limits', () => {
 test('a list of blanks in an Unleash strategy is read as Unleash reads it, however long', () => {
   const parameters = { userIds: ` a , b,${' '.repeat(200_000)}c ` }
   const feature = { name: 'f', enabled: true, strategies: [{ name: 'userWithId', parameters }] }
-  const { document } = foreignToDocument('unleash', { version: 2, features: [feature] }, 'default')
+  const { document } = vendorToDocument('unleash', { version: 2, features: [feature] }, 'default')
   expect(JSON.stringify(document.flags)).toContain('"values":[" a","b","c "]')
 })

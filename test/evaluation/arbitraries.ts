@@ -179,7 +179,7 @@ const rollout = fc.record(
   { requiredKeys: ['weights'] },
 )
 
-const foreignRollout = fc.record(
+const vendorRollout = fc.record(
   {
     algorithm: fc.constantFrom('flagd', 'unleash', 'unleashVariants', 'goff'),
     bucketBy: fc.constantFrom(...attributeNames, 'default', 'random'),
@@ -220,7 +220,7 @@ const jsonLogicServe = fc.record({
 const serve = fc.oneof(
   { weight: 4, arbitrary: fc.record({ variation }) },
   { weight: 3, arbitrary: fc.record({ rollout }) },
-  fc.record({ rollout: fc.oneof({ weight: 3, arbitrary: foreignRollout }, launchDarklyRollout) }),
+  fc.record({ rollout: fc.oneof({ weight: 3, arbitrary: vendorRollout }, launchDarklyRollout) }),
   jsonLogicServe,
 )
 const rule = fc.record({ if: condition, serve })

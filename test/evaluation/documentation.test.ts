@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import * as limits from '../../src/base/limits.ts'
 import { bucketOf } from '../../src/evaluation/compile/conditions/bucketing.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
-import { foreignToDocument } from '../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../src/formats/vendor-import.ts'
 import { ownOperators } from './own-operators.ts'
 import { evaluate } from './testbed.ts'
 
@@ -33,7 +33,7 @@ test('the examples of the documentation return the documented results', () => {
   expect(evaluations.length).toBeGreaterThan(1)
   for (const { flag = {}, context = {}, answer } of evaluations) expect(evaluate(flag, context)).toEqual(answer)
   for (const { flagd, becomes } of imports)
-    expect(foreignToDocument('flagd', flagd, 'default').document.flags).toEqual([becomes])
+    expect(vendorToDocument('flagd', flagd, 'default').document.flags).toEqual([becomes])
 })
 
 test('the first flag of the documentation answers the contexts in its table', () => {

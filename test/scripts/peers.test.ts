@@ -3,18 +3,18 @@ import { flagdFlag } from '../../bench/peers/flagd.ts'
 import { goffFlag } from '../../bench/peers/relay-proxy.ts'
 import { unleashFeature } from '../../bench/peers/unleash-edge.ts'
 import { decidedByRule, flagsAsked, subjects } from '../../bench/support/questions.ts'
-import { type ForeignFormat, foreignToDocument } from '../../src/formats/foreign-import.ts'
+import { type VendorFormat, vendorToDocument } from '../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
 
 const key = 'flag-0'
-const documents: Readonly<Partial<Record<ForeignFormat, object>>> = {
+const documents: Readonly<Partial<Record<VendorFormat, object>>> = {
   flagd: { flags: { [key]: flagdFlag(key) } },
   goff: { [key]: goffFlag(key) },
   unleash: { version: 2, features: [unleashFeature(key)] },
 }
 const flags = Object.entries(documents).map(([format, document]) => ({
   server: format,
-  flags: foreignToDocument(format as ForeignFormat, document, 'default').document.flags as object[],
+  flags: vendorToDocument(format as VendorFormat, document, 'default').document.flags as object[],
 }))
 
 test.each([{ server: 'a node', flags: flagsAsked.five }, ...flags])(

@@ -102,9 +102,9 @@ interface Origin {
 async function translated(part: unknown, { file, namespace, warn }: Origin): Promise<unknown> {
   const format = detectFormat(part)
   if (format === 'flags') return part
-  const { foreignToDocument } = await import('../../formats/foreign-import.ts')
+  const { vendorToDocument } = await import('../../formats/vendor-import.ts')
   try {
-    const { document, warnings } = foreignToDocument(format, part, namespace)
+    const { document, warnings } = vendorToDocument(format, part, namespace)
     for (const { path, message } of warnings) warn(`${path} ${message}`)
     return document
   } catch (error) {

@@ -2,11 +2,11 @@ import { hash } from '../../base/node-crypto.ts'
 import * as ipaddr from './conditions/addresses.ts'
 import * as re2 from './conditions/patterns.ts'
 import * as semver from './conditions/versions.ts'
-import { foreignRules } from './foreign/foreign-rules.ts'
-import { jsonLogic } from './foreign/json-logic.ts'
 import { provideLibraries } from './libraries.ts'
 import * as splits from './serve/split.ts'
 import * as timeWindows from './time/time-window.ts'
+import { jsonLogic } from './vendors/json-logic.ts'
+import { vendorRules } from './vendors/vendor-rules.ts'
 
 /** Loads all libraries synchronously, for the server. */
 export function provideAllLibraries(): void {
@@ -16,7 +16,7 @@ export function provideAllLibraries(): void {
     semver,
     ipaddr,
     jsonLogic,
-    foreign: foreignRules,
+    foreign: vendorRules,
     timeWindows,
     splits,
     sha1,

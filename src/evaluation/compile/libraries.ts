@@ -6,16 +6,16 @@ import type parseSemver from 'semver/functions/parse.js'
 import type {
   Bucketing,
   FlagDefinition,
-  ForeignOperator,
   ImportedBucketing,
   Operator,
   RolloutAlgorithm,
   SegmentDefinition,
   Targeting,
+  VendorOperator,
 } from '../model/model.ts'
 import { conditionsOf } from '../model/walk-conditions.ts'
 import { type Buckets, type Compile, CompileError } from './compilation.ts'
-import type { jsonLogic } from './foreign/json-logic.ts'
+import type { jsonLogic } from './vendors/json-logic.ts'
 
 /**
  * Code that only some rules need, most of it from packages. The server loads all of it at startup (`all-libraries.ts`).
@@ -33,7 +33,7 @@ export interface Libraries {
   }
   readonly jsonLogic: typeof jsonLogic
   /** For imported flags. */
-  readonly foreign: Operators<ForeignOperator> & {
+  readonly foreign: Operators<VendorOperator> & {
     readonly buckets: Readonly<Record<Exclude<RolloutAlgorithm, 'flags'>, CompileImportedBuckets>>
   }
   readonly timeWindows: Pick<typeof import('./time/time-window.ts'), 'compileWindow' | 'windowChanges'>

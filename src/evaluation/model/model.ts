@@ -30,7 +30,7 @@ export type LaunchDarklyOperator = (typeof launchDarklyOperatorNames)[number]
 export type UnleashOperator = (typeof unleashOperatorNames)[number]
 
 /** The operators of other servers, which imported flags keep. */
-export type ForeignOperator = FlagdOperator | GoffOperator | LaunchDarklyOperator | UnleashOperator
+export type VendorOperator = FlagdOperator | GoffOperator | LaunchDarklyOperator | UnleashOperator
 
 /** A recurring time of the week, by the clock of a time zone. */
 export interface TimeWindow {

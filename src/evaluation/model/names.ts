@@ -12,7 +12,7 @@ export const exposureEvent = 'flags.exposure'
 
 /**
  * Hash algorithms. `flags` is murmur3_x86_32(utf8(`{subject}:{salt or flag key}`), seed 0) mod 10,000. The others
- * belong to imported flags, see `compile/foreign/`. `unleash` decides whether a strategy applies, `unleashVariants`
+ * belong to imported flags, see `compile/vendors/`. `unleash` decides whether a strategy applies, `unleashVariants`
  * selects the variant.
  */
 export const rolloutAlgorithms = ['flags', 'flagd', 'unleash', 'unleashVariants', 'goff', 'launchdarkly'] as const

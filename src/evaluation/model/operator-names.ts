@@ -1,7 +1,7 @@
-/** Operators of flagd that are stricter than ours. See `compile/foreign/flagd-condition-operators.ts`. */
+/** Operators of flagd that are stricter than ours. See `compile/vendors/flagd-condition-operators.ts`. */
 export const flagdOperatorNames = ['flagd:in', 'flagd:starts_with', 'flagd:ends_with'] as const
 
-/** Operators of Unleash without an equivalent. See `compile/foreign/unleash-operators.ts`. */
+/** Operators of Unleash without an equivalent. See `compile/vendors/unleash-operators.ts`. */
 export const unleashOperatorNames = [
   'unleash:IN',
   'unleash:STR_STARTS_WITH',
@@ -23,7 +23,7 @@ export const unleashOperatorNames = [
   'unleash:IN_CIDR',
 ] as const
 
-/** Operators of GO Feature Flag, which check the type of an attribute. See `compile/foreign/goff-operators.ts`. */
+/** Operators of GO Feature Flag, which check the type of an attribute. See `compile/vendors/goff-operators.ts`. */
 export const goffOperatorNames = [
   'goff:eq',
   'goff:ne',
@@ -39,7 +39,7 @@ export const goffOperatorNames = [
 
 /**
  * Operators of LaunchDarkly, which convert no types. The names are LaunchDarkly's. Comparisons of text need none of
- * them. See `compile/foreign/launchdarkly-operators.ts`.
+ * them. See `compile/vendors/launchdarkly-operators.ts`.
  */
 export const launchDarklyOperatorNames = [
   'launchdarkly:in',

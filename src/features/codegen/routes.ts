@@ -9,7 +9,7 @@ import { scopeOfRequest } from '../../http/access/scope.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import {
-  type ForeignFormat,
+  type SdkTranslator,
   type Translation,
   TranslationCache,
   type TranslationDeps,
@@ -29,7 +29,7 @@ interface ManifestFlag {
   readonly defaultValue: Json
 }
 
-const manifest: ForeignFormat<ManifestFlag> = {
+const manifest: SdkTranslator<ManifestFlag> = {
   server: 'the OpenFeature CLI',
   translate: (flag, { environment }) => manifestFlag(flag, environment),
   textIn: () => 0,

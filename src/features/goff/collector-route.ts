@@ -6,7 +6,7 @@ import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { countReported } from '../../http/compat/count-reported.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
@@ -50,7 +50,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
     method: 'POST',
     url: '/data/collector',
     config: { access: readingUnleash, undocumented: 'for the providers of GO Feature Flag' },
-    schema: { querystring: foreignQuery, body },
+    schema: { querystring: vendorQuery, body },
     bodyLimit: collectedBytesMax,
     async handler(request, reply) {
       const scope = scopeOfRequest(request)

@@ -4,7 +4,7 @@ import { importedAtOnceMax } from '../../base/limits.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { PolledDeps } from '../../http/compat/translations.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
@@ -29,7 +29,7 @@ export function configurationRoute(app: App, { documents, logger, node, sdkUses,
     method: 'POST',
     url: '/flag/configuration',
     config: { access: readingUnleash, client: 'GO Feature Flag', undocumented: 'for the providers of GO Feature Flag' },
-    schema: { querystring: foreignQuery, body },
+    schema: { querystring: vendorQuery, body },
     async handler(request, reply) {
       checkReady(node)
       const scope = scopeOfRequest(request)

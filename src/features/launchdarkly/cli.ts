@@ -3,7 +3,7 @@ import { Option } from 'commander'
 import { isObject } from '../../base/is-object.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { type Document, type ImportSource, requestFrom } from '../../cli/connection/foreign-server.ts'
+import { type Document, type ImportSource, requestFrom } from '../../cli/connection/vendor-server.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 

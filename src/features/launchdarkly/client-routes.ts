@@ -12,7 +12,7 @@ import { scopeOfRequest } from '../../http/access/scope.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { type EvaluatedFormat, evaluateAll, sendEvaluated } from '../../http/compat/evaluate-all.ts'
 import { followState, type Update } from '../../http/compat/follow-state.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { RecentChanges } from '../../http/stream/recent-changes.ts'
@@ -32,7 +32,7 @@ export type ClientDeps = Pick<
 >
 
 /** `basis` is the state that an SDK with the newer protocol (FDv2) has. */
-const querystring = foreignQuery.extend({
+const querystring = vendorQuery.extend({
   withReasons: z.enum(['true', 'false']).optional(),
   basis: z.string().optional(),
 })

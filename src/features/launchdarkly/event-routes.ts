@@ -7,7 +7,7 @@ import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { countReported } from '../../http/compat/count-reported.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { prepareOutcomes, type TrackedEvent } from '../../http/evaluation/tracked-events.ts'
 import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
 import { RecentBatches } from '../../http/metering/repeated-reports.ts'
@@ -84,7 +84,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
       config,
       bodyLimit: reportedEventsBytesMax,
       preParsing: unpack,
-      schema: { querystring: foreignQuery, body: z.unknown() },
+      schema: { querystring: vendorQuery, body: z.unknown() },
       async handler(request, reply) {
         const scope = scopeOfRequest(request)
         const events = [request.body].flat().filter(isObject)

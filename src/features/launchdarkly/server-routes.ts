@@ -5,7 +5,7 @@ import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type FollowDeps, followState, followTranslation } from '../../http/compat/follow-state.ts'
 import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { PolledDeps } from '../../http/compat/translations.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import type { App } from '../../http/types.ts'
@@ -26,7 +26,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     (scope) => sdkUses.note('launchdarkly', scope),
   )
   const config = sdkConfig(readingUnleash)
-  const schema = { querystring: foreignQuery }
+  const schema = { querystring: vendorQuery }
 
   app.route({
     method: 'GET',
@@ -97,7 +97,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
 
 const config = sdkConfig(readingUnleash)
 /** `basis` is the state that the SDK has. */
-const schema = { querystring: foreignQuery.extend({ basis: z.string().optional() }) }
+const schema = { querystring: vendorQuery.extend({ basis: z.string().optional() }) }
 
 /** Adds the routes of the newer protocol (FDv2) for LaunchDarkly's server SDKs. */
 function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: ReportOmitted): void {

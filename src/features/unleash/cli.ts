@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import { CommandError } from '../../cli/command-error.ts'
-import { type Document, type ImportSource, requestFrom } from '../../cli/connection/foreign-server.ts'
+import { type Document, type ImportSource, requestFrom } from '../../cli/connection/vendor-server.ts'
 
 type Row = Readonly<Record<string, unknown>>
 type Tables = Readonly<Record<string, readonly Row[]>>

@@ -4,7 +4,7 @@ import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { SdkUses } from '../../http/compat/sdk-uses.ts'
 import type { TranslationCache } from '../../http/compat/translation-cache.ts'
 import type { FastHandler } from '../../http/fast-path/fast-router.ts'
@@ -58,7 +58,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
       method: 'GET',
       url,
       config: { ...config, hot: true, fastHandler: unchanged },
-      schema: { querystring: foreignQuery },
+      schema: { querystring: vendorQuery },
       async handler(request, reply) {
         const scope = scopeOfRequest(request)
         const all = await book.of(scope)
@@ -76,7 +76,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     method: 'GET',
     url: '/features/:name',
     config,
-    schema: { querystring: foreignQuery },
+    schema: { querystring: vendorQuery },
     async handler(request, reply) {
       const { name } = request.params
       const { items, missing } = await book.of(scopeOfRequest(request))
@@ -91,7 +91,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     method: 'GET',
     url: '/streaming',
     config,
-    schema: { querystring: foreignQuery },
+    schema: { querystring: vendorQuery },
     exposeHeadRoute: false,
     handler: (request, reply) => followTranslation(request, reply, { cache: book, frameSince }, deps),
   })

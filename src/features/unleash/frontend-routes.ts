@@ -7,7 +7,7 @@ import { evaluatingOfrep } from '../../http/access/access.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type EvaluatedDocument, sendEvaluated } from '../../http/compat/evaluate-all.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -63,7 +63,7 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
     method: 'GET',
     url: '/features/:name',
     config,
-    schema: { querystring: foreignQuery },
+    schema: { querystring: vendorQuery },
     handler(request, reply) {
       const scope = scopeOfRequest(request)
       const { name } = request.params
@@ -87,14 +87,14 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
       method: 'GET',
       url,
       config,
-      schema: { querystring: foreignQuery },
+      schema: { querystring: vendorQuery },
       handler: (request, reply) => sendAll(request, reply),
     })
     app.route({
       method: 'POST',
       url,
       config,
-      schema: { querystring: foreignQuery, body },
+      schema: { querystring: vendorQuery, body },
       handler: (request, reply) => sendAll(request, reply, request.body?.context ?? request.body),
     })
   }

@@ -8,7 +8,7 @@ import type { Json } from '../../evaluation/model/model.ts'
 import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
-import { foreignQuery } from '../../http/compat/scope-query.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { Scope } from '../../http/schemas.ts'
 import { forEachInTurns } from '../../http/transport/in-turns.ts'
 import type { App } from '../../http/types.ts'
@@ -50,7 +50,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
     method: 'POST',
     url: '/register',
     config,
-    schema: { querystring: foreignQuery },
+    schema: { querystring: vendorQuery },
     handler: (_request, reply) => accepted(reply),
   })
 
@@ -58,7 +58,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
     method: 'POST',
     url: '/metrics',
     config,
-    schema: { querystring: foreignQuery, body: metricsBody },
+    schema: { querystring: vendorQuery, body: metricsBody },
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       // A node has no more flags than one import can contain. Larger reports are truncated, because SDKs discard a

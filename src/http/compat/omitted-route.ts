@@ -1,17 +1,17 @@
 import { z } from 'zod'
-import { foreignFormats } from '../../base/document-formats.ts'
+import { vendorFormats } from '../../base/document-formats.ts'
 import { explaining } from '../access/access.ts'
 import { key, scopeQuery } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
 import type { App } from '../types.ts'
 
 const query = scopeQuery.extend({
-  format: z.enum(foreignFormats).optional().describe('Only this format; all of them when left out'),
+  format: z.enum(vendorFormats).optional().describe('Only this format; all of them when left out'),
   key: key.optional().describe('Only this flag'),
 })
 const omittedFlags = () =>
   z.object({
-    omitted: z.array(z.object({ key: z.string(), format: z.enum(foreignFormats), reason: z.string() })),
+    omitted: z.array(z.object({ key: z.string(), format: z.enum(vendorFormats), reason: z.string() })),
   })
 
 /**

@@ -22,7 +22,7 @@ export interface TranslationDeps {
 }
 
 /** The format in which the SDKs of another server fetch flags. */
-export interface ForeignFormat<Item> {
+export interface SdkTranslator<Item> {
   /** The server, for messages. */
   readonly server: string
   /** Omits flags that a merge of valid writes has made invalid, because a node returns an error for some contexts. */
@@ -87,13 +87,13 @@ const scopesMax = 20
  * again, and nothing before the first request.
  */
 export class TranslationCache<Item> {
-  readonly #format: ForeignFormat<Item>
+  readonly #format: SdkTranslator<Item>
   readonly #catalog: Catalog
   readonly #current: () => string
   readonly #kept = new Map<string, Kept<Item>>()
 
   /** `current` identifies the current answers of the node. */
-  constructor(format: ForeignFormat<Item>, catalog: Catalog, current: () => string) {
+  constructor(format: SdkTranslator<Item>, catalog: Catalog, current: () => string) {
     this.#format = format
     this.#catalog = catalog
     this.#current = current
@@ -242,7 +242,7 @@ export class TranslationCache<Item> {
 const tooMuch: Made<never> = { item: 'the previous flags contain too much text', text: 0, passed: 0, from: [] }
 
 /** The format in which the SDKs of another server fetch flags. */
-export interface SdkFormat<Item = unknown> extends ForeignFormat<Item> {
+export interface SdkFormat<Item = unknown> extends SdkTranslator<Item> {
   readonly name: Exclude<DocumentFormat, 'flags'>
   /** The algorithms of rollouts that it can express, the more common one first. */
   readonly algorithms: readonly RolloutAlgorithm[]
@@ -252,5 +252,5 @@ export interface SdkFormat<Item = unknown> extends ForeignFormat<Item> {
 export interface Translations {
   /** In alphabetical order. */
   readonly formats: readonly SdkFormat[]
-  in<Item>(format: ForeignFormat<Item>): TranslationCache<Item>
+  in<Item>(format: SdkTranslator<Item>): TranslationCache<Item>
 }

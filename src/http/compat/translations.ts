@@ -3,7 +3,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import type { NodeView } from '../ports.ts'
 import type { ResponseCache } from '../server/response-cache.ts'
 import type { SdkUses } from './sdk-uses.ts'
-import { type ForeignFormat, type SdkFormat, TranslationCache, type Translations } from './translation-cache.ts'
+import { type SdkFormat, type SdkTranslator, TranslationCache, type Translations } from './translation-cache.ts'
 
 /** Dependencies of the documents that providers poll. */
 export interface PolledDeps {
@@ -30,7 +30,7 @@ export function createTranslations(
   const caches = new Map<object, unknown>()
   return {
     formats: formats.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-    in<Item>(format: ForeignFormat<Item>) {
+    in<Item>(format: SdkTranslator<Item>) {
       if (!caches.has(format)) caches.set(format, new TranslationCache(format, catalog, current))
       return caches.get(format) as TranslationCache<Item>
     },

@@ -1,1 +1,1 @@
-export { foreignRules as library } from '../../evaluation/compile/foreign/foreign-rules.ts'
+export { vendorRules as library } from '../../evaluation/compile/vendors/vendor-rules.ts'

@@ -1,1 +1,1 @@
-export { jsonLogic as library } from '../../evaluation/compile/foreign/json-logic.ts'
+export { jsonLogic as library } from '../../evaluation/compile/vendors/json-logic.ts'

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdarkly-format.ts'
 import { documentParts } from '../../../src/features/launchdarkly/server-events.ts'
-import { foreignToDocument } from '../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
 import { TranslationCache } from '../../../src/http/compat/translation-cache.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 import { context, environment } from '../../features/launchdarkly/model/launchdarkly-arbitraries.ts'
@@ -14,7 +14,7 @@ const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
 
 /** Returns what a node serves after an import. */
 async function servedAfterImport(source: object, root: string, inEnvironment = 'default'): Promise<ServerDocument> {
-  const { document } = foreignToDocument('launchdarkly', source, 'default')
+  const { document } = vendorToDocument('launchdarkly', source, 'default')
   const ruleset = rulesetOf(document.flags as object[], document.segments as object[])
   const cache = new TranslationCache(launchDarklyFormat, { ruleset } as never, () => root)
   const all = await cache.of({ namespace: 'default', environment: inEnvironment })

@@ -1,7 +1,7 @@
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { foreignToDocument } from '../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 
 /** The result of Unleash's `getVariant`. */
@@ -14,7 +14,7 @@ export interface VariantResult {
 
 /** Imports an Unleash state and returns its ruleset. */
 export function importUnleash(state: unknown): Ruleset {
-  const { flags, segments } = foreignToDocument('unleash', state, 'default').document
+  const { flags, segments } = vendorToDocument('unleash', state, 'default').document
   return rulesetOf(flags as object[], segments as object[])
 }
 

@@ -1,4 +1,4 @@
-import type { ForeignOperator, Json, Operator } from '../../model/model.ts'
+import type { Json, Operator, VendorOperator } from '../../model/model.ts'
 import { unleashClockOperators } from '../../model/names.ts'
 import { isRelative } from '../../model/relative-time.ts'
 import { type Compile, CompileError } from '../compilation.ts'
@@ -25,7 +25,7 @@ type OperatorOfPackage = { [Name in PackageName]: keyof Libraries[Name]['operato
  *
  * Operators that need a package are in `versions.ts`, `addresses.ts` and `patterns.ts`.
  */
-export const operators: Readonly<Record<Exclude<Operator, ForeignOperator | OperatorOfPackage>, Compile>> = {
+export const operators: Readonly<Record<Exclude<Operator, VendorOperator | OperatorOfPackage>, Compile>> = {
   eq: some(equal),
   neq: not(some(equal)),
   in: some(equal),

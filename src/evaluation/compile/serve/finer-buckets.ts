@@ -1,7 +1,7 @@
 import type { FlagDefinition, Serve, Targeting } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { sameJson } from '../../model/values/same-json.ts'
-import { bucketOfPart } from '../foreign/parts.ts'
+import { bucketOfPart } from '../vendors/parts.ts'
 
 /**
  * Removes `buckets` from edited rollouts of flagd whose new weights need finer parts. An imported rollout can have

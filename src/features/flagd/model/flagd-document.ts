@@ -3,24 +3,24 @@ import type { InputFault } from '../../../base/errors.ts'
 import { flagBytesMax, referenceDepthMax } from '../../../base/limits.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
-import { foreignMetadata, foreignText } from '../../../formats/metadata.ts'
+import { vendorMetadata, vendorText } from '../../../formats/metadata.ts'
 
 const json = z.unknown() as z.ZodType<unknown> as z.ZodType<Json>
 
 /** The properties that flagd reads (https://flagd.dev/schema/v0/flags.json). Others are ignored, as in flagd. */
 const flagdFlag = z.object({
   state: z.enum(['ENABLED', 'DISABLED']),
-  description: foreignText.nullish(),
+  description: vendorText.nullish(),
   variants: z.record(z.string(), json),
-  defaultVariant: foreignText.nullish(),
+  defaultVariant: vendorText.nullish(),
   targeting: json.optional(),
-  metadata: foreignMetadata.optional(),
+  metadata: vendorMetadata.optional(),
 })
 
 export const flagdDocument = z.object({
   flags: z.record(z.string(), flagdFlag),
   $evaluators: z.record(z.string(), json).nullish(),
-  metadata: foreignMetadata.optional(),
+  metadata: vendorMetadata.optional(),
 })
 
 export type FlagdFlag = z.infer<typeof flagdFlag>

@@ -1,4 +1,4 @@
-import { type PartShare, weightsOfParts } from '../../../evaluation/compile/foreign/parts.ts'
+import { type PartShare, weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
 import type { Json, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { attributeOf } from '../../../formats/json-logic/attribute-of.ts'

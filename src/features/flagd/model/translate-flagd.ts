@@ -3,7 +3,7 @@ import type { Json } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
-import { readForeign, type Translated, type TranslatedDocument } from '../../../formats/read-foreign.ts'
+import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
 import { rulesOf } from './flagd-targeting.ts'
 
@@ -27,7 +27,7 @@ import { rulesOf } from './flagd-targeting.ts'
  */
 export function translateFlagd(body: unknown): TranslatedDocument {
   const form = flagdForm(body)
-  const document = readForeign(flagdDocument, form.document, {
+  const document = readVendor(flagdDocument, form.document, {
     kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
     pathOf: form.pathOf,
   })

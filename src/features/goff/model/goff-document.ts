@@ -1,19 +1,19 @@
 import { z } from 'zod'
 import type { Json } from '../../../evaluation/model/model.ts'
-import { foreignMetadata, foreignText } from '../../../formats/metadata.ts'
+import { vendorMetadata, vendorText } from '../../../formats/metadata.ts'
 
 const json = z.unknown() as z.ZodType<unknown> as z.ZodType<Json>
 
 const stepShape = z.object({
-  variation: foreignText.nullish(),
+  variation: vendorText.nullish(),
   percentage: z.number().nullish(),
   date: z.string().nullish(),
 })
 
 const rule = z.object({
-  name: foreignText.nullish(),
-  query: foreignText.nullish(),
-  variation: foreignText.nullish(),
+  name: vendorText.nullish(),
+  query: vendorText.nullish(),
+  variation: vendorText.nullish(),
   percentage: z.record(z.string(), z.number()).nullish(),
   progressiveRollout: z.object({ initial: stepShape.nullish(), end: stepShape.nullish() }).nullish(),
   disable: z.boolean().nullish(),
@@ -37,10 +37,10 @@ const flag = z.object({
     error: ({ input }) => (input === undefined ? 'is missing. Convert flags of versions before 1.0 first' : undefined),
   }),
   defaultRule: rule,
-  bucketingKey: foreignText.nullish(),
+  bucketingKey: vendorText.nullish(),
   scheduledRollout: z.array(z.object({ ...changes, date: z.string().nullish() })).nullish(),
-  version: foreignText.nullish(),
-  metadata: foreignMetadata.optional(),
+  version: vendorText.nullish(),
+  metadata: vendorMetadata.optional(),
 })
 
 /** The file of GO Feature Flag: a map of flags by their keys. */

@@ -1,5 +1,5 @@
 import { conditionDepthMax, conditionsMax, segmentBytesMax } from '../../../base/limits.ts'
-import { goffOperators } from '../../../evaluation/compile/foreign/goff-operators.ts'
+import { goffOperators } from '../../../evaluation/compile/vendors/goff-operators.ts'
 import type { Condition, GoffOperator, Json, Operator } from '../../../evaluation/model/model.ts'
 import { findLongNumber, parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { always, never } from '../../../formats/join-conditions.ts'

@@ -1,4 +1,4 @@
-import { weightsOfParts } from '../../../evaluation/compile/foreign/parts.ts'
+import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
 import type { Bucketing, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'

@@ -6,7 +6,7 @@ import type { Condition, Json, Rule, Serve } from '../../../evaluation/model/mod
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
-import { readForeign, type Translated, type TranslatedDocument } from '../../../formats/read-foreign.ts'
+import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type GoffFlag, type GoffRule, goffDocument } from './goff-document.ts'
 import { conditionOfQuery } from './goff-query.ts'
 import { type GoffSpan, type GoffState, spansOf } from './goff-schedule.ts'
@@ -32,7 +32,7 @@ import { QueryError } from './goff-tokens.ts'
  */
 export function translateGoff(body: unknown): TranslatedDocument {
   const { $schema: _, ...flagsOnly } = isObject(body) ? body : {}
-  const document = readForeign(goffDocument, isObject(body) ? flagsOnly : body, {
+  const document = readVendor(goffDocument, isObject(body) ? flagsOnly : body, {
     kind: 'a file of GO Feature Flag: {KEY: {"variations", "defaultRule", …}}',
   })
   const faults: InputFault[] = []

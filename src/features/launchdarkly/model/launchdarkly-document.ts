@@ -4,7 +4,7 @@ import { isObject } from '../../../base/is-object.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
-import { readForeign } from '../../../formats/read-foreign.ts'
+import { readVendor } from '../../../formats/read-vendor.ts'
 
 const json = z.unknown() as z.ZodType<Json>
 
@@ -147,9 +147,9 @@ export interface LdProject {
 export function readLaunchDarkly(body: unknown): LdProject {
   const faults = isObject(body) ? unusableFaults(body) : []
   if (faults.length > 0) throw new FlagsError('MALFORMED', `${faults[0]?.message} Nothing was imported.`, { faults })
-  if (isObject(body) && Array.isArray(body.items)) return projectOfRest(readForeign(restFlags, body, expected))
-  if (isObject(body) && 'descriptions' in body) return combined(readForeign(project, body, expected))
-  return combined({ environments: { '': readForeign(environment, body, expected) }, descriptions: {} })
+  if (isObject(body) && Array.isArray(body.items)) return projectOfRest(readVendor(restFlags, body, expected))
+  if (isObject(body) && 'descriptions' in body) return combined(readVendor(project, body, expected))
+  return combined({ environments: { '': readVendor(environment, body, expected) }, descriptions: {} })
 }
 
 const expected = {

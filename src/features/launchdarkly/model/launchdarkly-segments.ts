@@ -3,7 +3,7 @@ import type { Condition, SegmentDefinition } from '../../../evaluation/model/mod
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
 import { allOf, anyOf } from '../../../formats/join-conditions.ts'
-import type { Translated } from '../../../formats/read-foreign.ts'
+import type { Translated } from '../../../formats/read-vendor.ts'
 import { clauseCondition, keyIn, type Scope, shareCondition } from './launchdarkly-conditions.ts'
 import type { LdProject, LdSegment } from './launchdarkly-document.ts'
 

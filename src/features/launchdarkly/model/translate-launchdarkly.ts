@@ -13,7 +13,7 @@ import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { independent } from '../../../formats/independent-settings.ts'
 import { allOf } from '../../../formats/join-conditions.ts'
-import type { Translated, TranslatedDocument } from '../../../formats/read-foreign.ts'
+import type { Translated, TranslatedDocument } from '../../../formats/read-vendor.ts'
 import {
   bucketingOf,
   clauseCondition,

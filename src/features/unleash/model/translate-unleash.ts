@@ -1,13 +1,13 @@
 import type { InputFault } from '../../../base/errors.ts'
 import { murmur32 } from '../../../base/hash.ts'
 import { isObject } from '../../../base/is-object.ts'
-import { weightsOfParts } from '../../../evaluation/compile/foreign/parts.ts'
+import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { independent } from '../../../formats/independent-settings.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
-import { readForeign, type Translated, type TranslatedDocument } from '../../../formats/read-foreign.ts'
+import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { replaceComparisons } from '../../../formats/replace-comparisons.ts'
 import { tagsOf } from './feature-tags.ts'
 import { attributeOf, constraintCondition, equals } from './unleash-conditions.ts'
@@ -49,7 +49,7 @@ import { off, on, UnleashVariations } from './unleash-variations.ts'
 export function translateUnleash(body: unknown): TranslatedDocument {
   if (isObject(body) && Array.isArray(body.featureEnvironments)) return translateExport(body)
   const schema = isObject(body) && Array.isArray(body.events) ? unleashEvents : unleashFeatures
-  const document = readForeign<typeof unleashEvents | typeof unleashFeatures>(schema, body, expected)
+  const document = readVendor<typeof unleashEvents | typeof unleashFeatures>(schema, body, expected)
   const state = stateOf(document)
   const translated = translateState(state, (translation) =>
     [...state.features.values()].map(({ part, origin }) => {
@@ -72,7 +72,7 @@ const expected = { kind: 'a document of Unleash: {"features": [{"name", "enabled
 
 /** Translates an export with several environments. A feature is on only in the environments that enable it. */
 function translateExport(body: unknown): TranslatedDocument {
-  const tables = readForeign(unleashExport, body, expected)
+  const tables = readVendor(unleashExport, body, expected)
   const features = featuresOf(tables)
   const state = {
     features: new Map(features.map(({ whole, origin }) => [whole.name, { part: whole, origin }])),

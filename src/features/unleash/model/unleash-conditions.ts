@@ -1,4 +1,4 @@
-import { unleashOperators } from '../../../evaluation/compile/foreign/unleash-operators.ts'
+import { unleashOperators } from '../../../evaluation/compile/vendors/unleash-operators.ts'
 import type { Condition, UnleashOperator } from '../../../evaluation/model/model.ts'
 import { never } from '../../../formats/join-conditions.ts'
 import type { UnleashConstraint } from './unleash-document.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { foreignText as text } from '../../../formats/metadata.ts'
+import { vendorText as text } from '../../../formats/metadata.ts'
 
 export const constraint = z.object({
   contextName: z.string(),

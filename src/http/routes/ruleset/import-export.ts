@@ -159,6 +159,6 @@ async function readDocument(
 ): Promise<Pick<ImportOptions, 'origins' | 'skipped' | 'skippedKeys' | 'warnings'> & { readonly document: unknown }> {
   if (format === 'flags') return { document: withoutEmpty(wholeDocument(body)) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
-  const { foreignSteps } = await import('../../../formats/foreign-import.ts')
-  return yieldEvery(foreignSteps(format, body, namespace, { skipInvalid }))
+  const { vendorSteps } = await import('../../../formats/vendor-import.ts')
+  return yieldEvery(vendorSteps(format, body, namespace, { skipInvalid }))
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { FlagDefinition, Rollout, Rule } from '../../../../src/evaluation/model/model.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../testbed.ts'
 
 const targeting = {
@@ -12,7 +12,7 @@ const targeting = {
 }
 const variants = { on: true, off: false }
 const flags = { f: { state: 'ENABLED', variants, defaultVariant: 'off', targeting } }
-const [sent] = foreignToDocument('flagd', { flags }, 'default').document.flags
+const [sent] = vendorToDocument('flagd', { flags }, 'default').document.flags
 const imported = parseFlag('default', sent)
 const [rule] = imported.rules as readonly [Rule]
 const { rollout: thirds } = rule.serve as { readonly rollout: Rollout }

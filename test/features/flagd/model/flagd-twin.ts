@@ -1,7 +1,7 @@
 import { FlagdCore } from '@openfeature/flagd-core'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../../src/evaluation/ruleset/ruleset.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 
 /** The result of an evaluation: a variation with its value, nothing (the caller's default applies), or an error. */
@@ -12,7 +12,7 @@ export type Asked = (flagKey: string, context: EvaluationContext, nowMs?: number
 
 /** Imports a flagd document and returns its ruleset. */
 export function importFlagd(document: unknown): Ruleset {
-  return rulesetOf(foreignToDocument('flagd', document, 'default').document.flags as object[])
+  return rulesetOf(vendorToDocument('flagd', document, 'default').document.flags as object[])
 }
 
 export function ours(document: unknown): Asked {

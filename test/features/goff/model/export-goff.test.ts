@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { exportGoff } from '../../../../src/features/goff/model/export-goff.ts'
 import type { GoffFlag } from '../../../../src/features/goff/model/goff-document.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { queryLimits } from '../../../conformance/contracts/go-feature-flag.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
@@ -30,7 +30,7 @@ function exported(ruleset: Ruleset, key = 'f') {
 }
 
 function imported(document: object): Ruleset {
-  return rulesetOf(foreignToDocument('goff', document, 'default').document.flags as object[])
+  return rulesetOf(vendorToDocument('goff', document, 'default').document.flags as object[])
 }
 
 function variationOf(ruleset: Ruleset, key: string, context: EvaluationContext, nowMs = Date.now()) {
@@ -68,7 +68,7 @@ test('the import of random exported flags serves the same variations', () => {
       if (typeof flag === 'string')
         return /^it (has no off variation|compares the subject with an empty text)/.test(flag)
       // Only the import limits the steps of a flag.
-      const { document, skipped } = foreignToDocument('goff', { f: flag }, 'default', { skipInvalid: true })
+      const { document, skipped } = vendorToDocument('goff', { f: flag }, 'default', { skipInvalid: true })
       if (skipped.length > 0) return /can take \d+ steps/.test(skipped[0]?.message ?? '')
       const twin = rulesetOf(document.flags as object[])
       for (const context of contexts) {
@@ -196,7 +196,7 @@ test('the engine of GO Feature Flag accepts long lists and many conditions', () 
       expect(longestList(lists), key).toBeLessThanOrEqual(queryLimits.listItems)
     }
     // The import limits the size of a flag.
-    const { document, skipped } = foreignToDocument('goff', { [key]: flag }, 'default', { skipInvalid: true })
+    const { document, skipped } = vendorToDocument('goff', { [key]: flag }, 'default', { skipInvalid: true })
     const twin = rulesetOf(document.flags as object[])
     if (skipped.length === 0)
       for (const context of contexts)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { FlagsError } from '../../../../src/base/errors.ts'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { detectFormat } from '../../../../src/formats/detect-format.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 
 type Context = EvaluationContext & { readonly gofeatureflag: { readonly currentDateTime: string } }
@@ -23,7 +23,7 @@ const vectors: Vectors = JSON.parse(readFileSync(new URL('../../../data/goff-vec
 
 /** Returns the contexts for which imported GO Feature Flag flags differ from the original evaluation. */
 function differences(document: Readonly<Record<string, object>>, results: Results, contexts: readonly Context[]) {
-  const { document: imported } = foreignToDocument('goff', document, 'default')
+  const { document: imported } = vendorToDocument('goff', document, 'default')
   const ruleset = rulesetOf(imported.flags as object[])
   return Object.entries(results).flatMap(([key, theirs]) =>
     contexts.flatMap((context, index) => {
@@ -60,7 +60,7 @@ test('a progressive rollout has given its variation to the same subjects at the 
 
 function refusal(flag: object): readonly string[] {
   try {
-    foreignToDocument(
+    vendorToDocument(
       'goff',
       { 'new cart': { variations: { a: 1, b: 2 }, defaultRule: { variation: 'a' }, ...flag } },
       'default',
@@ -156,7 +156,7 @@ test('a file of GO Feature Flag is recognised, and a flagd one is not taken for 
 })
 
 test('a plain flag stays one that people can edit', () => {
-  const { document } = foreignToDocument(
+  const { document } = vendorToDocument(
     'goff',
     {
       f: {

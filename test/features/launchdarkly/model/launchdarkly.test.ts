@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { FlagsError } from '../../../../src/base/errors.ts'
 import { detectFormat } from '../../../../src/formats/detect-format.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 
 const clause = { contextKind: 'user', attribute: 'plan', op: 'in', values: ['pro'], negate: false }
@@ -36,7 +36,7 @@ const beta = (more: object = {}) => ({
 })
 
 const imported = (body: object, skipInvalid = false) => {
-  const { document, skipped } = foreignToDocument('launchdarkly', body, 'default', { skipInvalid })
+  const { document, skipped } = vendorToDocument('launchdarkly', body, 'default', { skipInvalid })
   return { ...document, skipped } as { flags: Record<string, unknown>[]; segments: object[]; skipped: object[] }
 }
 
@@ -301,7 +301,7 @@ test('an import warns of further pages of the REST API, and of experiments, whos
   })
   const items = [item('plain'), item('measured', { fallthrough: { rollout } })]
   const warningsOf = (totalCount: number) =>
-    foreignToDocument('launchdarkly', { items, totalCount }, 'default').warnings.map(({ code, path }) => [code, path])
+    vendorToDocument('launchdarkly', { items, totalCount }, 'default').warnings.map(({ code, path }) => [code, path])
   const measured = ['EXPERIMENT_WITHOUT_EVENTS', 'items.measured']
   expect(warningsOf(2)).toEqual([measured])
   expect(warningsOf(41)).toEqual([['DOCUMENT_INCOMPLETE', 'items'], measured])

@@ -2,7 +2,7 @@ import type { LDContext } from '@launchdarkly/node-server-sdk'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
-import { foreignToDocument } from '../../../../src/formats/foreign-import.ts'
+import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { createMemorySdk, type MemorySdk } from '../../../conformance/launchdarkly/memory-sdk.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { context, environment } from './launchdarkly-arbitraries.ts'
@@ -24,7 +24,7 @@ test('every context gets from each imported flag what the SDK of LaunchDarkly re
   await fc.assert(
     fc.asyncProperty(environment, fc.array(context, { minLength: 8, maxLength: 8 }), async (source, contexts) => {
       await original.load(source)
-      const { document } = foreignToDocument('launchdarkly', source, 'default')
+      const { document } = vendorToDocument('launchdarkly', source, 'default')
       const ruleset = rulesetOf(document.flags as object[], document.segments as object[])
       for (const key of Object.keys(source.flags)) {
         const flag = ruleset.find('default', 'default', key)

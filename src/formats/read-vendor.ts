@@ -13,7 +13,7 @@ export interface Translated {
   readonly definition: Readonly<Record<string, unknown>>
 }
 
-/** The translation of a foreign document. */
+/** The translation of a vendor document. */
 export interface TranslatedDocument {
   readonly flags: readonly Translated[]
   readonly segments: readonly Translated[]
@@ -32,8 +32,8 @@ export interface Expected {
   readonly pathOf?: (path: string) => string
 }
 
-/** Validates the structure of a foreign document. Throws FlagsError MALFORMED with the path of each fault. */
-export function readForeign<Schema extends z.ZodType>(
+/** Validates the structure of a vendor document. Throws FlagsError MALFORMED with the path of each fault. */
+export function readVendor<Schema extends z.ZodType>(
   schema: Schema,
   body: unknown,
   { kind, pathOf = (path) => path }: Expected,

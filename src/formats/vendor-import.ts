@@ -6,12 +6,12 @@ import type { Warning } from '../evaluation/model/warnings/warning.ts'
 import { importers } from '../features/importers.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
-import { refuseFaults, type Translated, type TranslatedDocument } from './read-foreign.ts'
+import { refuseFaults, type Translated, type TranslatedDocument } from './read-vendor.ts'
 
 /** Formats of other servers that the import accepts. */
-export type ForeignFormat = Exclude<DocumentFormat, 'flags'>
+export type VendorFormat = Exclude<DocumentFormat, 'flags'>
 
-/** A foreign document in the format of Flags. */
+/** A vendor document in the format of Flags. */
 export interface ImportedDocument {
   readonly document: { readonly flags: readonly unknown[]; readonly segments: readonly unknown[] }
   /** Paths of the flags and segments in the original document. */
@@ -28,9 +28,9 @@ interface HowToImport {
   readonly skipInvalid?: boolean
 }
 
-/** Runs `foreignSteps` without pauses. */
-export function foreignToDocument(...asked: Parameters<typeof foreignSteps>): ImportedDocument {
-  const steps = foreignSteps(...asked)
+/** Runs `vendorSteps` without pauses. */
+export function vendorToDocument(...asked: Parameters<typeof vendorSteps>): ImportedDocument {
+  const steps = vendorSteps(...asked)
   let step = steps.next()
   while (!step.done) step = steps.next()
   return step.value
@@ -41,8 +41,8 @@ export function foreignToDocument(...asked: Parameters<typeof foreignSteps>): Im
  * INVALID with the original path of each fault. With `skipInvalid`, only a wrong overall structure is an error. Yields
  * after each flag, so that long imports can pause.
  */
-export function* foreignSteps(
-  format: ForeignFormat,
+export function* vendorSteps(
+  format: VendorFormat,
   body: unknown,
   namespace: string,
   { skipInvalid = false }: HowToImport = {},

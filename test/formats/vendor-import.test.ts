@@ -4,7 +4,7 @@ import { FlagsError } from '../../src/base/errors.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { combineDocuments } from '../../src/formats/combine-documents.ts'
-import { type ForeignFormat, foreignToDocument } from '../../src/formats/foreign-import.ts'
+import { type VendorFormat, vendorToDocument } from '../../src/formats/vendor-import.ts'
 import { states, unleashContexts } from '../conformance/unleash/arbitraries.ts'
 import { contextOf, importUnleash } from '../conformance/unleash/unleash-results.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
@@ -14,9 +14,9 @@ import { createTestbed } from '../http/testbed.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
 
-function refusal(format: ForeignFormat, body: unknown): unknown {
+function refusal(format: VendorFormat, body: unknown): unknown {
   try {
-    foreignToDocument(format, body, 'default')
+    vendorToDocument(format, body, 'default')
   } catch (error) {
     if (error instanceof FlagsError)
       return [error.code, ...error.faults.map(({ path, message }) => `${path} ${message}`)]
@@ -34,7 +34,7 @@ const heavy = [
   { name: 'b', weight: 9_000 },
 ]
 
-test.each<[ForeignFormat, what: string, body: unknown, code: string, fault: string]>([
+test.each<[VendorFormat, what: string, body: unknown, code: string, fault: string]>([
   ['flagd', 'a list', [], 'MALFORMED', ' expected object'],
   ['flagd', 'no flags', {}, 'MALFORMED', 'flags '],
   ['flagd', 'a state that there is not', flag({ state: 'MAYBE' }), 'MALFORMED', 'flags["new|cart"].state '],
@@ -117,7 +117,7 @@ test('evaluators that double each other, or go on and on, cannot fill the memory
 })
 
 test('whatever is sent is taken or refused with a code', () => {
-  const format = fc.constantFrom<ForeignFormat[]>('flagd', 'unleash')
+  const format = fc.constantFrom<VendorFormat[]>('flagd', 'unleash')
   const thing = fc.oneof(fc.jsonValue(), fc.constant({}), fc.constant([]))
   const body = fc.oneof(
     thing,
@@ -221,7 +221,7 @@ test('a large flag keeps its values, and the segment of its list gets a valid ke
   const variants = { wide: { attribute: 'size', values: values.slice(0, 200) }, none: {} }
   const targeting = { if: [{ in: [{ var: 'email' }, values.map((email) => `a-${email}`)] }, 'none'] }
   const flag = { state: 'ENABLED', variants, targeting }
-  const { document, skipped } = foreignToDocument('flagd', { flags: { größe: flag } }, 'default')
+  const { document, skipped } = vendorToDocument('flagd', { flags: { größe: flag } }, 'default')
   const [key] = document.segments.map((segment) => (segment as { key: string }).key)
   expect(key).toMatch(/^[0-9a-f]+-list-1$/)
   expect(skipped).toEqual([])
@@ -233,7 +233,7 @@ test('an import can skip flags with half a character and flags of the wrong shap
   const broken = { ...feature, description: 'A smile \ud83d' }
   const misnamed = { ...feature, name: 'a|b' }
   const features = [broken, { name: 'g' }, feature, { ...feature, type: '\ud83d' }, { ...feature, name: 7 }, misnamed]
-  const { document, skipped, origins } = foreignToDocument('unleash', { features }, 'default', { skipInvalid: true })
+  const { document, skipped, origins } = vendorToDocument('unleash', { features }, 'default', { skipInvalid: true })
   expect(document.flags).toMatchObject([{ key: 'f' }])
   expect(origins.flags).toEqual(['features[2]'])
   expect(skipped.map(({ path }) => path).sort()).toEqual([
@@ -252,7 +252,7 @@ test('a fault in a list of flags of flagd names the flag, whose key can continue
     { key: 'cart-new', ...flag, state: 'MAYBE' },
     { key: 'cart.old', ...flag, defaultVariant: 'x' },
   ]
-  const { document, skipped } = foreignToDocument('flagd', { flags }, 'default', { skipInvalid: true })
+  const { document, skipped } = vendorToDocument('flagd', { flags }, 'default', { skipInvalid: true })
   expect(document.flags).toMatchObject([{ key: 'cart' }])
   expect(skipped.map(({ path }) => path)).toEqual(['flags[1].state', 'flags[2]'])
 })
@@ -263,7 +263,7 @@ test('several documents of flagd become one, and their flags keep the metadata',
     { flags: { a: { ...flag, metadata: { team: 'a' } }, b: flag }, metadata: { team: 'web', version: 1 } },
     { flags: { c: flag } },
   ])
-  const { flags } = foreignToDocument('flagd', body, 'default').document
+  const { flags } = vendorToDocument('flagd', body, 'default').document
   expect(flags.map((one) => (one as Flag).metadata)).toEqual([
     { team: 'a', version: 1 },
     { team: 'web', version: 1 },
@@ -274,7 +274,7 @@ test('several documents of flagd become one, and their flags keep the metadata',
 test('an import warns of a response of Unleash that has only the latest changes', () => {
   const feature = { name: 'a', enabled: true }
   const warningsOf = (...events: object[]) =>
-    foreignToDocument('unleash', { events }, 'default').warnings.map(({ code, path }) => [code, path])
+    vendorToDocument('unleash', { events }, 'default').warnings.map(({ code, path }) => [code, path])
   const updated = { type: 'feature-updated', feature }
   expect(warningsOf(updated)).toEqual([['DOCUMENT_INCOMPLETE', 'events']])
   expect(warningsOf({ type: 'hydration', features: [] }, updated)).toEqual([])

@@ -9,7 +9,7 @@ import { unleashBuckets, unleashVariantBuckets } from './unleash-buckets.ts'
 import { unleashOperators } from './unleash-operators.ts'
 
 /** The operators and hash functions of other servers, which imported flags keep. */
-export const foreignRules: Libraries['foreign'] = {
+export const vendorRules: Libraries['foreign'] = {
   operators: { ...flagdConditionOperators, ...unleashOperators, ...goffOperators, ...launchDarklyOperators },
   buckets: {
     flagd: flagdBuckets,

@@ -63,7 +63,7 @@ test('what is exported after an import can be imported again as our own', async 
   expect(await send('POST', '/api/v1/import', json)).toMatchObject({ status: 200, json: { flags: { unchanged: 2 } } })
 })
 
-test('faults of a foreign document have the paths that they have there, and nothing is imported', async () => {
+test('faults of a vendor document have the paths that they have there, and nothing is imported', async () => {
   const { send } = await createTestbed()
   const bad = { flags: { a: { state: 'ENABLED', variants: { on: true } }, b: { state: 'ENABLED' } } }
   expect(await send('POST', '/api/v1/import?format=flagd', bad)).toMatchObject({

@@ -20,7 +20,7 @@ type Settings = Pick<HttpSettings, 'publicUrl' | 'insecure' | 'tls'>
  *
  * They can only evaluate, as `--cors-origins` allows.
  */
-export function rejectForeignPages(app: App, node: Pick<NodeView, 'members'>, settings: Settings): void {
+export function rejectCrossOriginPages(app: App, node: Pick<NodeView, 'members'>, settings: Settings): void {
   const check = createCheck(node, settings)
   app.addHook('onRoute', (route) => {
     const access = route.config?.access

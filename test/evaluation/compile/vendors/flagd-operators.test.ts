@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { murmur32 } from '../../../../src/base/hash.ts'
-import { flagdOperators } from '../../../../src/evaluation/compile/foreign/flagd-operators.ts'
+import { flagdOperators } from '../../../../src/evaluation/compile/vendors/flagd-operators.ts'
 
 const { starts_with, ends_with, sem_ver, fractional } = flagdOperators
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { fnv1a32, murmur32 } from '../../../../src/base/hash.ts'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
 import { compileBuckets } from '../../../../src/evaluation/compile/conditions/bucketing.ts'
-import { weightsOfParts } from '../../../../src/evaluation/compile/foreign/parts.ts'
+import { weightsOfParts } from '../../../../src/evaluation/compile/vendors/parts.ts'
 import type { Bucketing, EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()

@@ -3,7 +3,7 @@ import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libr
 import { CompileError } from '../../../../src/evaluation/compile/compilation.ts'
 import { operatorNamed } from '../../../../src/evaluation/compile/conditions/operators.ts'
 import { resetItemSteps } from '../../../../src/evaluation/compile/deciding.ts'
-import { foreignRules } from '../../../../src/evaluation/compile/foreign/foreign-rules.ts'
+import { vendorRules } from '../../../../src/evaluation/compile/vendors/vendor-rules.ts'
 import type { Json, Operator } from '../../../../src/evaluation/model/model.ts'
 
 provideAllLibraries()
@@ -110,7 +110,7 @@ test.each(rows)(
 
 test('every operator of another server stands in the table above', () => {
   const tried = new Set<string>(rows.map(([op]) => op))
-  expect(Object.keys(foreignRules.operators).filter((op) => !tried.has(op))).toEqual([])
+  expect(Object.keys(vendorRules.operators).filter((op) => !tried.has(op))).toEqual([])
 })
 
 test.each<[Operator, Json[], string, string]>([
