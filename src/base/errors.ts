@@ -1,4 +1,4 @@
-import { faultsListedMax } from './limits.ts'
+import { issuesListedMax } from './limits.ts'
 
 /**
  * All operating errors. Codes are stable, appear in `problem+json`, and map to one HTTP status. Every other error is a
@@ -31,8 +31,8 @@ export const errorCatalogue = {
 
 export type ErrorCode = keyof typeof errorCatalogue
 
-/** A fault in the input: its path, such as `rules[0].serve.variation`, and a message. */
-export interface InputFault {
+/** An issue in the input: its path, such as `rules[0].serve.variation`, and a message. */
+export interface InputIssue {
   readonly path: string
   readonly message: string
   /** How far a value exceeds a limit. An edit may lower it. */
@@ -46,7 +46,7 @@ export interface Progress {
 }
 
 interface ErrorDetails {
-  readonly faults?: readonly InputFault[]
+  readonly faults?: readonly InputIssue[]
   readonly retryAfterSeconds?: number
   readonly allow?: readonly string[]
   readonly progress?: Progress | undefined
@@ -55,7 +55,7 @@ interface ErrorDetails {
 /** An operating error. `message` is one sentence with the solution and the effect on stored data. */
 export class FlagsError extends Error {
   readonly code: ErrorCode
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
   readonly retryAfterSeconds: number | undefined
   /** Allowed methods, for METHOD_NOT_ALLOWED. */
   readonly allow: readonly string[] | undefined
@@ -78,11 +78,11 @@ export class FlagsError extends Error {
   }
 }
 
-/** Rejects a document. Lists up to 100 faults. */
-export function refusalOfDocument(faults: readonly InputFault[]): FlagsError {
-  const listed = faults.slice(0, faultsListedMax)
+/** Rejects a document. Lists up to 100 issues. */
+export function refusalOfDocument(issues: readonly InputIssue[]): FlagsError {
+  const listed = issues.slice(0, issuesListedMax)
   const count =
-    faults.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${faults.length} errors.`
+    issues.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${issues.length} errors.`
   const message = `The document contains errors. Nothing was imported.${count} Correct them. With skipInvalid=true, the import skips invalid flags and segments.`
   return new FlagsError('INVALID', message, { faults: listed })
 }

@@ -1,4 +1,4 @@
-import { FlagsError, type InputFault } from '../base/errors.ts'
+import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { withoutRequestAdvice } from '../base/request-advice.ts'
 import { UsageError } from '../config/option-parser.ts'
 
@@ -15,26 +15,26 @@ export class CommandError extends Error {
 /** A node rejected a request. The message contains the reason and each fault of the input. */
 export class RefusedError extends CommandError {
   readonly status: number
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
   readonly detail: string
   /** The stable code of the error, such as `VERSION_MISMATCH`. */
   readonly code: string | undefined
 
-  constructor(status: number, message: string, errors: readonly InputFault[], code?: string) {
+  constructor(status: number, message: string, errors: readonly InputIssue[], code?: string) {
     const detail = withoutRequestAdvice(message)
-    const faults = errors.map((fault) => ({ ...fault, message: withoutRequestAdvice(fault.message) }))
+    const issues = errors.map((issue) => ({ ...issue, message: withoutRequestAdvice(issue.message) }))
     // The detail of a single fault contains it.
-    const others = faults.filter(({ path, message }) => !(detail.includes(path) && detail.includes(message)))
+    const others = issues.filter(({ path, message }) => !(detail.includes(path) && detail.includes(message)))
     super([detail, ...others.map(({ path, message }) => `  ${path}: ${message}`)].join('\n'))
     this.status = status
-    this.faults = faults
+    this.faults = issues
     this.detail = detail
     this.code = code
   }
 
   /** Returns the same error with other faults. */
-  with(faults: readonly InputFault[]): RefusedError {
-    return new RefusedError(this.status, this.detail, faults, this.code)
+  with(issues: readonly InputIssue[]): RefusedError {
+    return new RefusedError(this.status, this.detail, issues, this.code)
   }
 }
 /** Returns the text for users. Unexpected errors keep their stack trace. */

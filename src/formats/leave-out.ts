@@ -1,4 +1,4 @@
-import { FlagsError, type InputFault } from '../base/errors.ts'
+import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { isObject } from '../base/is-object.ts'
 
 /** Lists and maps of a vendor document whose items can be left out one by one. */
@@ -7,7 +7,7 @@ const containers: ReadonlySet<string> = new Set(['flags', 'features', 'items'])
 interface LeftOut<Result> {
   readonly result: Result
   /** Why items were left out. */
-  readonly skipped: readonly InputFault[]
+  readonly skipped: readonly InputIssue[]
   /** The keys of the items that were left out. */
   readonly keys: readonly string[]
   /** Where a path in what was read stands in the document as it was sent. */
@@ -15,8 +15,8 @@ interface LeftOut<Result> {
 }
 
 /**
- * Reads a document without the flags that have the wrong shape. `read` throws FlagsError with the path of each fault.
- * Faults in the rest of the document are thrown. `isMap`: the document itself is the map of the flags.
+ * Reads a document without the flags that have the wrong shape. `read` throws FlagsError with the path of each issue.
+ * Issues in the rest of the document are thrown. `isMap`: the document itself is the map of the flags.
  */
 export function withoutMalformed<Result>(
   body: unknown,
@@ -32,13 +32,13 @@ export function withoutMalformed<Result>(
       if (!item) throw error
       return without(rest, item)
     }, structuredClone(body))
-    // Reading finds faults in the shape only after all faults in the JSON are gone.
+    // Reading finds issues in the shape only after all issues in the JSON are gone.
     const rest = withoutMalformed(compact(left), read, isMap)
     const pathOf = (path: string) => placeBefore(path, left, isMap)
     return {
       result: rest.result,
       keys: [...new Set(items.flatMap((item) => keyAt(body, item))), ...rest.keys],
-      skipped: [...error.faults, ...rest.skipped.map((fault) => ({ ...fault, path: pathOf(fault.path) }))],
+      skipped: [...error.faults, ...rest.skipped.map((issue) => ({ ...issue, path: pathOf(issue.path) }))],
       pathOf: (path) => pathOf(rest.pathOf(path)),
     }
   }
@@ -68,7 +68,7 @@ export function stepsOf(path: string): Steps {
   }
 }
 
-/** The path of the flag in which a fault stands. */
+/** The path of the flag in which an issue stands. */
 function itemAt(steps: Steps, isMap: boolean): Steps | undefined {
   const depth = isMap ? 0 : steps.findIndex((step) => containers.has(String(step))) + 1
   return (depth > 0 || isMap) && steps.length > depth ? steps.slice(0, depth + 1) : undefined

@@ -1,8 +1,8 @@
 import type { z } from 'zod'
 import type { DocumentFormat } from '../base/document-formats.ts'
-import { FlagsError, type InputFault, refusalOfDocument } from '../base/errors.ts'
+import { FlagsError, type InputIssue, refusalOfDocument } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
-import { shapeFaults } from '../evaluation/model/values/shape-faults.ts'
+import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../evaluation/model/warnings/warning.ts'
 
@@ -17,8 +17,8 @@ export interface Translated {
 export interface TranslatedDocument {
   readonly flags: readonly Translated[]
   readonly segments: readonly Translated[]
-  /** Parts without an equivalent. Flags and segments with a fault cannot be imported. */
-  readonly faults: readonly InputFault[]
+  /** Parts without an equivalent. Flags and segments with an issue cannot be imported. */
+  readonly faults: readonly InputIssue[]
   /** Parts that the import changes or lacks. */
   readonly warnings?: readonly Warning[]
 }
@@ -32,7 +32,7 @@ export interface Expected {
   readonly pathOf?: (path: string) => string
 }
 
-/** Validates the structure of a vendor document. Throws FlagsError MALFORMED with the path of each fault. */
+/** Validates the structure of a vendor document. Throws FlagsError MALFORMED with the path of each issue. */
 export function readVendor<Schema extends z.ZodType>(
   schema: Schema,
   body: unknown,
@@ -42,15 +42,15 @@ export function readVendor<Schema extends z.ZodType>(
   const illFormed = [...illFormedParts(body, jsonDepthMax)]
   const result = illFormed.length > 0 ? undefined : schema.safeParse(body)
   if (result?.success) return result.data
-  const found = result ? shapeFaults(result.error) : illFormed
+  const found = result ? shapeIssues(result.error) : illFormed
   const faults = found.map(({ path, message }) => ({ path: pathOf(path), message }))
   throw new FlagsError('MALFORMED', `This is not ${kind}; nothing was imported. Correct it, and import it again.`, {
     faults,
   })
 }
 
-/** Throws FlagsError INVALID if there are faults. */
-export function refuseFaults(faults: readonly InputFault[]): void {
-  if (faults.length === 0) return
-  throw refusalOfDocument(faults)
+/** Throws FlagsError INVALID if there are issues. */
+export function refuseIssues(issues: readonly InputIssue[]): void {
+  if (issues.length === 0) return
+  throw refusalOfDocument(issues)
 }

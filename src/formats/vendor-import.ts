@@ -1,12 +1,12 @@
 import type { DocumentFormat } from '../base/document-formats.ts'
-import { FlagsError, type InputFault } from '../base/errors.ts'
-import { translatedFault, withoutRepeated } from '../base/translated-faults.ts'
+import { FlagsError, type InputIssue } from '../base/errors.ts'
+import { translatedIssue, withoutRepeated } from '../base/translated-issues.ts'
 import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
 import type { Warning } from '../evaluation/model/warnings/warning.ts'
 import { importers } from '../features/importers.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
-import { refuseFaults, type Translated, type TranslatedDocument } from './read-vendor.ts'
+import { refuseIssues, type Translated, type TranslatedDocument } from './read-vendor.ts'
 
 /** Formats of other servers that the import accepts. */
 export type VendorFormat = Exclude<DocumentFormat, 'flags'>
@@ -17,7 +17,7 @@ export interface ImportedDocument {
   /** Paths of the flags and segments in the original document. */
   readonly origins: { readonly flags: readonly string[]; readonly segments: readonly string[] }
   /** Parts that were skipped because no equivalent exists. */
-  readonly skipped: readonly InputFault[]
+  readonly skipped: readonly InputIssue[]
   /** Keys of the flags and segments in them. */
   readonly skippedKeys: readonly string[]
   /** Parts that the import changes or lacks. */
@@ -38,7 +38,7 @@ export function vendorToDocument(...asked: Parameters<typeof vendorSteps>): Impo
 
 /**
  * Translates a document of another server so that every user keeps their variation. Throws FlagsError MALFORMED or
- * INVALID with the original path of each fault. With `skipInvalid`, only a wrong overall structure is an error. Yields
+ * INVALID with the original path of each issue. With `skipInvalid`, only a wrong overall structure is an error. Yields
  * after each flag, so that long imports can pause.
  */
 export function* vendorSteps(
@@ -61,22 +61,22 @@ export function* vendorSteps(
   const wellFormed = soundOf(translated, translated.faults)
   const found = [...translated.faults]
   for (const flag of wellFormed.flags) {
-    found.push(...faultsOf(flag, namespace, parseFlag))
+    found.push(...issuesOf(flag, namespace, parseFlag))
     yield
   }
   for (const segment of wellFormed.segments) {
-    found.push(...faultsOf(segment, namespace, parseSegment))
+    found.push(...issuesOf(segment, namespace, parseSegment))
     yield
   }
-  const faults = withoutRepeated(found)
-  if (!skipInvalid) refuseFaults(faults)
-  const { flags, segments } = soundOf(wellFormed, faults)
+  const issues = withoutRepeated(found)
+  if (!skipInvalid) refuseIssues(issues)
+  const { flags, segments } = soundOf(wellFormed, issues)
   const inNamespace = ({ definition }: Translated) => ({ ...definition, namespace })
   const originOf = ({ origin }: Translated) => pathOf(origin)
   return {
     document: { flags: flags.map(inNamespace), segments: segments.map(inNamespace) },
     origins: { flags: flags.map(originOf), segments: segments.map(originOf) },
-    skipped: [...skipped, ...faults.map((fault) => ({ ...fault, path: pathOf(fault.path) }))],
+    skipped: [...skipped, ...issues.map((issue) => ({ ...issue, path: pathOf(issue.path) }))],
     skippedKeys: [...leftOut, ...keysOf(translated).difference(keysOf({ flags, segments }))],
     warnings: (translated.warnings ?? []).map((warning) => ({ ...warning, path: pathOf(warning.path) })),
   }
@@ -86,13 +86,13 @@ function keysOf({ flags, segments }: Pick<TranslatedDocument, 'flags' | 'segment
   return new Set([...flags, ...segments].map(({ definition }) => String(definition.key)))
 }
 
-/** Returns the resources without faults. */
+/** Returns the resources without issues. */
 function soundOf(
   { flags, segments }: Pick<TranslatedDocument, 'flags' | 'segments'>,
-  faults: readonly InputFault[],
+  issues: readonly InputIssue[],
 ): Pick<TranslatedDocument, 'flags' | 'segments'> {
-  if (faults.length === 0) return { flags, segments }
-  const faulty = new Set(faults.flatMap(({ path }) => [...beginningsOf(path)]))
+  if (issues.length === 0) return { flags, segments }
+  const faulty = new Set(issues.flatMap(({ path }) => [...beginningsOf(path)]))
   const isSound = ({ origin }: Translated) => !faulty.has(origin)
   return { flags: flags.filter(isSound), segments: segments.filter(isSound) }
 }
@@ -104,16 +104,16 @@ function* beginningsOf(path: string): Iterable<string> {
 }
 
 /** Checked here, because later errors would name paths in the translated document, which users have never seen. */
-function faultsOf(
+function issuesOf(
   { origin, definition }: Translated,
   namespace: string,
   parse: (namespace: string, body: unknown) => unknown,
-): InputFault[] {
+): InputIssue[] {
   try {
     parse(namespace, definition)
     return []
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error
-    return error.faults.map((fault) => translatedFault(origin, fault))
+    return error.faults.map((issue) => translatedIssue(origin, issue))
   }
 }

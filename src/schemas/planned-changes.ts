@@ -61,7 +61,7 @@ export const approval = z.union([
 ])
 
 const counts = z.object({ created: z.int(), updated: z.int(), unchanged: z.int(), deleted: z.int() })
-const fault = z.object({ path: z.string(), message: z.string() })
+const issue = z.object({ path: z.string(), message: z.string() })
 export const importReport = z.looseObject({
   format: z.enum(documentFormats).describe('The format of the imported document'),
   flags: counts,
@@ -74,6 +74,6 @@ export const importReport = z.looseObject({
   approvals: requiredApprovals,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: z.int().optional().describe('Number of further changes that the answer leaves out'),
-  skipped: z.array(fault).optional().describe('Skipped flags and segments, with their path in the document'),
+  skipped: z.array(issue).optional().describe('Skipped flags and segments, with their path in the document'),
   warnings,
 })

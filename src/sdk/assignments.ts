@@ -17,9 +17,9 @@ export class Assignments {
   readonly #storage: AssignmentStorage
   /** Separates the clients of one page. */
   readonly #scope: Scope
-  readonly #onFailure: (fault: string) => void
+  readonly #onFailure: (issue: string) => void
 
-  constructor(storage: AssignmentStorage, scope: Scope, onFailure: (fault: string) => void) {
+  constructor(storage: AssignmentStorage, scope: Scope, onFailure: (issue: string) => void) {
     this.#storage = storage
     this.#scope = scope
     this.#onFailure = onFailure

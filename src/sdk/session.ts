@@ -93,10 +93,10 @@ export class Session extends Connection implements ResultSource {
       )
     // Without a node, nothing else names the flags that return only their fallbacks.
     if (this.#settings.urls.length > 0 || this.status.error) return
-    const fault = (await load()).findFault({ ...this.#ruleset.definitions(), root: this.root }, (key) =>
+    const issue = (await load()).findIssue({ ...this.#ruleset.definitions(), root: this.root }, (key) =>
       this.#ruleset.find(key),
     )
-    if (fault) this.fail(fault)
+    if (issue) this.fail(issue)
   }
 
   protected async load(api: NodeApi, node: string): Promise<readonly string[] | undefined> {

@@ -364,7 +364,7 @@ test('list --for shows which flags the SDKs of another server do not receive, an
 test('contradictory and misspelled arguments are errors that name the argument', async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'a', '--on')
-  const faults: [argv: string[], code: number, message: string][] = [
+  const issues: [argv: string[], code: number, message: string][] = [
     [['list', '--for', 'flagd', '--prefix', 'a'], 2, "'--for <format>' cannot be used with option '--prefix <text>'"],
     [['hours', 'a', '09:00'], 2, 'Hours are like 09:00-17:00, not 09:00.'],
     [['hours', 'a', '09:00-17:00', '--always'], 2, '--always removes the hours'],
@@ -372,7 +372,7 @@ test('contradictory and misspelled arguments are errors that name the argument',
     [['protect', 'production', '--approvals', '2', '--remove'], 2, "cannot be used with option '--approvals <number>'"],
     [['keys', 'create', 'ci', '--role', 'read', '--rate-limit', '5k'], 2, 'It must be a whole number'],
   ]
-  for (const [argv, code, message] of faults)
+  for (const [argv, code, message] of issues)
     expect(await run(...argv), argv.join(' ')).toMatchObject({ code, out: '', err: expect.stringContaining(message) })
   expect((await run('eval', 'a', '--at', 'noon')).err).toBe(
     'query.at: must be a date with time and zone, such as 2027-01-31T00:00:00Z.\n',

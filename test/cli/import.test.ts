@@ -114,8 +114,8 @@ const report = (created: number) => ({
 
 /** Imports 20,001 flags, the last of which needs the first, into a node that rejects some requests. */
 async function importLarge(isRefused: (isDryRun: boolean, flags: number) => boolean, ...options: string[]) {
-  const faults = [{ path: 'flags[1].offVariation', message: 'does not exist' }]
-  const refused = { detail: 'The document contains errors. Nothing was imported.', code: 'INVALID', errors: faults }
+  const issues = [{ path: 'flags[1].offVariation', message: 'does not exist' }]
+  const refused = { detail: 'The document contains errors. Nothing was imported.', code: 'INVALID', errors: issues }
   const written: number[] = []
   const node = await startFakeServer(({ url = '', body }) => {
     const document = JSON.parse(body) as ImportDocument

@@ -31,10 +31,10 @@ test.each([
   ['UTF-32 without a mark', utf32.subarray(4), 'is UTF-32, not UTF-8'],
   ['big-endian UTF-32', Buffer.from(utf32).swap32(), 'is UTF-32, not UTF-8'],
   ['half a character of UTF-16', Buffer.from(`${text}a`, 'utf16le').subarray(0, -1), 'is damaged UTF-16, not UTF-8'],
-])('a file in %s is rejected with the name of the encoding, if it is known', async (_, bytes, fault) => {
+])('a file in %s is rejected with the name of the encoding, if it is known', async (_, bytes, issue) => {
   const file = join(temporaryFolder(), 'file')
   writeFileSync(file, bytes)
-  await expect(readText(file)).rejects.toThrow(`${file} ${fault}: save it as UTF-8, and try again.`)
+  await expect(readText(file)).rejects.toThrow(`${file} ${issue}: save it as UTF-8, and try again.`)
 })
 
 test('an empty name, as from a missing variable, is visible in the error', async () => {

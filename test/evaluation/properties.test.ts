@@ -196,7 +196,7 @@ test('with arbitrary registers of a peer, every flag evaluates, and unaffected o
   )
 })
 
-test('a body that is anything at all is a flag or a fault with a status', () => {
+test('a body that is anything at all is a flag or an issue with a status', () => {
   const almost = fc.tuple(
     documents,
     fc.constantFrom('rules', 'enabled', 'variations', 'overrides', 'environments', 'key', 'zap'),

@@ -94,8 +94,8 @@ test.each<[VendorFormat, what: string, body: unknown, code: string, fault: strin
   ],
   ['unleash', 'weights beyond measure', feature({ variants: heavy }), 'INVALID', 'features[0].variants have weights'],
   ['unleash', 'nesting without end', JSON.parse('['.repeat(200) + ']'.repeat(200)), 'MALFORMED', '[0]'],
-])('%s: %s is refused, and the fault has its path in the document that was sent', (format, _, body, code, fault) => {
-  expect(refusal(format, body)).toEqual([code, expect.stringContaining(fault)])
+])('%s: %s is refused, and the issue has its path in the document that was sent', (format, _, body, code, issue) => {
+  expect(refusal(format, body)).toEqual([code, expect.stringContaining(issue)])
 })
 
 test('evaluators that double each other, or go on and on, cannot fill the memory or the stack', () => {
@@ -245,7 +245,7 @@ test('an import can skip flags with half a character and flags of the wrong shap
   ])
 })
 
-test('a fault in a list of flags of flagd names the flag, whose key can continue that of another', () => {
+test('an issue in a list of flags of flagd names the flag, whose key can continue that of another', () => {
   const flag = { state: 'ENABLED', variants: { on: true }, defaultVariant: 'on' }
   const flags = [
     { key: 'cart', ...flag },

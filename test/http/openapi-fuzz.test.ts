@@ -7,8 +7,8 @@ test('every request generated from the document gets a documented response and n
     file: 'test/http/openapi-fuzz.test.ts',
     requests: 2_000,
     wrongIn({ statusCode, headers, body }, operation, api) {
-      const fault = api.faultOf(operation, statusCode, String(headers['content-type'] ?? ''), body)
-      return fault === '' && statusCode >= 500 ? 'a mistake of ours' : fault
+      const issue = api.faultOf(operation, statusCode, String(headers['content-type'] ?? ''), body)
+      return issue === '' && statusCode >= 500 ? 'a mistake of ours' : issue
     },
   })
   // Confirms that enough requests were valid. Depending on the seed, about 30 return 201.

@@ -116,6 +116,6 @@ test.each([
   expect([response.status, response.json]).toMatchObject([200, { flags: { created: 1 } }])
   const { skipped } = response.json as { skipped: { path: string }[] }
   expect(skipped.length).toBeGreaterThan(0)
-  for (const fault of skipped) expect(fault.path).toMatch(path)
+  for (const issue of skipped) expect(issue.path).toMatch(path)
   expect((await send('GET', '/flags/a')).status).toBe(200)
 })

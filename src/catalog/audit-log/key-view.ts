@@ -1,4 +1,4 @@
-import { FlagsError, type InputFault } from '../../base/errors.ts'
+import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Others } from '../../evaluation/model/warnings/warnings.ts'
@@ -154,8 +154,8 @@ export class KeyView {
    * Throws FORBIDDEN if the faults of a write are only in environments that the key does not see. Such faults result
    * from a change of shared settings, and would reveal the others.
    */
-  checkFaults(namespace: string, faults: readonly InputFault[]): void {
-    if (faults.length > 0 && !faults.some(({ path }) => this.seesPath(path))) this.checkWrite(namespace, ['definition'])
+  checkIssues(namespace: string, issues: readonly InputIssue[]): void {
+    if (issues.length > 0 && !issues.some(({ path }) => this.seesPath(path))) this.checkWrite(namespace, ['definition'])
   }
 
   /**

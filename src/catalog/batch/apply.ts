@@ -1,9 +1,9 @@
-import { type ErrorCode, FlagsError, type InputFault } from '../../base/errors.ts'
+import { type ErrorCode, FlagsError, type InputIssue } from '../../base/errors.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { Pause } from '../run-with-pauses.ts'
-import { faultsIn } from '../writes/checks.ts'
+import { issuesIn } from '../writes/checks.ts'
 import { idOf, within } from '../writes/pending-write.ts'
 import { checkAllPreconditions } from '../writes/preconditions.ts'
 import type { ApplyBatch, BatchOptions } from '../writes/types.ts'
@@ -63,9 +63,9 @@ async function plan<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   revisions: readonly Revision[],
   { pause, options }: { readonly pause: Pause; readonly options: BatchOptions },
-): Promise<{ readonly planned: readonly Planned<D, T>[]; readonly faults: readonly InputFault[] }> {
+): Promise<{ readonly planned: readonly Planned<D, T>[]; readonly faults: readonly InputIssue[] }> {
   const planned: Planned<D, T>[] = []
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   for (const { kind, namespace, key, revise } of revisions) {
     if (kind !== model.kind) continue
     await pause()
@@ -79,8 +79,8 @@ async function plan<D extends Definition, T extends D & Stored>(
       if (change) planned.push(change)
     } catch (error) {
       if (!(error instanceof FlagsError) || wholeRefusals.includes(error.code)) throw error
-      options.view?.checkFaults(namespace, error.faults)
-      faults.push(...faultsIn(error).map((fault) => within(kind, key, fault)))
+      options.view?.checkIssues(namespace, error.faults)
+      faults.push(...issuesIn(error).map((issue) => within(kind, key, issue)))
     }
   }
   return { planned, faults }

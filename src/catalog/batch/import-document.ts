@@ -11,14 +11,14 @@ import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { Pause } from '../run-with-pauses.ts'
-import { faultsIn } from '../writes/checks.ts'
+import { issuesIn } from '../writes/checks.ts'
 import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
 import type { BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type BatchDeps, commit, type Definition, type Planned, planOne } from './commit.ts'
 import { documentSections } from './document-sections.ts'
-import { ImportFaults } from './import-faults.ts'
+import { ImportIssues } from './import-issues.ts'
 import type { ImportCounts, ImportOptions, ImportReport } from './import-types.ts'
 import { keptBy } from './kept-definitions.ts'
 import { planShown } from './planned-changes.ts'
@@ -53,7 +53,7 @@ export function createImporter(deps: ImporterDeps): Importer {
     async run(document, mode, namespace, options) {
       const { flags: flagBodies, segments: segmentBodies } = documentSections(document)
       const { view } = options
-      const faults = new ImportFaults(options)
+      const faults = new ImportIssues(options)
       const ignored = [...(options.warnings ?? [])]
       const keepsUnset = options.keepUnset === true
       const inFlags = { namespace, section: 'flags', faults, ignored, view, keepsUnset } as const
@@ -121,11 +121,11 @@ interface ParsedDocument {
   readonly segments: readonly Placed<SegmentDefinition>[]
   /** The namespaces whose other definitions the import deletes. */
   readonly replaced: ReadonlySet<string>
-  readonly faults: ImportFaults
+  readonly faults: ImportIssues
 }
 
 /**
- * Runs the checks of `commit` ahead, to report their faults by the position in the document. With `skipInvalid`,
+ * Runs the checks of `commit` ahead, to report their issues by the position in the document. With `skipInvalid`,
  * removes invalid definitions, and then those that refer to them, until all are valid.
  */
 async function checkAll(
@@ -150,7 +150,7 @@ async function checkAll(
     for (const { change, faults: own } of rejected) {
       const index = positions.get(change) as number
       wrong[change.kind].add(index)
-      for (const fault of own) faults.add(`${change.kind}s`, index, fault)
+      for (const issue of own) faults.add(`${change.kind}s`, index, issue)
     }
     faults.refuseUnlessSkipped()
     flagsLeft = flagsLeft.filter(({ index }) => !wrong.flag.has(index))
@@ -183,7 +183,7 @@ async function parseAll<D extends Definition, T extends D & Stored>(
   }: {
     readonly namespace: string
     readonly section: 'flags' | 'segments'
-    readonly faults: ImportFaults
+    readonly faults: ImportIssues
     /** Receives the warnings for parts that have no effect. */
     readonly ignored: Warning[]
     readonly view: KeyView | undefined
@@ -218,7 +218,7 @@ async function parseAll<D extends Definition, T extends D & Stored>(
       ignored.push(...placed(section, definition.key, model.ignored(body, definition, held)))
     } catch (error) {
       if (!(error instanceof FlagsError) || error.code === 'FORBIDDEN') throw error
-      for (const fault of faultsIn(error)) faults.add(section, index, fault)
+      for (const issue of issuesIn(error)) faults.add(section, index, issue)
     }
   }
   return parsed
@@ -226,7 +226,7 @@ async function parseAll<D extends Definition, T extends D & Stored>(
 
 /**
  * Parses a body that can replace a stored definition, and keeps the environments that the key does not see. Most bodies
- * are valid, so it checks the stored definition only if the body has faults.
+ * are valid, so it checks the stored definition only if the body has issues.
  */
 function parseOver<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,

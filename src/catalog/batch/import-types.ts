@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
@@ -15,7 +15,7 @@ export interface ImportOptions {
   /** Maps segments to the one without which they are not imported, by position. */
   readonly partOf?: ReadonlyMap<number, number>
   /** Definitions that an earlier step skipped. */
-  readonly skipped?: readonly InputFault[]
+  readonly skipped?: readonly InputIssue[]
   /** Their keys. `replace` deletes none of them, because the document contains them. */
   readonly skippedKeys?: readonly string[]
   /** Warnings of an earlier step, for the report. */
@@ -47,7 +47,7 @@ export interface ImportReport {
   /** Only for dry runs: the first 1,000 planned changes. */
   readonly changes?: readonly PlannedChange[]
   /** The skipped definitions, with their paths in the original file. */
-  readonly skipped?: readonly InputFault[]
+  readonly skipped?: readonly InputIssue[]
   /** Probable mistakes in the document. */
   readonly warnings?: readonly Warning[]
   readonly flags: ImportCounts

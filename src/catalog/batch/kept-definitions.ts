@@ -19,7 +19,7 @@ interface Skipping {
 
 /**
  * Returns the ids of stored definitions that an import with the mode `replace` must not delete, although it does not
- * write them: those that the document contains with a fault, and all to which they refer.
+ * write them: those that the document contains with an issue, and all to which they refer.
  */
 export function keptBy({ flags, segments, namespace, keys = [], written }: Skipping, stored: DefinitionSource) {
   const bare = keys.map((key) => ({ key }))

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import type { BatchReport } from '../model/resource-change.ts'
 import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
@@ -18,7 +18,7 @@ export interface UndoRequest {
 
 export interface UndoReport extends BatchReport {
   /** Flags and segments that stay as they are, because later writes changed the same settings or others need them. */
-  readonly kept?: readonly InputFault[]
+  readonly kept?: readonly InputIssue[]
 }
 
 export type Undo = (request: UndoRequest, options: WriteOptions) => Promise<BatchWritten<UndoReport>>

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { faultsListedMax, pageEntriesMax } from '../../base/limits.ts'
+import { issuesListedMax, pageEntriesMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
@@ -76,7 +76,7 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
     const faults = [...wholes]
       .filter(([id]) => kept.has(id))
       .map(([id, { kind, key }]) => within(kind as Revision['kind'], key, { path: '', message: kept.get(id) ?? '' }))
-      .slice(0, faultsListedMax)
+      .slice(0, issuesListedMax)
     if (kept.size === wholes.size) {
       const message = 'Later writes changed the same settings. Nothing was undone; use the history to roll back.'
       throw new FlagsError('VERSION_MISMATCH', message, { faults })

@@ -34,7 +34,7 @@ export interface Stored {
 /** The differences between flags and segments. `D` is the definition, `T` the stored resource. */
 export interface ResourceModel<D, T extends D & Stored> {
   readonly kind: 'flag' | 'segment'
-  /** Checks a body. Throws MALFORMED or INVALID. Ignores faults that `held`, the replaced resource, already has. */
+  /** Checks a body. Throws MALFORMED or INVALID. Ignores issues that `held`, the replaced resource, already has. */
   parse(namespace: string, body: unknown, held?: D): D
   /**
    * Parses a complete definition from a client, and adds the defaults of the namespace for what it omits. Patches and

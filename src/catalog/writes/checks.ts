@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { evaluationStepsMax, referencesCheckedAtOnce } from '../../base/limits.ts'
 import {
   checkEdits,
@@ -6,7 +6,7 @@ import {
   checkSegmentReferences,
   type Existing,
 } from '../../evaluation/compile/check/check-references.ts'
-import { newFaults } from '../../evaluation/compile/check/edited-flag.ts'
+import { newIssues } from '../../evaluation/compile/check/edited-flag.ts'
 import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -27,7 +27,7 @@ function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
   const { changes, stored, others } = write
   if (write.isSingle) {
     for (const change of changes) {
-      const faults = referenceFaults(change, stored, stored)
+      const faults = referenceIssues(change, stored, stored)
       if (faults.length > 0) yield { change, faults }
     }
     return
@@ -48,21 +48,21 @@ function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
     if (faults.length > 0 || steps <= evaluationStepsMax) continue
     // Batches have a higher limit, so that the export of an earlier release stays valid.
     result ??= resultOf(write)
-    const costly = referenceFaults(change, stored, result).find(({ excess }) => excess !== undefined)
+    const costly = referenceIssues(change, stored, result).find(({ excess }) => excess !== undefined)
     if (!costly) continue
     yield { change, faults: [costly], warning: { code: 'TOO_MANY_STEPS', path: costly.path, message: costly.message } }
   }
 }
 
 /** Returns the faults that the definition has in `result`, and did not have before. */
-function referenceFaults({ kind, before, after }: ResourceChange, stored: Existing, result: Existing) {
-  const faultsOf = (definition: object | null, existing: Existing): readonly InputFault[] => {
+function referenceIssues({ kind, before, after }: ResourceChange, stored: Existing, result: Existing) {
+  const issuesOf = (definition: object | null, existing: Existing): readonly InputIssue[] => {
     if (!definition) return []
     return kind === 'flag'
       ? checkFlagReferences(existing, definition as FlagDefinition)
       : checkSegmentReferences(existing, definition as SegmentDefinition)
   }
-  return newFaults(faultsOf(after, result), () => faultsOf(before, stored))
+  return newIssues(issuesOf(after, result), () => issuesOf(before, stored))
 }
 
 /** Finds references to deleted flags and segments. A merge can still remove a resource that others refer to. */
@@ -81,12 +81,12 @@ function* checkDeletions({ changes, others, isSingle }: PendingWrite): Iterable<
 /** Finds what the definition policies of features reject. */
 function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding | undefined> {
   for (const [index, change] of changes.entries()) {
-    for (const error of policies.rejections(change)) yield { change, error, faults: faultsIn(error) }
+    for (const error of policies.rejections(change)) yield { change, error, faults: issuesIn(error) }
     if (index % checkedAtOnce === checkedAtOnce - 1) yield
   }
 }
 
 /** Returns the faults of an error, or else its message as a fault of the whole definition. */
-export function faultsIn({ faults, message }: { faults: readonly InputFault[]; message: string }) {
+export function issuesIn({ faults, message }: { faults: readonly InputIssue[]; message: string }) {
   return faults.length > 0 ? faults : [{ path: '', message }]
 }

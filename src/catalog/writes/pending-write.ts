@@ -1,4 +1,4 @@
-import type { FlagsError, InputFault } from '../../base/errors.ts'
+import type { FlagsError, InputIssue } from '../../base/errors.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
@@ -36,7 +36,7 @@ export interface PendingWrite {
  */
 export interface Finding {
   readonly change: ResourceChange
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
   /** The error of a policy, which the write throws unchanged. */
   readonly error?: FlagsError
   readonly warning?: Warning
@@ -52,7 +52,7 @@ export function idOf({ kind, namespace, key }: Pick<ResourceChange, 'kind' | 'na
 }
 
 /** Returns the fault with its path in the document `{flags: {KEY: …}, segments: {KEY: …}}`. */
-export function within(kind: 'flag' | 'segment', key: string, { path, message }: InputFault): InputFault {
+export function within(kind: 'flag' | 'segment', key: string, { path, message }: InputIssue): InputIssue {
   const start = joinPath(`${kind}s`, key)
   return { path: path === '' || path.startsWith('[') ? start + path : `${start}.${path}`, message }
 }

@@ -1,5 +1,5 @@
-import { FlagsError, type InputFault } from '../../base/errors.ts'
-import { faultsListedMax, usersToldMax } from '../../base/limits.ts'
+import { FlagsError, type InputIssue } from '../../base/errors.ts'
+import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { KeyView } from '../audit-log/key-view.ts'
@@ -46,7 +46,7 @@ export interface Preview<D> extends Forecast {
   /** The definition that the write would store, if a check adjusts it. */
   readonly adjusted: D | undefined
   /** The reasons for which the write would be invalid. */
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
 }
 
 /**
@@ -83,7 +83,7 @@ export class WriteChecker {
     const result = adjusted(change, accepted)
     const after = result.after as D
     const { warnings, approvals } = await this.forecast([result], registersOf(after), options)
-    const isSeen = ({ path }: InputFault) => view?.seesPath(path) ?? true
+    const isSeen = ({ path }: InputIssue) => view?.seesPath(path) ?? true
     return {
       adjusted: result === change ? undefined : after,
       faults: findings.flatMap(({ faults }) => faults).filter(isSeen),
@@ -96,7 +96,7 @@ export class WriteChecker {
   async all(changes: readonly ResourceChange[], options: WriteOptions & { dryRun?: boolean }): Promise<Accepted> {
     const findings = await this.#findingsOfAll(changes, options)
     const rejected = findings.filter(rejectsBatch)
-    rejectBatch(rejected.flatMap(batchFaults))
+    rejectBatch(rejected.flatMap(batchIssues))
     const error = rejected[0]?.error
     // Earlier releases accepted dry runs that a policy rejects.
     if (error && !options.dryRun) throw error
@@ -164,14 +164,14 @@ export class WriteChecker {
 }
 
 /** Throws INVALID if a batch has faults. Their paths start with the key. */
-export function rejectBatch(faults: readonly InputFault[]): void {
-  if (faults.length === 0) return
-  const message = `${faults.length === 1 ? 'One change is' : `${faults.length} changes are`} not possible. Nothing was stored.`
-  throw new FlagsError('INVALID', message, { faults: faults.slice(0, faultsListedMax) })
+export function rejectBatch(issues: readonly InputIssue[]): void {
+  if (issues.length === 0) return
+  const message = `${issues.length === 1 ? 'One change is' : `${issues.length} changes are`} not possible. Nothing was stored.`
+  throw new FlagsError('INVALID', message, { faults: issues.slice(0, issuesListedMax) })
 }
 
 /** Returns the warning of a dry run or a preview for a fault that the write rejects. */
-function rejectionWarning({ path, message }: InputFault): Warning {
+function rejectionWarning({ path, message }: InputIssue): Warning {
   return { code: 'WRITE_REJECTED', path, message }
 }
 
@@ -179,9 +179,9 @@ function rejectsBatch({ faults, warning }: Finding): boolean {
   return faults.length > 0 && !warning
 }
 
-function batchFaults({ change: { kind, key, after }, faults, error }: Finding): readonly InputFault[] {
+function batchIssues({ change: { kind, key, after }, faults, error }: Finding): readonly InputIssue[] {
   if (error) return []
-  return after === null ? faults : faults.map((fault) => within(kind, key, fault))
+  return after === null ? faults : faults.map((issue) => within(kind, key, issue))
 }
 
 function errorOfOne({ kind, key, after }: ResourceChange, rejected: readonly Finding[]): FlagsError {

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RefusedError } from '../command-error.ts'
@@ -235,7 +235,7 @@ function refusalOf(status: number, text: string, url: string): RefusedError {
 
 interface ProblemText {
   readonly detail: string | undefined
-  readonly errors: readonly InputFault[]
+  readonly errors: readonly InputIssue[]
   readonly code?: string
 }
 

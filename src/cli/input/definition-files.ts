@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { FlagsError, type InputFault } from '../../base/errors.ts'
+import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import { isCollection, wholeDocument } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
@@ -15,7 +15,7 @@ export interface DefinitionFiles {
   /** Probable mistakes in the files, one sentence each. */
   readonly warnings: readonly string[]
   /** Adds the file to a fault that a node reported. */
-  placed(fault: InputFault): InputFault
+  placed(issue: InputIssue): InputIssue
 }
 
 const extension = /\.(json|ya?ml)$/i
@@ -87,8 +87,8 @@ export async function parseText(content: string, file: string, warn?: (warning: 
 }
 
 function checked(part: unknown): unknown {
-  const fault = findLongNumber(part)
-  if (fault) throw new Error(`${fault.path} ${fault.message}`)
+  const issue = findLongNumber(part)
+  if (issue) throw new Error(`${issue.path} ${issue.message}`)
   return part
 }
 

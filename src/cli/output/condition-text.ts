@@ -112,7 +112,7 @@ function jsonCondition(text: string): unknown {
   } catch (error) {
     throw new UsageError(`The condition ${text} is not JSON (${(error as Error).message}).`)
   }
-  const fault = findLongNumber(condition)
-  if (fault) throw new UsageError(`${fault.path} ${fault.message}.`)
+  const issue = findLongNumber(condition)
+  if (issue) throw new UsageError(`${issue.path} ${issue.message}.`)
   return condition
 }

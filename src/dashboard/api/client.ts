@@ -12,7 +12,7 @@ const againMs = 2_000
 export class Problem extends Error {
   readonly status: number
   readonly code: string
-  readonly faults: readonly Fault[]
+  readonly faults: readonly Issue[]
   readonly retryAfterMs: number
 
   constructor(status: number, body: ProblemBody, retryAfterMs = 0) {
@@ -30,7 +30,7 @@ export function retryMsOf(error: unknown): number | undefined {
   return temporary.includes(error.status) ? Math.max(againMs, error.retryAfterMs) : undefined
 }
 
-export interface Fault {
+export interface Issue {
   readonly path: string
   readonly message: string
 }
@@ -39,7 +39,7 @@ interface ProblemBody {
   readonly title?: string
   readonly detail?: string
   readonly code?: string
-  readonly errors?: readonly Fault[]
+  readonly errors?: readonly Issue[]
 }
 
 /**
@@ -102,7 +102,7 @@ export interface Options {
   /** True for requests that continue after the user has left the page. */
   readonly keepalive?: boolean
   /** Warnings that a preview has shown. The page does not repeat them after the write. */
-  readonly reviewed?: readonly Fault[] | undefined
+  readonly reviewed?: readonly Issue[] | undefined
 }
 
 /**
@@ -118,7 +118,7 @@ export type AskOptions = Options &
   ({ readonly method?: never; readonly warnings?: never } | { readonly warnings: WarningsPlace })
 
 /** The warnings of the last write, until the user closes them. */
-export const writeWarnings = signal<readonly Fault[]>([])
+export const writeWarnings = signal<readonly Issue[]>([])
 
 /**
  * Sends a request to the node, and shows the warnings of a write. Throws Problem for error responses, and TypeError
@@ -138,8 +138,8 @@ export async function ask<T>(path: string, options: AskOptions = {}): Promise<No
 }
 
 /** Returns the warnings in the body and in the header of a response. */
-export function warningsOf({ body, headers }: NodeResponse<unknown>): readonly Fault[] {
-  const { warnings = [] } = (body ?? {}) as { readonly warnings?: readonly Fault[] }
+export function warningsOf({ body, headers }: NodeResponse<unknown>): readonly Issue[] {
+  const { warnings = [] } = (body ?? {}) as { readonly warnings?: readonly Issue[] }
   const message = headers.get('flags-warning')
   return message === null ? warnings : [...warnings, { path: '', message }]
 }

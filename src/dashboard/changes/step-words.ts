@@ -2,7 +2,7 @@ import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import type { Condition } from '../api/types.ts'
 import { texts } from '../texts.ts'
-import { placeWords } from './fault-words.ts'
+import { placeWords } from './issue-words.ts'
 import { asText, conditionPieces, operatorWords, subjectName } from './sentences.ts'
 
 const t = texts.tryIt

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
 import { Dialog } from './dialog.tsx'
-import { Fault } from './states.tsx'
+import { ErrorMessage } from './states.tsx'
 
 interface FormDialogProps {
   readonly heading: string
@@ -35,7 +35,7 @@ export function FormDialog({ heading, action = heading, isInvalid, onSubmit, onC
     <Dialog heading={heading} onClose={onClose}>
       <form class="form" onSubmit={submit}>
         {children}
-        {problem && <Fault problem={problem} />}
+        {problem && <ErrorMessage problem={problem} />}
         <footer>
           <Button onClick={onClose}>
             {texts.cancel} <kbd>Esc</kbd>

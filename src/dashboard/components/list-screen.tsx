@@ -6,7 +6,7 @@ import { useResponse } from '../state/use-response.ts'
 import { Button } from './button.tsx'
 import { Screen } from './layout.tsx'
 import { ReasonDialog } from './reason-dialog.tsx'
-import { Empty, Fault, Skeleton } from './states.tsx'
+import { Empty, ErrorMessage, Skeleton } from './states.tsx'
 
 interface ListScreenProps<Item> {
   readonly heading: string
@@ -58,7 +58,7 @@ export function ListScreen<Item extends { readonly id: string }>(props: ListScre
         </>
       }
     >
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       {!body && !problem && <Skeleton />}
       {items?.length === 0 && <Empty {...empty} />}
       {items && items.length > 0 && <Table items={items} onRemove={setRemoving} />}

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import type { Fault } from '../api/client.ts'
-import { capitalized } from '../changes/fault-words.ts'
+import type { Issue } from '../api/client.ts'
+import { capitalized } from '../changes/issue-words.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
 import { CopyButton } from './copy.tsx'
@@ -11,7 +11,7 @@ const t = texts.secret
 interface SecretDialogProps {
   readonly heading: string
   readonly secret: string
-  readonly warnings?: readonly Fault[]
+  readonly warnings?: readonly Issue[]
   readonly onClose: () => void
 }
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import { awaitsApproval, Problem } from '../api/client.ts'
-import { faultWords } from '../changes/fault-words.ts'
+import { issueWords } from '../changes/issue-words.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
@@ -49,19 +49,19 @@ export function Boundary({ children }: { readonly children: ComponentChildren })
   )
 }
 
-const faultsMax = 10
+const issuesMax = 10
 
 /** Shows an error response: the faults that the node has found, or its message. */
-export function Fault({ problem }: { readonly problem: Error }) {
+export function ErrorMessage({ problem }: { readonly problem: Error }) {
   if (problem instanceof Problem && problem.code === awaitsApproval) return null
-  const faults = problem instanceof Problem ? problem.faults : []
+  const issues = problem instanceof Problem ? problem.faults : []
   return (
     <div class="err" role="alert">
-      <b>{faults.length > 0 ? taskTexts.faults.notSaved : problem.message}</b>
-      {faults.slice(0, faultsMax).map((fault) => (
-        <p>{faultWords(fault)}</p>
+      <b>{issues.length > 0 ? taskTexts.faults.notSaved : problem.message}</b>
+      {issues.slice(0, issuesMax).map((issue) => (
+        <p>{issueWords(issue)}</p>
       ))}
-      {faults.length > faultsMax && <p>{texts.entry.more(faults.length - faultsMax)}</p>}
+      {issues.length > issuesMax && <p>{texts.entry.more(issues.length - issuesMax)}</p>}
     </div>
   )
 }

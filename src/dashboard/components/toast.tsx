@@ -1,6 +1,6 @@
 import type { TargetedEvent } from 'preact'
 import { writeWarnings } from '../api/client.ts'
-import { withWarnings } from '../changes/fault-words.ts'
+import { withWarnings } from '../changes/issue-words.ts'
 import { members } from '../state/mesh.ts'
 import { hide, keep, letGo, toast } from '../state/toast.ts'
 import { arrivalText, type Travel } from '../state/travel.ts'

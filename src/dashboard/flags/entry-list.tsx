@@ -3,7 +3,7 @@ import type { AuditEntry } from '../api/types.ts'
 import { isScheduled } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { ReasonDialog } from '../components/reason-dialog.tsx'
-import { Empty, Fault } from '../components/states.tsx'
+import { Empty, ErrorMessage } from '../components/states.tsx'
 import { may } from '../state/scope.ts'
 import { undoWrite } from '../state/undo.ts'
 import type { Entries } from '../state/use-response.ts'
@@ -21,7 +21,7 @@ interface EntryListProps extends Entries {
 
 /** Lists changes of all nodes, with a button for older ones. */
 export function EntryList({ entries, problem, more, emptyHeading, emptyText, hasDetails }: EntryListProps) {
-  if (problem) return <Fault problem={problem} />
+  if (problem) return <ErrorMessage problem={problem} />
   if (!entries) return <div class="card waiting" aria-busy="true" />
   return (
     <>

@@ -34,16 +34,16 @@ function parsed(type: FlagType, text: string): Json | undefined {
   return type === 'json' ? parseJson(text) : parseTyped(text, type)
 }
 
-/** Returns the first fault of a variation, or ''. */
-export function faultOf(type: FlagType, all: readonly TypedVariation[], { name, text }: TypedVariation): string {
+/** Returns the first issue of a variation, or ''. */
+export function issueOf(type: FlagType, all: readonly TypedVariation[], { name, text }: TypedVariation): string {
   if (name.trim() === '') return t.noName
   if (all.filter((one) => one.name === name).length > 1) return t.sameName
   if (parsed(type, text) !== undefined) return ''
-  return type === 'json' ? texts.noJson(jsonFault(text)) : type === 'number' ? t.noNumber : t.noBoolean
+  return type === 'json' ? texts.noJson(jsonIssue(text)) : type === 'number' ? t.noNumber : t.noBoolean
 }
 
 /** Returns why the node would reject a JSON text or ignore a part of it, or ''. */
-export function jsonFault(text: string): string {
+export function jsonIssue(text: string): string {
   try {
     let repeated = ''
     const rounded = findLongNumber(parseDefinition(text, (warning) => (repeated = warning)))
@@ -59,8 +59,8 @@ export function areAllEqual(variations: Readonly<Record<string, Json>>): boolean
   return others.length > 0 && others.every((value) => sameJson(first, value))
 }
 
-/** Returns the variations of a flag, or undefined if one of them has a fault. */
+/** Returns the variations of a flag, or undefined if one of them has an issue. */
 export function variationsOf(type: FlagType, all: readonly TypedVariation[]): Record<string, Json> | undefined {
-  if (all.some((one) => faultOf(type, all, one) !== '')) return undefined
+  if (all.some((one) => issueOf(type, all, one) !== '')) return undefined
   return Object.fromEntries(all.map(({ name, text }) => [name, parsed(type, text) as Json]))
 }

@@ -2,7 +2,7 @@ import type { FlagType } from '../api/types.ts'
 import { Button, RemoveButton } from '../components/button.tsx'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { taskTexts } from '../texts/tasks.ts'
-import { faultOf, type TypedVariation } from './typed-variations.ts'
+import { issueOf, type TypedVariation } from './typed-variations.ts'
 
 const t = taskTexts.variations
 
@@ -21,7 +21,7 @@ export function VariationFields({ type, all, isWithoutValues, onChange }: Variat
   return (
     <div class="variations">
       {all.map((one, index) => {
-        const fault = faultOf(type, all, one)
+        const issue = issueOf(type, all, one)
         return (
           <div class="fields">
             <TextField
@@ -34,7 +34,7 @@ export function VariationFields({ type, all, isWithoutValues, onChange }: Variat
               <ValueField
                 type={type}
                 text={one.text}
-                isWrong={fault !== ''}
+                isWrong={issue !== ''}
                 onChange={(text) => change(index, { text })}
               />
             )}
@@ -43,7 +43,7 @@ export function VariationFields({ type, all, isWithoutValues, onChange }: Variat
               disabled={all.length === 1}
               onClick={() => onChange(all.filter((_, i) => i !== index))}
             />
-            {fault && <small class="bad-t">{fault}</small>}
+            {issue && <small class="bad-t">{issue}</small>}
           </div>
         )
       })}

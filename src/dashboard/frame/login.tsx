@@ -18,7 +18,7 @@ export function Login() {
   const isForEvaluation = me?.role === 'evaluate'
   // The key is not wrong while the node checks it.
   const wasRefused = isForEvaluation || (apiKey.value !== undefined && apiKey.value === refusedKey.value)
-  const fault = isForEvaluation ? t.evaluateOnly(me.name) : isSignedIn.value ? refusedReason.value : t.wrong
+  const issue = isForEvaluation ? t.evaluateOnly(me.name) : isSignedIn.value ? refusedReason.value : t.wrong
   if (!provider.value) return <main class="login" aria-busy="true" />
   const { issuer, name } = provider.value
   const isKeyShown = isKeyAsked || !issuer || (wasRefused && !isSignedIn.value)
@@ -29,7 +29,7 @@ export function Login() {
         <h1>{issuer ? t.signInHeading : t.heading}</h1>
         {wasRefused && (
           <p id="login-fault" class="bad-t">
-            {fault}
+            {issue}
           </p>
         )}
         {issuer && <SignIn name={name ?? issuer} />}

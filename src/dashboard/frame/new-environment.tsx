@@ -24,7 +24,7 @@ function Naming() {
   const close = () => {
     isNamingEnvironment.value = false
   }
-  const wrong = faultOf(name)
+  const wrong = issueOf(name)
   async function create(): Promise<void> {
     await write('', pathOf('environments', name), { method: 'PUT' })
     const patches = Object.fromEntries([...flags.peek().values()].map((flag) => [flag.key, firstSettings(flag, from)]))
@@ -57,7 +57,7 @@ function Naming() {
   )
 }
 
-function faultOf(name: string): string {
+function issueOf(name: string): string {
   if (name === '') return ''
   if (!/^[\w.\-/:]+$/.test(name)) return t.wrong
   return environments.value.includes(name) ? t.taken(name) : ''

@@ -6,10 +6,10 @@ import { changedParts, partsOf, pathIn } from '../../evaluation/model/edits/part
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import { renamedVariations, withRenamed } from '../../evaluation/model/warnings/renamed-variations.ts'
-import { ask, type Fault, get, Problem, pathOf, retryMsOf } from '../api/client.ts'
+import { ask, get, type Issue, Problem, pathOf, retryMsOf } from '../api/client.ts'
 import type { EvaluationContext, Flag, Warning } from '../api/types.ts'
 import { environmentsAffected } from '../changes/affected.ts'
-import { faultsIn } from '../changes/fault-words.ts'
+import { issuesIn } from '../changes/issue-words.ts'
 import { environment, flags, namespace } from './scope.ts'
 import { rolledOut, servedIn } from './served.ts'
 import { isMine, patchFlag, takeWritten, write } from './writes.ts'
@@ -166,7 +166,7 @@ export interface Verdict {
   readonly contexts: readonly EvaluationContext[]
   readonly problem?: Problem
   /** Faults in a valid draft that cause errors in evaluations. */
-  readonly faults: readonly Fault[]
+  readonly faults: readonly Issue[]
   readonly warnings: readonly Warning[]
   /** The results for the contexts. */
   readonly results: readonly WhatIf[]
@@ -226,7 +226,7 @@ async function judge(
     const { fault = '', warnings = [], results } = response
     const renamed = new Set(renamedIn(draft).map(({ before }) => joinPath('flags', before.key)))
     const left = warnings.filter(({ dependent = '' }) => !renamed.has(dependent))
-    verdict.value = { draft, contexts, faults: faultsIn(fault), warnings: left, results }
+    verdict.value = { draft, contexts, faults: issuesIn(fault), warnings: left, results }
   } catch (error) {
     if (error instanceof Problem)
       verdict.value = { draft, contexts, problem: error, faults: [], warnings: [], results: [] }

@@ -1,5 +1,5 @@
 import { ask, warningsOf } from '../api/client.ts'
-import { withWarnings } from '../changes/fault-words.ts'
+import { withWarnings } from '../changes/issue-words.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { namespace } from './scope.ts'
 import { show, showProblem } from './toast.ts'

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { awaitsApproval, Problem } from '../api/client.ts'
-import { faultWords } from '../changes/fault-words.ts'
+import { issueWords } from '../changes/issue-words.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import type { Travel } from './travel.ts'
 
@@ -33,13 +33,13 @@ export function show(next: Toast): void {
   timer = setTimeout(hide, shownMs)
 }
 
-const faultsMax = 3
+const issuesMax = 3
 
 /** Shows why a change failed: the first faults that the node has found, or its message. */
 export function showProblem(error: unknown): void {
   if (error instanceof Problem && error.code === awaitsApproval) return
-  const faults = error instanceof Problem ? error.faults.slice(0, faultsMax).map(faultWords) : []
-  const text = faults.length > 0 ? `${taskTexts.faults.notChanged} ${faults.join('; ')}` : (error as Error).message
+  const issues = error instanceof Problem ? error.faults.slice(0, issuesMax).map(issueWords) : []
+  const text = issues.length > 0 ? `${taskTexts.faults.notChanged} ${issues.join('; ')}` : (error as Error).message
   show({ text, isBad: true })
 }
 

@@ -1,4 +1,4 @@
-import { type Fault, Problem } from '../api/client.ts'
+import { type Issue, Problem } from '../api/client.ts'
 import type { AuditEntry } from '../api/types.ts'
 import { changeWords } from '../changes/lines.ts'
 import { exactTime } from '../components/format.ts'
@@ -48,7 +48,7 @@ export async function undoWrite(
 ): Promise<void> {
   try {
     const options = { method: 'POST', query: { namespace: body.key === undefined ? undefined : at, reason }, body }
-    const response = await write<{ readonly kept?: readonly Fault[] }>(body.key ?? '', '/undo', options)
+    const response = await write<{ readonly kept?: readonly Issue[] }>(body.key ?? '', '/undo', options)
     const kept = response.body.kept?.length ?? 0
     showWritten(kept > 0 ? `${done}. ${taskTexts.undo.kept(kept)}` : done)
   } catch (error) {

@@ -7,7 +7,7 @@ export const commonTexts = {
   savedWithWarnings: 'Saved with warnings',
   edit: 'Edit',
   moreActions: 'More actions',
-  noJson: (fault: string) => `Invalid JSON: ${fault}`,
+  noJson: (issue: string) => `Invalid JSON: ${issue}`,
   undo: 'Undo',
   unknown: '?',
   none: '–',

@@ -35,8 +35,8 @@ export const dataTexts = {
     drop: 'Drop a file here',
     formats: 'Flags, flagd, Unleash, GO Feature Flag or LaunchDarkly',
     choose: 'Choose file',
-    unreadable: (name: string, fault: string) =>
-      `${name} ${fault}. Nothing was imported. Save it as UTF-8, and try again.`,
+    unreadable: (name: string, issue: string) =>
+      `${name} ${issue}. Nothing was imported. Save it as UTF-8, and try again.`,
     reading: 'Reading the file ...',
     importing: 'Importing ...',
     noPreview: 'The changes appear here before you import them.',

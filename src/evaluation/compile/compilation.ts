@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import type { Evaluation, EvaluationContext, EvaluationErrorCode, Json } from '../model/model.ts'
 import type { Trace } from './explain/trace.ts'
 
@@ -18,7 +18,7 @@ export class EvaluationError {
   }
 }
 
-/** Thrown for parts that cannot be compiled. `within` is the path from the current part to the fault (`.values[1]`). */
+/** Thrown for parts that cannot be compiled. `within` is the path from the current part to the issue (`.values[1]`). */
 export class CompileError {
   readonly message: string
   readonly within: string
@@ -85,7 +85,7 @@ export interface Compilation {
   readonly resolver: Resolver
   /** The key of the flag, or '' for a segment. */
   readonly flagKey: string
-  readonly faults: InputFault[]
+  readonly faults: InputIssue[]
   /** True if the result can change with time. */
   changesOnSchedule: boolean
   /** True if it can change at any time, not only at scheduled instants. */
@@ -120,7 +120,7 @@ export function newCompilation(resolver: Resolver, flagKey = ''): Compilation {
   }
 }
 
-/** Records a fault and returns a replacement that throws PARSE_ERROR when an evaluation reaches it. */
+/** Records an issue and returns a replacement that throws PARSE_ERROR when an evaluation reaches it. */
 export function faultyPart(compilation: Compilation, path: string, message: string): () => never {
   compilation.faults.push({ path, message })
   const evaluationError = new EvaluationError(`${path} ${message}`)

@@ -3,7 +3,7 @@ import { isForPages } from '../model/available-to.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../model/model.ts'
 import { type Compilation, EvaluationError, newCompilation, type Resolver } from './compilation.ts'
 import { compileDecision, type Decision, type DecisionTable } from './compile.ts'
-import { stepsFault, storedStepsMax } from './conditions/steps.ts'
+import { stepsIssue, storedStepsMax } from './conditions/steps.ts'
 import {
   beginEvaluation,
   collectReferencedFlags,
@@ -55,7 +55,7 @@ export interface CompiledFlag {
   readonly metadata: FlagDefinition['metadata']
   /** False for flags for servers only, whose values pages never receive. */
   readonly isForPages: boolean
-  /** The fault of a merged flag, or ''. */
+  /** The issue of a merged flag, or ''. */
   readonly fault: string
 }
 
@@ -78,17 +78,17 @@ export interface FlagSource {
 /** Compiles a flag for one environment. `steps` is the result of `stepsWithReferences`. Never throws. */
 export function compileFlag(source: FlagSource, environment: string, resolver: Resolver, steps: number): CompiledFlag {
   const { definition, notice } = source
-  const broken = source.brokenIn(environment) || stepsFault(steps, storedStepsMax)
+  const broken = source.brokenIn(environment) || stepsIssue(steps, storedStepsMax)
   const compilation = newCompilation(resolver, definition.key)
   const decision = broken === '' ? compileDecision(definition, environment, compilation) : undecidable(broken)
-  const faults = [
-    broken || stepsFault(steps),
+  const issues = [
+    broken || stepsIssue(steps),
     notice,
     ...compilation.faults.map(({ path, message }) => `${path} ${message}`),
   ]
   return new DecidedFlag(source, environment, decision, compilation, {
     steps,
-    fault: faults.filter((fault) => fault !== '').join('; '),
+    fault: issues.filter((issue) => issue !== '').join('; '),
   })
 }
 

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { defaultEnvironment, settingsIn } from './effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from './model.ts'
 import { flagReferences, type References, reach, segmentReferences } from './references.ts'
@@ -13,11 +13,11 @@ export interface DefinitionSource {
 /** Caches references. Definitions are immutable, so finding the dependents of a flag reads 10,000 flags only once. */
 const known = new WeakMap<FlagDefinition | SegmentDefinition, readonly References[]>()
 
-/** Returns a fault for each reference to a flag, in any environment. */
-export function flagDependents(source: DefinitionSource, namespace: string, key: string): InputFault[] {
+/** Returns an issue for each reference to a flag, in any environment. */
+export function flagDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
   return source
     .flags(namespace)
-    .flatMap((flag) => (flag.key === key ? [] : faultOf('flags', flag, referencesOfFlag(flag), 'flags', key)))
+    .flatMap((flag) => (flag.key === key ? [] : issueOf('flags', flag, referencesOfFlag(flag), 'flags', key)))
 }
 
 /** Returns the flags that refer to a flag. */
@@ -26,13 +26,13 @@ export function flagsThatName(source: DefinitionSource, namespace: string, key: 
   return source.flags(namespace).filter((flag) => flag.key !== key && names(flag))
 }
 
-/** Returns a fault for each reference to a segment. */
-export function segmentDependents(source: DefinitionSource, namespace: string, key: string): InputFault[] {
+/** Returns an issue for each reference to a segment. */
+export function segmentDependents(source: DefinitionSource, namespace: string, key: string): InputIssue[] {
   return [
-    ...source.flags(namespace).flatMap((flag) => faultOf('flags', flag, referencesOfFlag(flag), 'segments', key)),
+    ...source.flags(namespace).flatMap((flag) => issueOf('flags', flag, referencesOfFlag(flag), 'segments', key)),
     ...source
       .segments(namespace)
-      .flatMap((one) => (one.key === key ? [] : faultOf('segments', one, referencesOfSegment(one), 'segments', key))),
+      .flatMap((one) => (one.key === key ? [] : issueOf('segments', one, referencesOfSegment(one), 'segments', key))),
   ]
 }
 
@@ -97,13 +97,13 @@ export function segmentsInUse(source: DefinitionSource, namespace: string): Read
   })
 }
 
-function faultOf(
+function issueOf(
   section: 'flags' | 'segments',
   dependent: { readonly key: string },
   references: readonly References[],
   kind: keyof References,
   key: string,
-): InputFault[] {
+): InputIssue[] {
   const path = references.map((reference) => reference[kind].get(key)).find((found) => found !== undefined)
   if (path === undefined) return []
   const named = kind === 'flags' ? 'flag' : 'segment'

@@ -1,5 +1,5 @@
 import { environmentsMax } from '../../base/limits.ts'
-import { segmentSteps, stepsFault, stepsWithReferences } from '../compile/conditions/steps.ts'
+import { segmentSteps, stepsIssue, stepsWithReferences } from '../compile/conditions/steps.ts'
 import { defaultEnvironment, settingsIn } from '../model/effective-settings.ts'
 import type { Flag } from '../model/model.ts'
 import type { Ruleset } from './ruleset.ts'
@@ -23,7 +23,7 @@ export function* findExceeding(ruleset: Stored, found: Exceeding[]): Generator<u
       yield
     }
     for (const segment of ruleset.segments(namespace)) {
-      const message = stepsFault(segmentSteps(segment))
+      const message = stepsIssue(segmentSteps(segment))
       if (message !== '') found.push({ kind: 'segment', namespace, key: segment.key, message })
       yield
     }
@@ -42,7 +42,7 @@ function excessOf(flag: Flag, ruleset: Stored): string {
       },
       segment: (key) => ruleset.segment(namespace, key),
     })
-    const message = stepsFault(steps)
+    const message = stepsIssue(steps)
     if (message !== '') return message
   }
   return ''

@@ -56,7 +56,7 @@ export class NamespaceRules implements Others {
   #flagKeys: readonly string[] | undefined
   #flagList: readonly Flag[] | undefined
   #segmentList: readonly Segment[] | undefined
-  #faults: number | undefined
+  #issues: number | undefined
 
   /** Starts empty, or as a copy of another one including its compiled flags. Later changes are independent. */
   constructor(namespace: string, from?: NamespaceRules) {
@@ -251,15 +251,15 @@ export class NamespaceRules implements Others {
   }
 
   size(): RulesetSize {
-    const countFaults = () => {
-      this.#faults ??= this.#countFaults()
-      return this.#faults
+    const countIssues = () => {
+      this.#issues ??= this.#countIssues()
+      return this.#issues
     }
     return {
       flags: this.#keys().length,
       segments: this.segments().length,
       get faults() {
-        return countFaults()
+        return countIssues()
       },
     }
   }
@@ -295,10 +295,10 @@ export class NamespaceRules implements Others {
     this.#flagKeys = undefined
     this.#flagList = undefined
     this.#segmentList = undefined
-    this.#faults = undefined
+    this.#issues = undefined
   }
 
-  #countFaults(): number {
+  #countIssues(): number {
     const faulty = new Set<string>()
     for (const environment of [defaultEnvironment, ...this.environments.keys()]) {
       for (const flag of this.rules(environment).all()) if (flag.fault !== '') faulty.add(flag.key)

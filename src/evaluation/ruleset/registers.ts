@@ -25,7 +25,7 @@ import { schemaOf } from './schema-of.ts'
  *   with a deletion does not restore half of the flag.
  * - Registers of two concurrent creations are not void. The last write to each register wins.
  * - If a void register wins, the value that it replaced is lost. A void switch means off, a void targeting serves
- *   nothing. A void definition still counts, so that a new flag cannot vanish. All three are reported as faults.
+ *   nothing. A void definition still counts, so that a new flag cannot vanish. All three are reported as issues.
  */
 export interface Generation {
   /** Stamp of the creation, or '' during the creation. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import { shapeFaults } from '../model/values/shape-faults.ts'
+import { shapeIssues } from '../model/values/shape-issues.ts'
 import { openEnvelope, takeSealed } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
 
@@ -84,6 +84,6 @@ function check<Data>(data: unknown, schema: z.ZodType<Data>): Reading<Data> {
   const parsed = schema.safeParse(data)
   // The schemas do not transform values, so the parsed data equals the stored data.
   if (parsed.success) return { data: data as Data, broken: '' }
-  const [fault] = shapeFaults(parsed.error)
-  return { data: undefined, broken: `has the wrong shape: ${fault?.path} ${fault?.message}` }
+  const [issue] = shapeIssues(parsed.error)
+  return { data: undefined, broken: `has the wrong shape: ${issue?.path} ${issue?.message}` }
 }

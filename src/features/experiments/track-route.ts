@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { InputFault } from '../../base/errors.ts'
-import { faultsListedMax, trackedEventsMax } from '../../base/limits.ts'
+import type { InputIssue } from '../../base/errors.ts'
+import { issuesListedMax, trackedEventsMax } from '../../base/limits.ts'
 import { evaluating } from '../../http/access/access.ts'
 import { prepareOutcomes, readEvent, trackedEvent } from '../../http/evaluation/tracked-events.ts'
 import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
@@ -52,12 +52,12 @@ export function trackRoute(
       const { batch, events: sent } = request.body
       const { namespace, environment } = request.query
       warnOfEnvironment(reply, meter, request.query, catalog.ruleset.environment(namespace, environment))
-      const errors: InputFault[] = []
+      const errors: InputIssue[] = []
       const read = sent.flatMap((event, index) => readEvent(event, index, errors) ?? [])
       const count = prepareOutcomes(deps, request, request.query, read)
       const take = async (): Promise<TrackResponse> => {
         const counts = await count()
-        return { ...counts, malformed: sent.length - read.length, errors: errors.slice(0, faultsListedMax) }
+        return { ...counts, malformed: sent.length - read.length, errors: errors.slice(0, issuesListedMax) }
       }
       const sender = [request.caller?.id, namespace, environment]
       const name = JSON.stringify([...sender, batch])

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 
 /** A request to the API of a node. */
 export interface AgentRequest {
@@ -25,7 +25,7 @@ interface Problem {
   readonly detail: string
   readonly status?: number
   readonly code?: string | undefined
-  readonly errors?: readonly InputFault[]
+  readonly errors?: readonly InputIssue[]
 }
 
 /** A node rejected a request. */

@@ -219,7 +219,7 @@ export class SignIn {
 }
 
 /** Errors of OAuth that the person cannot resolve, because the client is not set up as the provider expects. */
-const setupFaults: ReadonlySet<string> = new Set([
+const setupIssues: ReadonlySet<string> = new Set([
   'invalid_client',
   'invalid_scope',
   'unauthorized_client',
@@ -231,7 +231,7 @@ const setupFaults: ReadonlySet<string> = new Set([
 function refuse(error: unknown): never {
   if (!(error instanceof Refusal)) throw error
   const { reason, message } = error
-  const text = setupFaults.has(reason)
+  const text = setupIssues.has(reason)
     ? `The identity provider refuses this mesh: ${message}. An administrator must correct the client at the provider, or the settings --sign-in-* of the nodes.`
     : `The identity provider refused: ${message}. Sign in again.`
   throw new FlagsError('UNAUTHENTICATED', text)

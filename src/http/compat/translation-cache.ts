@@ -220,8 +220,8 @@ export class TranslationCache<Item> {
         from.push(() => look(key) === found)
         return found
       }
-    const faultOf = noting((key) => ruleset.find(scope.namespace, scope.environment, key)?.fault)
-    const fault = this.#format.omitsInvalid && faultOf(flag.key)
+    const issueOf = noting((key) => ruleset.find(scope.namespace, scope.environment, key)?.fault)
+    const issue = this.#format.omitsInvalid && issueOf(flag.key)
     const nowMs = nodeTime.wallMs()
     const instants = scheduledInstants(flag)
     const next = instants.find(({ atMs }) => atMs > nowMs)
@@ -231,7 +231,7 @@ export class TranslationCache<Item> {
       flag: noting((key) => definitions.flag(scope.namespace, key)),
       segment: noting((key) => definitions.segment(scope.namespace, key)),
     }
-    const item = fault ? `it is invalid: ${fault}` : this.#format.translate(flag, scope, source)
+    const item = issue ? `it is invalid: ${issue}` : this.#format.translate(flag, scope, source)
     const passed = next ? instants.indexOf(next) : instants.length
     const one = { item, text: typeof item === 'string' ? 0 : this.#format.textIn(item), passed, from }
     made.set(flag, one)

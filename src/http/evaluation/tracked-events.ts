@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -73,7 +73,7 @@ export function prepareOutcomes(
  * Parses one event of a batch. For a malformed one, adds the reason to `errors` and returns undefined. The other events
  * still count.
  */
-export function readEvent(event: unknown, index: number, errors: InputFault[] = []): TrackedEvent | undefined {
+export function readEvent(event: unknown, index: number, errors: InputIssue[] = []): TrackedEvent | undefined {
   try {
     const read = parsed(trackedEvent, event)
     checkContext(read.context)
@@ -81,7 +81,7 @@ export function readEvent(event: unknown, index: number, errors: InputFault[] = 
   } catch (error) {
     const { faults = [], message } = toFlagsError(error)
     const found = faults.length > 0 ? faults : [{ path: '', message }]
-    errors.push(...found.map((fault) => ({ ...fault, path: `events[${index}].${fault.path}` })))
+    errors.push(...found.map((issue) => ({ ...issue, path: `events[${index}].${issue.path}` })))
     return undefined
   }
 }

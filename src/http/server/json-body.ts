@@ -107,13 +107,13 @@ export function parseJson(bytes: Buffer, warn?: Warn): unknown {
   } catch (error) {
     throw new FlagsError('MALFORMED', `Invalid JSON: ${(error as SyntaxError).message}`)
   }
-  let fault = findIllFormed(value, jsonDepthMax)
-  if (fault && !warn) {
+  let issue = findIllFormed(value, jsonDepthMax)
+  if (issue && !warn) {
     value = repaired(value, jsonDepthMax)
-    fault = findIllFormed(value, jsonDepthMax)
+    issue = findIllFormed(value, jsonDepthMax)
   }
-  if (fault)
-    throw new FlagsError('MALFORMED', `The body is invalid: ${fault.path} ${fault.message}.`, { faults: [fault] })
+  if (issue)
+    throw new FlagsError('MALFORMED', `The body is invalid: ${issue.path} ${issue.message}.`, { faults: [issue] })
   return value
 }
 

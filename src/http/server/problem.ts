@@ -1,4 +1,4 @@
-import { type ErrorCode, errorCatalogue, FlagsError, type InputFault, type Progress } from '../../base/errors.ts'
+import { type ErrorCode, errorCatalogue, FlagsError, type InputIssue, type Progress } from '../../base/errors.ts'
 
 /** An error in the format of RFC 9457 (problem details), with a stable `code`. */
 export interface Problem {
@@ -6,7 +6,7 @@ export interface Problem {
   readonly title: string
   readonly detail: string
   readonly code: ErrorCode
-  readonly errors?: readonly InputFault[]
+  readonly errors?: readonly InputIssue[]
   /** Only for NOT_READY, while the node receives its first flags. */
   readonly progress?: Progress
   /** Identifies the request in the logs of this node. */

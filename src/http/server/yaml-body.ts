@@ -47,8 +47,8 @@ async function parseYaml(bytes: Buffer, threads: YamlThreads): Promise<unknown> 
     throw new FlagsError('TOO_LARGE', `YAML documents are limited to ${yamlBytesMax} bytes. Send larger ones as JSON.`)
   const { value, message } = await threads.parse(textOf(bytes))
   if (message !== undefined) throw new FlagsError('MALFORMED', `Invalid YAML: ${message}`)
-  const fault = findIllFormed(value, jsonDepthMax)
-  if (fault)
-    throw new FlagsError('MALFORMED', `The body is invalid: ${fault.path} ${fault.message}.`, { faults: [fault] })
+  const issue = findIllFormed(value, jsonDepthMax)
+  if (issue)
+    throw new FlagsError('MALFORMED', `The body is invalid: ${issue.path} ${issue.message}.`, { faults: [issue] })
   return value
 }

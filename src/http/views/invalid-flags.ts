@@ -13,24 +13,24 @@ const namedMax = 20
  * accept changes that contradict each other, such as the deletion of a segment and a new flag that uses it.
  */
 export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boolean): readonly string[] {
-  const hasFaults = ruleset.size().faults > 0
+  const hasIssues = ruleset.size().faults > 0
   const hints = ruleset.namespaces().flatMap((namespace) => {
     const environments = new Set([defaultEnvironment, ...ruleset.others(namespace).environments.keys()])
     const seen = [...environments].filter((environment) => isSeen({ namespace, environment }))
     if (seen.length === 0) return []
-    const invalid = (hasFaults ? seen : [])
+    const invalid = (hasIssues ? seen : [])
       .flatMap((environment) => ruleset.all(namespace, environment))
       .filter(({ fault }) => fault !== '')
     // Most errors are the same in all environments.
-    const faults = new Map(invalid.reverse().map(({ key, fault }) => [`flag "${key}"`, fault]))
-    for (const [key, missing] of hasFaults ? missingSegments(ruleset, namespace) : [])
-      faults.set(`segment "${key}"`, `refers to the segment "${missing}", which does not exist`)
+    const issues = new Map(invalid.reverse().map(({ key, fault }) => [`flag "${key}"`, fault]))
+    for (const [key, missing] of hasIssues ? missingSegments(ruleset, namespace) : [])
+      issues.set(`segment "${key}"`, `refers to the segment "${missing}", which does not exist`)
     for (const [key, hidden] of brokenForPages(ruleset, namespace, seen)) {
-      const fault = `pages cannot evaluate it, because it refers to the flag "${hidden}", which is for servers only. Give both the same availableTo`
-      if (!faults.has(`flag "${key}"`)) faults.set(`flag "${key}"`, fault)
+      const issue = `pages cannot evaluate it, because it refers to the flag "${hidden}", which is for servers only. Give both the same availableTo`
+      if (!issues.has(`flag "${key}"`)) issues.set(`flag "${key}"`, issue)
     }
     const place = namespace === 'default' ? '' : ` of the namespace ${namespace}`
-    return [...faults].sort().map(([name, fault]) => `the ${name}${place} has an error: ${fault}`)
+    return [...issues].sort().map(([name, issue]) => `the ${name}${place} has an error: ${issue}`)
   })
   const more = hints.length - namedMax
   return more > 0 ? [...hints.slice(0, namedMax), `${more} more flags and segments have errors`] : hints

@@ -74,7 +74,7 @@ export abstract class Connection {
   protected async restore(use: (saved: SavedContent) => unknown): Promise<void> {
     const { cache, assignments } = this.#settings
     if (!cache && !assignments) return
-    const onFailure = (fault: unknown) => this.fail(new FlagsClientError('CACHE', `Cannot use the ${fault}`))
+    const onFailure = (issue: unknown) => this.fail(new FlagsClientError('CACHE', `Cannot use the ${issue}`))
     try {
       const { openStorages } = await import('../storages.ts')
       const deps = { reporter: this.reporter, content: () => this.content(), onFailure, use }

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { toDefinition } from '../../evaluation/model/edits/complete-flag.ts'
@@ -51,12 +51,12 @@ function completed(flag: ShortFlag): ShortFlag {
   if (typeof flag?.key !== 'string') return flag
   const settings: readonly (Percentage | undefined)[] = [flag, ...Object.values(flag.environments ?? {})]
   const isShort = settings.some((one) => (one?.rolloutPercentage ?? one?.rollout_percentage) !== undefined)
-  // Earlier releases accept definitions with variations and any other property, which `findFault` reports.
+  // Earlier releases accept definitions with variations and any other property, which `findIssue` reports.
   if (flag.variations && !isShort) return flag
-  const faults = [...misspelledIn(flag)]
-  const definition = toDefinition(flag.namespace ?? 'default', flag as FlagDocument, faults)
-  const [fault] = faults
-  if (fault) throw new Error(`The flag "${flag.key}" is invalid: ${fault.path} ${fault.message}.`)
+  const issues = [...misspelledIn(flag)]
+  const definition = toDefinition(flag.namespace ?? 'default', flag as FlagDocument, issues)
+  const [issue] = issues
+  if (issue) throw new Error(`The flag "${flag.key}" is invalid: ${issue.path} ${issue.message}.`)
   return definition
 }
 
@@ -111,7 +111,7 @@ const segmentNames: Readonly<Record<keyof (SegmentDefinition & Provenance), 1>> 
 const answered: ReadonlySet<string> = new Set(['$schema', 'environment', 'warnings'])
 
 /** Yields the faults of properties that evaluations ignore or misread. */
-function* misspelledIn(definition: object, names: object = flagNames, at = ''): Generator<InputFault> {
+function* misspelledIn(definition: object, names: object = flagNames, at = ''): Generator<InputIssue> {
   for (const [name, value] of Object.entries(definition)) {
     const path = at + name
     if (!(name in names || answered.has(name))) yield { path, message: 'is not a known property' }
@@ -123,7 +123,7 @@ function* misspelledIn(definition: object, names: object = flagNames, at = ''): 
 }
 
 /** Returns the error for the first invalid flag or segment. Never throws. */
-export function findFault(
+export function findIssue(
   { flags, segments = [], root }: Pick<RulesetDocument, 'flags' | 'segments' | 'root'>,
   find: (key: string) => Pick<CompiledFlag, 'fault'> | undefined,
 ): FlagsClientError | undefined {
@@ -131,21 +131,21 @@ export function findFault(
   const misspelled = (definition: object, names?: object) =>
     root === undefined ? textOf(misspelledIn(definition, names)) : ''
   for (const flag of flags) {
-    const fault = faultOf(() => misspelled(flag) || find(flag.key)?.fault)
-    if (fault) return new FlagsClientError('MALFORMED', `The flag "${flag.key}" is invalid: ${fault}.`)
+    const issue = issueOf(() => misspelled(flag) || find(flag.key)?.fault)
+    if (issue) return new FlagsClientError('MALFORMED', `The flag "${flag.key}" is invalid: ${issue}.`)
   }
   for (const segment of segments) {
-    const fault = misspelled(segment, segmentNames)
-    if (fault) return new FlagsClientError('MALFORMED', `The segment "${segment.key}" is invalid: ${fault}.`)
+    const issue = misspelled(segment, segmentNames)
+    if (issue) return new FlagsClientError('MALFORMED', `The segment "${segment.key}" is invalid: ${issue}.`)
   }
   return undefined
 }
 
-function textOf(faults: Iterable<InputFault>): string {
-  return [...faults].map(({ path, message }) => `${path} ${message}`).join(', ')
+function textOf(issues: Iterable<InputIssue>): string {
+  return [...issues].map(({ path, message }) => `${path} ${message}`).join(', ')
 }
 
-function faultOf(read: () => string | undefined): string | undefined {
+function issueOf(read: () => string | undefined): string | undefined {
   try {
     return read()
   } catch (error) {

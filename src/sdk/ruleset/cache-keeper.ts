@@ -15,7 +15,7 @@ export interface CacheDeps {
   readonly reporter: Reporter | undefined
   /** Returns the content to save, or undefined if no node has sent any. */
   readonly content: () => SavedContent | undefined
-  readonly onFailure: (fault: string) => void
+  readonly onFailure: (issue: string) => void
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { FlagType } from '../../../src/dashboard/api/types.ts'
-import { faultOf, variationsOf } from '../../../src/dashboard/flags/typed-variations.ts'
+import { issueOf, variationsOf } from '../../../src/dashboard/flags/typed-variations.ts'
 
 test.each<[type: FlagType, text: string, value: unknown]>([
   ['number', '1,5', 1.5],
@@ -17,7 +17,7 @@ test.each<[type: FlagType, text: string, fault: RegExp]>([
   ['json', '{"id": 9007199254740993}', /^Invalid JSON: id is 9007199254740993, which JSON parsers round/],
   ['json', '{"a": 1,}', /^Invalid JSON: .*comma/],
   ['boolean', 'yes', /^Enter true or false$/],
-])('the page names the fault of the %s variation %j', (type, text, fault) => {
+])('the page names the issue of the %s variation %j', (type, text, issue) => {
   const typed = { name: 'on', text }
-  expect(faultOf(type, [typed], typed)).toMatch(fault)
+  expect(issueOf(type, [typed], typed)).toMatch(issue)
 })

@@ -81,13 +81,13 @@ test('a segment that cannot be asked says why', () => {
   )
   const value = new TextEncoder().encode(JSON.stringify({ schema: 1, birth: '', ended: '', data: { included: 7 } }))
   ruleset.apply([{ key: 'segment|default|broken', stamp: stamp(1), value }])
-  const fault = (key: string) => ruleset.find('default', 'default', key)?.fault
-  expect(fault('a')).toBe('rules[0].if.segment refers to the segment "s", whose references are circular or too deep')
-  expect(fault('b')).toBe(
+  const issue = (key: string) => ruleset.find('default', 'default', key)?.fault
+  expect(issue('a')).toBe('rules[0].if.segment refers to the segment "s", whose references are circular or too deep')
+  expect(issue('b')).toBe(
     'rules[0].if.segment refers to the segment "broken", whose register has the wrong shape: included expected array, received number',
   )
   // An error within a segment belongs to the segment, and affects only the contexts that reach it.
-  expect(fault('c')).toBe('')
+  expect(issue('c')).toBe('')
   expect(ruleset.find('default', 'default', 'c')?.evaluate({}, 0)).toEqual(
     failed('segment:u.if.segment refers to the segment "v", which does not exist'),
   )

@@ -110,7 +110,7 @@ test.each([
 ])('a share with too many decimals is rejected: %j', ({ weight, ...more }, message) => {
   const weights = { on: weight, off: 10_000 - weight }
   const bucket = { ...more, salt: 's', below: weight }
-  const faultsOf = (flag: object) => {
+  const issuesOf = (flag: object) => {
     try {
       parseFlag('default', { key: 'f', ...flag })
     } catch (error) {
@@ -118,10 +118,10 @@ test.each([
     }
     return undefined
   }
-  expect(faultsOf({ fallthrough: rollout(weights, more) })).toMatchObject({
+  expect(issuesOf({ fallthrough: rollout(weights, more) })).toMatchObject({
     faults: [{ path: 'fallthrough.rollout.weights[0].weight', message }, {}],
   })
-  expect(faultsOf({ rules: [{ if: { bucket }, serve: { variation: 'on' } }] })).toMatchObject({
+  expect(issuesOf({ rules: [{ if: { bucket }, serve: { variation: 'on' } }] })).toMatchObject({
     faults: [{ path: 'rules[0].if.bucket.below', message }],
   })
 })

@@ -150,8 +150,8 @@ const senseless: [name: string, body: object, fault: string][] = [
   ],
 ]
 
-test.each(senseless)('%s makes no sense, and the fault says where and why', (_name, body, fault) => {
-  const expected = { code: 'INVALID', status: 422, message: `The flag "a" is invalid: ${fault}. Nothing was stored.` }
+test.each(senseless)('%s makes no sense, and the issue says where and why', (_name, body, issue) => {
+  const expected = { code: 'INVALID', status: 422, message: `The flag "a" is invalid: ${issue}. Nothing was stored.` }
   expect(() => parseFlag('default', body)).toThrow(expect.objectContaining(expected))
 })
 

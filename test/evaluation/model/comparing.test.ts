@@ -14,7 +14,7 @@ const bandit = (more: object = {}) => ({ bandit: { event: 'buy', ...more } })
 const event = (name: string) => ({ name, kind: 'conversion', better: 'up' })
 const everybody = (serve: object) => ({ rules: [{ if: { all: [] }, serve }] })
 
-function faults(flag: object): string[] {
+function issues(flag: object): string[] {
   try {
     parseFlag('default', { key: 'f', variations: three, ...flag })
     return []
@@ -118,5 +118,5 @@ test.each<[what: string, flag: object, faults: string[]]>([
     ['fallthrough.rollout.bandit.floor is too large for 3 variations'],
   ],
 ])('%s: an invalid value is reported with its path', (_what, flag, expected) => {
-  expect(faults(flag)).toEqual(expected)
+  expect(issues(flag)).toEqual(expected)
 })

@@ -71,21 +71,21 @@ test('a missing variation in a prerequisite is rejected', () => {
 })
 
 const circle = 'which refers back to this one'
-const paths = (faults: readonly { path: string; message: string }[]) =>
-  faults.map(({ path, message }) => `${path} ${message}`)
+const paths = (issues: readonly { path: string; message: string }[]) =>
+  issues.map(({ path, message }) => `${path} ${message}`)
 
 test('a cycle of flags or segments is rejected when it is written, also one in a single environment', () => {
   const ruleset = rulesetOf(
     [needs('b', 'c'), asks('c', 'a'), { key: 'a', enabled: true }],
     [{ key: 't', if: { not: { segment: 's' } } }, { key: 's' }],
   )
-  const faults = (flag: object) => paths(checkFlagReferences(ruleset, parseFlag('default', flag)))
-  expect(faults(needs('a', 'b'))).toEqual([`prerequisites[0].flag refers to the flag "b", ${circle}`])
-  expect(faults(needs('a', 'a'))).toEqual([`prerequisites[0].flag refers to the flag "a", ${circle}`])
-  expect(faults({ key: 'a', environments: { qa: { prerequisites: needs('a', 'b').prerequisites } } })).toEqual([
+  const issues = (flag: object) => paths(checkFlagReferences(ruleset, parseFlag('default', flag)))
+  expect(issues(needs('a', 'b'))).toEqual([`prerequisites[0].flag refers to the flag "b", ${circle}`])
+  expect(issues(needs('a', 'a'))).toEqual([`prerequisites[0].flag refers to the flag "a", ${circle}`])
+  expect(issues({ key: 'a', environments: { qa: { prerequisites: needs('a', 'b').prerequisites } } })).toEqual([
     `environments.qa.prerequisites[0].flag refers to the flag "b", ${circle}`,
   ])
-  expect(faults(needs('d', 'b'))).toEqual([])
+  expect(issues(needs('d', 'b'))).toEqual([])
   const segment = parseSegment('default', { key: 's', if: { segment: 't' } })
   expect(paths(checkSegmentReferences(ruleset, segment))).toEqual([`if.segment refers to the segment "t", ${circle}`])
   const elsewhere = rulesetOf([

@@ -121,7 +121,7 @@ test('a segment has a life, and a deleted one has none', () => {
 
 const faulty = { rules: [{ if: { segment: 'lost' }, serve: { variation: 'on' } }] }
 
-test('faults are counted by flags and segments, each once', () => {
+test('issues are counted by flags and segments, each once', () => {
   const environments = { qa: { enabled: false }, eu: faulty }
   const flags = [{ key: 'a', ...faulty, environments }, { key: 'b', environments: { eu: faulty } }, { key: 'c' }]
   const ruleset = rulesetOf(flags, [{ key: 's', if: { segment: 'gone' } }, { key: 't' }])

@@ -104,10 +104,10 @@ export const isMiddle = client.getVariation('team/limit') === 'middle'
     }),
   )
   const { stdout } = runCompiler(folder)
-  const faults = stdout
+  const issues = stdout
     .split('\n')
     .flatMap((line) => /program\.ts\((\d+),.*?: error (.*)/.exec(line)?.slice(1, 3).join(' ') ?? [])
-  expect(faults).toEqual([
+  expect(issues).toEqual([
     expect.stringMatching(/^6 .*"chekout"/),
     expect.stringMatching(/^7 .*number/),
     expect.stringMatching(/^8 .*"middle"/),

@@ -165,11 +165,11 @@ const largeYamlBytes = 1024 * 1024
 /** Reads a document and detects JSON or YAML by its content. Reports syntax errors without a request. */
 async function readDocument(file: string): Promise<Document> {
   const content = await readText(file)
-  const fault = jsonFault(content)
+  const issue = jsonIssue(content)
   const json = { content, contentType: 'application/json' }
-  if (fault === undefined) return json
+  if (issue === undefined) return json
   if (!/\.ya?ml$/i.test(file) && (/\.json$/i.test(file) || /^\s*[[{]/.test(content)))
-    throw new CommandError(`${sourceName(file)} is not JSON (${fault}): nothing was imported.`)
+    throw new CommandError(`${sourceName(file)} is not JSON (${issue}): nothing was imported.`)
   // Nodes of earlier releases do not check it.
   const cut = findCut(content)
   if (cut) throw new CommandError(`${sourceName(file)} ${cut}.`)
@@ -179,7 +179,7 @@ async function readDocument(file: string): Promise<Document> {
   return more.length > 0 ? yaml : { ...json, content: JSON.stringify(document) }
 }
 
-function jsonFault(text: string): string | undefined {
+function jsonIssue(text: string): string | undefined {
   try {
     parseDefinition(text)
     return undefined

@@ -80,11 +80,11 @@ async function checked(part: ImportPart, post: Post): Promise<Imported> {
 /** Names the definitions instead of their positions in the part. */
 function named(error: unknown, document: ImportDocument, isPartial = false): unknown {
   if (!(error instanceof RefusedError)) return error
-  const faults = error.faults.map(({ path, message }) => {
+  const issues = error.faults.map(({ path, message }) => {
     const [, section, index, rest = ''] = /^(flags|segments)\[(\d+)\](.*)$/s.exec(path) ?? []
     const { key } = (document[section as keyof ImportDocument]?.[Number(index)] ?? {}) as { readonly key?: string }
     return { path: key === undefined ? path : `${section}.${key}${rest}`, message }
   })
   const detail = isPartial ? error.detail.replace('Nothing was', 'Nothing else was') : error.detail
-  return new RefusedError(error.status, detail, faults, error.code)
+  return new RefusedError(error.status, detail, issues, error.code)
 }

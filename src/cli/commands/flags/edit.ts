@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { parseList } from '../../../base/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { assignedAttribute } from '../../../evaluation/model/edits/existing-users.ts'
@@ -113,7 +113,7 @@ function rolloutSteps(flag: FlagDefinition, environment = 'default'): readonly S
 
 /** Nodes of 0.3.0 and earlier accept only a single percentage, and no time. */
 function explainOldNode(error: unknown): never {
-  const isUnknown = ({ path, message }: InputFault) => /^(at|weights)$/.test(path) && /not a known/.test(message)
+  const isUnknown = ({ path, message }: InputIssue) => /^(at|weights)$/.test(path) && /not a known/.test(message)
   if (!(error instanceof RefusedError && error.faults.some(isUnknown))) throw error
   throw new CommandError('The node accepts neither --at nor several percentages. Update it.')
 }

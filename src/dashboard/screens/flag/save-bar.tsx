@@ -3,13 +3,13 @@ import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
 import { environmentsAffected } from '../../changes/affected.ts'
-import { faultWords } from '../../changes/fault-words.ts'
+import { issueWords } from '../../changes/issue-words.ts'
 import { differences, inWords } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
 import { percent } from '../../components/format.ts'
 import { Icon } from '../../components/icon.tsx'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
-import { Boundary, Fault } from '../../components/states.tsx'
+import { Boundary, ErrorMessage } from '../../components/states.tsx'
 import { DifferenceList } from '../../flags/difference-list.tsx'
 import { needsApproval } from '../../state/approvals.ts'
 import { type Draft, draft, renamedIn, saveDraft, setDraft, setPart, stateIn, verdict } from '../../state/drafts.ts'
@@ -68,7 +68,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
       }}
     >
       {isOpen && <Review draft={draft} />}
-      {problem && !needsMerge && <Fault problem={problem} />}
+      {problem && !needsMerge && <ErrorMessage problem={problem} />}
       <Summary draft={draft} isOpen={isOpen} onToggle={() => setOpen(!isOpen)} />
       <input
         class="input"
@@ -107,19 +107,19 @@ function Summary({ draft: { base, mine }, isOpen, onToggle }: SummaryProps) {
   const changed = differences(base, mine)
   const [first] = changed
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
-  const [fault] = [...(problem?.faults ?? []), ...faults]
+  const [issue] = [...(problem?.faults ?? []), ...faults]
   const [warning] = warnings
   const isStale = flags.value.get(base.key)?.version !== base.version
   return (
     <p class="summary" role="status">
       <b>{t.count(changed.length)}</b>
       {isStale && <span class="badge warn">{t.basedOnOlder}</span>}
-      {problem || fault ? (
-        <button type="button" class="link bad-t ellipsis" onClick={showFault}>
-          {fault ? faultWords(fault) : problem?.message}
+      {problem || issue ? (
+        <button type="button" class="link bad-t ellipsis" onClick={showIssue}>
+          {issue ? issueWords(issue) : problem?.message}
         </button>
       ) : warning ? (
-        <span class="warn-t ellipsis">{faultWords(warning)}</span>
+        <span class="warn-t ellipsis">{issueWords(warning)}</span>
       ) : (
         first && (
           <>
@@ -136,7 +136,7 @@ function Summary({ draft: { base, mine }, isOpen, onToggle }: SummaryProps) {
 }
 
 /** Focuses the part with the first fault that the open tab shows. */
-function showFault(): void {
+function showIssue(): void {
   const place = document.querySelector<HTMLElement>('main .wrong button, main [aria-invalid="true"]')
   place?.scrollIntoView({ block: 'center' })
   place?.focus()
@@ -150,13 +150,13 @@ function Review({ draft }: { readonly draft: Draft }) {
   return (
     <div class="review form">
       {renamed.length > 0 && <p>{t.alsoUpdates(renamed.map(({ before }) => before.key))}</p>}
-      {problem && <Fault problem={problem} />}
-      {faults.map((fault) => (
-        <p class="err">{faultWords(fault)}</p>
+      {problem && <ErrorMessage problem={problem} />}
+      {faults.map((issue) => (
+        <p class="err">{issueWords(issue)}</p>
       ))}
       {warnings.map((warning) => (
         <p class="note">
-          {faultWords(warning)} <UseAlgorithm flag={mine} warning={warning} />
+          {issueWords(warning)} <UseAlgorithm flag={mine} warning={warning} />
         </p>
       ))}
       <DifferenceList differences={differences(base, mine)} />

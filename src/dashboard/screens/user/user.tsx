@@ -3,7 +3,7 @@ import { useLocation } from 'preact-iso/router'
 import { SelectField, TextField } from '../../components/fields.tsx'
 import { exactTime } from '../../components/format.ts'
 import { Screen } from '../../components/layout.tsx'
-import { Empty, Fault, Skeleton } from '../../components/states.tsx'
+import { Empty, ErrorMessage, Skeleton } from '../../components/states.tsx'
 import { UserFields } from '../../flags/user-fields.tsx'
 import { type AskedUser, rememberUser, userOf } from '../../state/asked-user.ts'
 import { isLoaded } from '../../state/flags.ts'
@@ -72,7 +72,7 @@ export function UserScreen() {
           {t.go}
         </button>
       </form>
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       {found ? <UserFlags found={found} /> : asked && !problem && <Skeleton />}
       {!asked && <Empty icon="user" heading={t.emptyHeading} text={t.emptyText} />}
     </Screen>

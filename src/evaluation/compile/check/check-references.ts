@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import {
   documentReferencesCheckedMax,
   evaluationStepsMax,
@@ -21,12 +21,12 @@ import {
   type ReferenceSource,
   segmentSteps,
   segmentsSteps,
-  stepsFault,
+  stepsIssue,
   stepsWithReferences,
   storedStepsMax,
   targetingSteps,
 } from '../conditions/steps.ts'
-import { newFaults } from './edited-flag.ts'
+import { newIssues } from './edited-flag.ts'
 
 /** The stored flags and segments that stay in place. */
 export interface Existing {
@@ -42,9 +42,9 @@ export function checkReferences(
   existing: Existing,
   flags: readonly FlagDefinition[],
   segments: readonly SegmentDefinition[],
-): InputFault[] {
+): InputIssue[] {
   return [...checkEach(existing, flags, segments)].flatMap(({ kind, index, faults }) =>
-    faults.map((fault) => ({ ...fault, path: `${kind}s[${index}].${fault.path}` })),
+    faults.map((issue) => ({ ...issue, path: `${kind}s[${index}].${issue.path}` })),
   )
 }
 
@@ -54,14 +54,14 @@ export interface Checked {
   /** Its position among the flags or segments. */
   readonly index: number
   /** Paths are relative to the definition. */
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
   /** The number of references that were checked. */
   readonly looked: number
   /** The most steps that an evaluation takes in any environment. */
   readonly steps: number
 }
 
-/** Yields only the faults that the stored definitions, which `flags` and `segments` replace, do not have. */
+/** Yields only the issues that the stored definitions, which `flags` and `segments` replace, do not have. */
 export function* checkEdits(
   existing: Existing,
   stored: Existing,
@@ -79,7 +79,7 @@ export function* checkEdits(
           checked.kind === 'segment' && segment ? [segment] : [],
         ),
       ].flatMap((one) => one.faults)
-    yield { ...checked, faults: newFaults(checked.faults, before) }
+    yield { ...checked, faults: newIssues(checked.faults, before) }
   }
 }
 
@@ -96,27 +96,27 @@ function* checkEach(
   let left = documentReferencesCheckedMax
   for (const [index, flag] of flags.entries()) {
     const around = new KnownDefinitions(known, flag.namespace, storedStepsMax)
-    const faults = left > 0 ? flagFaults(around, flag) : [tooLargeDocument]
+    const faults = left > 0 ? flagIssues(around, flag) : [tooLargeDocument]
     left -= around.looked
     yield { kind: 'flag', index, faults, looked: around.looked, steps: around.stepsFound }
   }
   for (const [index, segment] of segments.entries()) {
     const around = new KnownDefinitions(known, segment.namespace, storedStepsMax)
-    const faults = left > 0 ? segmentFaults(around, segment) : [tooLargeDocument]
+    const faults = left > 0 ? segmentIssues(around, segment) : [tooLargeDocument]
     left -= around.looked
     yield { kind: 'segment', index, faults, looked: around.looked, steps: around.stepsFound }
   }
 }
 
 /** Checks one flag. Paths are relative to it. */
-export function checkFlagReferences(existing: Existing, flag: FlagDefinition): InputFault[] {
+export function checkFlagReferences(existing: Existing, flag: FlagDefinition): InputIssue[] {
   if (isPlain(flag)) return tooManySteps(targetingSteps(flag))
-  return flagFaults(new KnownDefinitions(overlay(existing, [flag], []), flag.namespace), flag)
+  return flagIssues(new KnownDefinitions(overlay(existing, [flag], []), flag.namespace), flag)
 }
 
 /** Checks one segment. Paths are relative to it. */
-export function checkSegmentReferences(existing: Existing, segment: SegmentDefinition): InputFault[] {
-  return segmentFaults(new KnownDefinitions(overlay(existing, [], [segment]), segment.namespace), segment)
+export function checkSegmentReferences(existing: Existing, segment: SegmentDefinition): InputIssue[] {
+  return segmentIssues(new KnownDefinitions(overlay(existing, [], [segment]), segment.namespace), segment)
 }
 
 function overlay(
@@ -138,38 +138,38 @@ function isPlain(flag: FlagDefinition): boolean {
   return !flag.environments && flagReferences(flag) === noReferences
 }
 
-function flagFaults(around: KnownDefinitions, flag: FlagDefinition): InputFault[] {
-  if (isPlain(flag)) return around.stepsFaults(targetingSteps(flag))
-  const faults = new Map<string, InputFault>()
+function flagIssues(around: KnownDefinitions, flag: FlagDefinition): InputIssue[] {
+  if (isPlain(flag)) return around.stepsIssues(targetingSteps(flag))
+  const issues = new Map<string, InputIssue>()
   for (const environment of environmentsAround(around, flag)) {
-    for (const fault of faultsIn(environment, flag, around)) faults.set(`${fault.path} ${fault.message}`, fault)
+    for (const issue of issuesIn(environment, flag, around)) issues.set(`${issue.path} ${issue.message}`, issue)
     if (around.exhausted) return [{ path: '', message: tooManyReferences }]
   }
-  return [...faults.values(), ...prerequisiteVariationFaults(around, flag), ...availabilityFaults(around, flag)]
+  return [...issues.values(), ...prerequisiteVariationIssues(around, flag), ...availabilityIssues(around, flag)]
 }
 
 const tooManyReferences = `has so many references that checking them takes more than ${referencesCheckedMax} steps: use fewer`
 
-const tooLargeDocument: InputFault = {
+const tooLargeDocument: InputIssue = {
   path: '',
   message: `was not checked, because the references of the previous items took more than ${documentReferencesCheckedMax} steps. Split the document`,
 }
 
-function faultsIn(environment: string, flag: FlagDefinition, around: KnownDefinitions): InputFault[] {
+function issuesIn(environment: string, flag: FlagDefinition, around: KnownDefinitions): InputIssue[] {
   const { targeting, pathOf } = settingsIn(flag, environment)
   const references = flagReferences(targeting, pathOf)
-  const faults: InputFault[] = []
+  const issues: InputIssue[] = []
   for (const [key, path] of references.segments) {
-    if (!around.segment(key)) faults.push({ path, message: `refers to the segment "${key}", which does not exist` })
+    if (!around.segment(key)) issues.push({ path, message: `refers to the segment "${key}", which does not exist` })
   }
   const next = (key: string) => around.references(key, environment).flags.keys()
   const missing = (key: string) => (around.has(key) ? '' : `refers to the flag "${key}", which does not exist`)
-  faults.push(...chainFaults('flag', flag.key, references.flags, next, missing))
-  return [...faults, ...around.stepsFaults(stepsWithReferences(targeting, around.askableIn(environment)))]
+  issues.push(...chainIssues('flag', flag.key, references.flags, next, missing))
+  return [...issues, ...around.stepsIssues(stepsWithReferences(targeting, around.askableIn(environment)))]
 }
 
-function tooManySteps(steps: number, most = evaluationStepsMax): InputFault[] {
-  const message = stepsFault(steps, most)
+function tooManySteps(steps: number, most = evaluationStepsMax): InputIssue[] {
+  const message = stepsIssue(steps, most)
   return message === '' ? [] : [{ path: '', message, excess: steps - most }]
 }
 
@@ -223,12 +223,12 @@ class KnownDefinitions {
     return this.#looked
   }
 
-  /** The largest number that `stepsFaults` has received. */
+  /** The largest number that `stepsIssues` has received. */
   get stepsFound(): number {
     return this.#stepsFound
   }
 
-  stepsFaults(steps: number): InputFault[] {
+  stepsIssues(steps: number): InputIssue[] {
     this.#stepsFound = Math.max(this.#stepsFound, steps)
     return tooManySteps(steps, this.#stepsMax)
   }
@@ -278,7 +278,7 @@ class KnownDefinitions {
   }
 }
 
-function segmentFaults(around: KnownDefinitions, segment: SegmentDefinition): InputFault[] {
+function segmentIssues(around: KnownDefinitions, segment: SegmentDefinition): InputIssue[] {
   const find = (key: string) => around.segment(key)
   const next = (key: string) => {
     const definition = find(key)
@@ -286,22 +286,22 @@ function segmentFaults(around: KnownDefinitions, segment: SegmentDefinition): In
   }
   const references = segmentReferences(segment).segments
   const missing = (key: string) => (find(key) ? '' : `refers to the segment "${key}", which does not exist`)
-  const faults = chainFaults('segment', segment.key, references, next, missing)
+  const issues = chainIssues('segment', segment.key, references, next, missing)
   const steps = segmentSteps(segment) + segmentsSteps(references.keys(), { segment: find })
-  return [...faults, ...around.stepsFaults(steps)]
+  return [...issues, ...around.stepsIssues(steps)]
 }
 
 /**
  * Reports references that are missing, lead back to `self`, or form too long a chain. `references` contains their
  * paths.
  */
-function chainFaults(
+function chainIssues(
   kind: string,
   self: string,
   references: ReadonlyMap<string, string>,
   next: (key: string) => Iterable<string>,
   missing: (key: string) => string,
-): InputFault[] {
+): InputIssue[] {
   if (references.size === 0) return []
   const chains = new Chains(next)
   const endless = [...references.keys()].some((key) => chains.isEndless(key))
@@ -316,7 +316,7 @@ function chainFaults(
   })
 }
 
-function prerequisiteVariationFaults(around: KnownDefinitions, flag: FlagDefinition): InputFault[] {
+function prerequisiteVariationIssues(around: KnownDefinitions, flag: FlagDefinition): InputIssue[] {
   const holders = [
     { at: '', targeting: flag },
     ...Object.entries(flag.environments ?? {}).map(([name, targeting]) => ({ at: `environments.${name}.`, targeting })),
@@ -338,7 +338,7 @@ function prerequisiteVariationFaults(around: KnownDefinitions, flag: FlagDefinit
 }
 
 /** Pages evaluate with their own ruleset, so it must contain everything that their flags refer to. */
-function availabilityFaults(around: KnownDefinitions, flag: FlagDefinition): InputFault[] {
+function availabilityIssues(around: KnownDefinitions, flag: FlagDefinition): InputIssue[] {
   if (!isForPages(flag)) return []
   const environments = [defaultEnvironment, ...ownReferencing(flag)]
   const named = environments.flatMap((environment) => {

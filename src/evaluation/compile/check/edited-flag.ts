@@ -1,24 +1,24 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type { EnvironmentSettings, FlagDefinition } from '../../model/model.ts'
 import { sameJson } from '../../model/values/same-json.ts'
 
 /**
- * Returns the faults that an edit introduces. Two valid writes can merge into an invalid flag or segment. Edits that
- * keep existing faults are valid, so that users can turn it off and repair it step by step. Ignores positions in lists,
+ * Returns the issues that an edit introduces. Two valid writes can merge into an invalid flag or segment. Edits that
+ * keep existing issues are valid, so that users can turn it off and repair it step by step. Ignores positions in lists,
  * because removing a rule moves the others. Accepts values above a limit if the edit reduces them.
  */
-export function newFaults(faults: readonly InputFault[], before: () => readonly InputFault[]): readonly InputFault[] {
-  if (faults.length === 0) return faults
+export function newIssues(issues: readonly InputIssue[], before: () => readonly InputIssue[]): readonly InputIssue[] {
+  if (issues.length === 0) return issues
   const known = Map.groupBy(before(), nameOf)
-  return faults.filter((fault) => {
-    const left = known.get(nameOf(fault)) ?? []
-    const held = left.findIndex(({ excess = 0 }) => excess >= (fault.excess ?? 0))
+  return issues.filter((issue) => {
+    const left = known.get(nameOf(issue)) ?? []
+    const held = left.findIndex(({ excess = 0 }) => excess >= (issue.excess ?? 0))
     if (held >= 0) left.splice(held, 1)
     return held < 0
   })
 }
 
-function nameOf({ path, message, excess }: InputFault): string {
+function nameOf({ path, message, excess }: InputIssue): string {
   const kind = excess === undefined ? message : message.replaceAll(/\d+/g, 'N')
   return `${path.replaceAll(/\[\d{1,9}\]/g, '[]')} ${kind}`
 }

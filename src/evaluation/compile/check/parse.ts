@@ -1,47 +1,47 @@
 import type { z } from 'zod'
-import { FlagsError, type InputFault } from '../../../base/errors.ts'
+import { FlagsError, type InputIssue } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { environmentsMax, flagBytesMax, jsonDepthMax, segmentBytesMax } from '../../../base/limits.ts'
 import { toDefinition } from '../../model/edits/complete-flag.ts'
 import { defaultEnvironment } from '../../model/effective-settings.ts'
 import type { FlagDefinition, Rule, SegmentDefinition } from '../../model/model.ts'
 import { type FlagDocument, flagDocumentSchema, flagKeySchema, segmentDocumentSchema } from '../../model/schema.ts'
-import { shapeFaults, withKnownNames } from '../../model/values/shape-faults.ts'
-import { valueFaults } from '../../model/values/value-schema.ts'
+import { shapeIssues, withKnownNames } from '../../model/values/shape-issues.ts'
+import { valueIssues } from '../../model/values/value-schema.ts'
 import { findIllFormed, joinPath, withoutUndefined } from '../../model/values/well-formed.ts'
 import { findLongNumber } from '../../model/values/whole-numbers.ts'
-import { comparingFaults } from '../../model/warnings/comparing-faults.ts'
+import { comparingIssues } from '../../model/warnings/comparing-issues.ts'
 import { provideAllLibraries } from '../all-libraries.ts'
 import { newCompilation, permissiveResolver } from '../compilation.ts'
 import { compileDecision } from '../compile.ts'
 import { compileSegment, noFlagsInSegments } from '../conditions/segment-tests.ts'
 import { withFinerBuckets } from '../serve/finer-buckets.ts'
-import { isSwitchingOnly, newFaults } from './edited-flag.ts'
+import { isSwitchingOnly, newIssues } from './edited-flag.ts'
 
 provideAllLibraries()
 
 /**
  * Validates a parsed JSON body and returns the flag. Throws FlagsError MALFORMED for a wrong shape and INVALID for
- * wrong content. Both list the path of each fault. checkReferences checks whether the segments and flags in it exist.
+ * wrong content. Both list the path of each issue. checkReferences checks whether the segments and flags in it exist.
  *
  * Defaults: `type` is boolean. `variations` are `on` (true) and `off` (false), with `off` as the off variation and `on`
  * as the fallthrough. `enabled` is false, but true with `rolloutPercentage`. `key` is `name`, if that is a valid key.
  *
  * `held` is the flag that the body replaces, if any. Two valid writes can merge into an invalid flag. To keep it
- * editable, the function reports only faults that `held` does not have.
+ * editable, the function reports only issues that `held` does not have.
  */
 export function parseFlag(namespace: string, body: unknown, held?: FlagDefinition): FlagDefinition {
   const document = held && isShapedLike(held, body) ? body : checkShape(flagDocumentSchema, keyedByName(body), 'flag')
-  const faults = namespaceFaults(namespace, document)
-  const sent = toDefinition(namespace, document, faults)
+  const issues = namespaceIssues(namespace, document)
+  const sent = toDefinition(namespace, document, issues)
   const definition = held ? withFinerBuckets(sent, held) : sent
-  if (!held) faults.push(...sizeFaults(document, flagBytesMax), ...flagFaults(definition))
+  if (!held) issues.push(...sizeIssues(document, flagBytesMax), ...flagIssues(definition))
   else {
-    if (sizeFaults(document, flagBytesMax).length > 0 && !isSwitchingOnly(held, definition))
-      faults.push(...sizeFaults(document, Math.max(flagBytesMax, bytesOf(held, flagBytesMax))))
-    faults.push(...newFaults(faultsOfEdit(definition), () => flagFaults(held)))
+    if (sizeIssues(document, flagBytesMax).length > 0 && !isSwitchingOnly(held, definition))
+      issues.push(...sizeIssues(document, Math.max(flagBytesMax, bytesOf(held, flagBytesMax))))
+    issues.push(...newIssues(issuesOfEdit(definition), () => flagIssues(held)))
   }
-  throwInvalid('flag', document.key, faults)
+  throwInvalid('flag', document.key, issues)
   return definition
 }
 
@@ -60,8 +60,8 @@ export function parseSegment(namespace: string, body: unknown): SegmentDefinitio
   const compilation = newCompilation({ ...permissiveResolver, ...noFlagsInSegments })
   compileSegment(definition, compilation)
   throwInvalid('segment', key, [
-    ...namespaceFaults(namespace, document),
-    ...sizeFaults(document, segmentBytesMax, splitSegment),
+    ...namespaceIssues(namespace, document),
+    ...sizeIssues(document, segmentBytesMax, splitSegment),
     ...compilation.faults,
   ])
   return withoutUndefined(definition)
@@ -83,7 +83,7 @@ function checkShape<T extends { readonly key: string }>(schema: z.ZodType<T>, se
     if (long) throwInvalid(kind, result.data.key, [long])
     return result.data
   }
-  const faults = illFormed ? [illFormed] : shapeFaults(result?.error)
+  const faults = illFormed ? [illFormed] : shapeIssues(result?.error)
   const [first] = faults.map(({ path, message }) => `${path} ${message}`)
   throw new FlagsError('MALFORMED', `The ${kind} has the wrong shape: ${first}. Nothing was stored.`, { faults })
 }
@@ -112,19 +112,19 @@ function hasShapeOf(name: string, value: unknown): boolean {
   return shape[name as keyof typeof shape].safeParse(value).success
 }
 
-function throwInvalid(kind: string, key: string, faults: readonly InputFault[]): void {
+function throwInvalid(kind: string, key: string, faults: readonly InputIssue[]): void {
   const [first] = faults
   if (!first) return
   const message = `The ${kind} "${key}" is invalid: ${first.path || 'it'} ${first.message}. Nothing was stored.`
   throw new FlagsError('INVALID', message, { faults })
 }
 
-function namespaceFaults(namespace: string, document: { readonly namespace?: string | undefined }): InputFault[] {
+function namespaceIssues(namespace: string, document: { readonly namespace?: string | undefined }): InputIssue[] {
   if (document.namespace === undefined || document.namespace === namespace) return []
   return [{ path: 'namespace', message: `is "${document.namespace}", but the request is for "${namespace}"` }]
 }
 
-function sizeFaults(document: object, bytesMax: number, advice = moveToSegment): InputFault[] {
+function sizeIssues(document: object, bytesMax: number, advice = moveToSegment): InputIssue[] {
   const bytes = bytesOf(document, bytesMax)
   if (bytes <= bytesMax) return []
   return [{ path: '', message: `is ${bytes} bytes of JSON, and at most ${bytesMax} are allowed: ${advice}` }]
@@ -160,33 +160,33 @@ function bytesAtMost(value: unknown): number {
  */
 const soundRules = new WeakMap<readonly Rule[], FlagDefinition['variations']>()
 
-/** Faults in a flag that was made from another one. */
-function faultsOfEdit(definition: FlagDefinition): InputFault[] {
+/** Issues in a flag that was made from another one. */
+function issuesOfEdit(definition: FlagDefinition): InputIssue[] {
   const { rules, variations, ...rest } = definition
-  if (!rules) return flagFaults(definition)
-  if (soundRules.get(rules) === variations) return flagFaults({ ...rest, variations })
-  const faults = flagFaults(definition)
+  if (!rules) return flagIssues(definition)
+  if (soundRules.get(rules) === variations) return flagIssues({ ...rest, variations })
+  const issues = flagIssues(definition)
   // The steps of all expressions of a flag are counted together.
-  if (faults.length === 0 && !JSON.stringify(rules).includes('"jsonLogic"')) soundRules.set(rules, variations)
-  return faults
+  if (issues.length === 0 && !JSON.stringify(rules).includes('"jsonLogic"')) soundRules.set(rules, variations)
+  return issues
 }
 
-/** Faults in any of the environments; what they inherit counts once. */
-function flagFaults(definition: FlagDefinition): InputFault[] {
+/** Issues in any of the environments; what they inherit counts once. */
+function flagIssues(definition: FlagDefinition): InputIssue[] {
   const environments = [defaultEnvironment, ...Object.keys(definition.environments ?? {})]
-  const faults = new Map<string, InputFault>()
+  const issues = new Map<string, InputIssue>()
   for (const environment of environments) {
     const compilation = newCompilation(permissiveResolver, definition.key)
     compileDecision(definition, environment, compilation)
-    for (const fault of compilation.faults) faults.set(`${fault.path} ${fault.message}`, fault)
+    for (const issue of compilation.faults) issues.set(`${issue.path} ${issue.message}`, issue)
   }
-  const ids = ruleIdFaults(definition.rules, 'rules')
+  const ids = ruleIdIssues(definition.rules, 'rules')
   for (const [name, { rules }] of Object.entries(definition.environments ?? {}))
-    ids.push(...ruleIdFaults(rules, `${joinPath('environments', name)}.rules`))
-  return [...faults.values(), ...ids, ...comparingFaults(definition), ...valueFaults(definition)]
+    ids.push(...ruleIdIssues(rules, `${joinPath('environments', name)}.rules`))
+  return [...issues.values(), ...ids, ...comparingIssues(definition), ...valueIssues(definition)]
 }
 
-function ruleIdFaults(rules: readonly Rule[] = [], at: string): InputFault[] {
+function ruleIdIssues(rules: readonly Rule[] = [], at: string): InputIssue[] {
   const seen = new Set<string | undefined>()
   return rules.flatMap(({ id }, index) => {
     const isTwice = id !== undefined && seen.has(id)

@@ -85,10 +85,10 @@ function none(compile: Compile): Compile {
   return checked((values) => (values.length > 0 ? 'takes no values' : ''), compile)
 }
 
-function checked(faultOf: (values: readonly Json[]) => string, compile: Compile): Compile {
+function checked(issueOf: (values: readonly Json[]) => string, compile: Compile): Compile {
   return (values, caseInsensitive) => {
-    const fault = faultOf(values)
-    if (fault !== '') throw new CompileError(fault, '.values')
+    const issue = issueOf(values)
+    if (issue !== '') throw new CompileError(issue, '.values')
     return compile(values, caseInsensitive)
   }
 }

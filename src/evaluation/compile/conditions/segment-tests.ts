@@ -43,7 +43,7 @@ export class SegmentTests {
     return this.#find(key)
   }
 
-  /** Returns the fault of a segment, or ''. */
+  /** Returns the issue of a segment, or ''. */
   faultOf(key: string): string {
     const compiled = this.#find(key)
     return typeof compiled === 'string' ? compiled : compiled.fault
@@ -101,7 +101,7 @@ export class SegmentTests {
 
 /**
  * Compiles the membership of a segment: `excluded` takes precedence over `included`, and `included` over `if`. A
- * segment without any of them is empty. Never throws. `at` is the path for faults and traces, '' for the segment
+ * segment without any of them is empty. Never throws. `at` is the path for issues and traces, '' for the segment
  * itself.
  */
 export function compileSegment(segment: SegmentDefinition, compilation: Compilation, at = ''): Test {

@@ -43,9 +43,9 @@ export function compileSharedCondition(condition: Condition, at: string, compila
     noteClock(compilation, held)
     return held
   }
-  const faultsBefore = compilation.faults.length
+  const issuesBefore = compilation.faults.length
   const test = compileCondition(condition, at, compilation)
-  const isValid = compilation.faults.length === faultsBefore
+  const isValid = compilation.faults.length === issuesBefore
   return { test, shared: test, gate: isValid ? gateOf(condition) : undefined }
 }
 

@@ -83,7 +83,7 @@ function serveSteps(serve: Serve): number {
 export const storedStepsMax = 20 * evaluationStepsMax
 
 /** Returns '' if the steps are within the limit, otherwise a message. */
-export function stepsFault(steps: number, most = evaluationStepsMax): string {
+export function stepsIssue(steps: number, most = evaluationStepsMax): string {
   if (steps <= most) return ''
   return `can take ${steps} steps to evaluate, including the flags and segments that it refers to. The limit is ${most}: use fewer conditions, patterns and values`
 }

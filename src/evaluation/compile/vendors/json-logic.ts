@@ -66,8 +66,8 @@ function isIn([item, holder]: readonly unknown[]): boolean {
 function compileJsonLogic(expression: Json, at: string, compilation: Compilation): Expression {
   const { flagKey } = compilation
   const { faults, steps, changesAnytime } = checkJsonLogic(expression, '.jsonLogic')
-  const [fault] = faults
-  if (fault) throw new CompileError(fault.message, fault.path)
+  const [issue] = faults
+  if (issue) throw new CompileError(issue.message, issue.path)
   compilation.jsonLogicSteps += steps
   if (compilation.jsonLogicSteps > jsonLogicStepsMax)
     throw new CompileError(`can take ${steps} steps, but the limit for a flag is ${jsonLogicStepsMax}`, '.jsonLogic')

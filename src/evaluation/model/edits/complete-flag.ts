@@ -1,29 +1,29 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { defaultEnvironment, pickTargeting } from '../effective-settings.ts'
 import type { EnvironmentSettings, FlagDefinition, Json, Targeting } from '../model.ts'
 import type { FlagDocument } from '../schema.ts'
 import { percentageServe } from '../values/percentage.ts'
 import { joinPath, withoutUndefined } from '../values/well-formed.ts'
 
-/** Adds the defaults of a new flag (see `parseFlag`), and replaces percentages by rollouts. Adds faults to `faults`. */
-export function toDefinition(namespace: string, document: FlagDocument, faults: InputFault[]): FlagDefinition {
+/** Adds the defaults of a new flag (see `parseFlag`), and replaces percentages by rollouts. Adds issues to `faults`. */
+export function toDefinition(namespace: string, document: FlagDocument, issues: InputIssue[]): FlagDefinition {
   const { key, type = 'boolean', name, description, tags, owner, lifecycle, expectedUntil, metadata } = document
   const { availableTo, schema, experiment, enabled, switchSchedule } = document
   const variations: Readonly<Record<string, Json>> = document.variations ?? { on: true, off: false }
   const defaults: Targeting = document.variations ? {} : { offVariation: 'off', fallthrough: { variation: 'on' } }
-  const top = expand(document, { defaults }, '', variations, faults)
+  const top = expand(document, { defaults }, '', variations, issues)
   const environments = Object.entries(document.environments ?? {}).map(
     ([name, settings]): [string, EnvironmentSettings] => {
       const at = joinPath('environments', name)
       if (name === defaultEnvironment)
-        faults.push({ path: at, message: 'is not allowed: the top level of the flag is this environment' })
+        issues.push({ path: at, message: 'is not allowed: the top level of the flag is this environment' })
       const { offVariation = top.offVariation, fallthrough = top.fallthrough } = settings
       const targeting = expand(
         settings,
         { defaults: {}, inForce: { offVariation, fallthrough } },
         at,
         variations,
-        faults,
+        issues,
       )
       return [
         name,
@@ -74,13 +74,13 @@ function expand(
   { defaults, inForce }: CompletionScope,
   at: string,
   variations: FlagDefinition['variations'],
-  faults: InputFault[],
+  issues: InputIssue[],
 ): Targeting {
   const targeting = { ...defaults, ...pickTargeting(holder) }
   const percentage = percentageOf(holder)
   if (percentage === undefined) return targeting
   const fallthrough = percentageServe(percentage, Object.keys(variations), inForce ?? targeting)
   if (typeof fallthrough !== 'string') return { ...targeting, fallthrough }
-  faults.push({ path: at === '' ? 'rolloutPercentage' : `${at}.rolloutPercentage`, message: fallthrough })
+  issues.push({ path: at === '' ? 'rolloutPercentage' : `${at}.rolloutPercentage`, message: fallthrough })
   return targeting
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import type { Json } from '../model.ts'
 import { canonicalJson } from './canonical-json.ts'
@@ -55,7 +55,7 @@ const unsupported = [
 
 /** The supported part of JSON Schema. Unknown keywords have no effect. */
 export const jsonSchemaSchema = z.unknown().check(({ value, issues }) => {
-  // A union would report the faults of only one alternative.
+  // A union would report the issues of only one alternative.
   const { error } = typeof value === 'boolean' ? {} : keywords.safeParse(value)
   issues.push(...(error?.issues ?? []).map((issue) => ({ ...issue, input: value }) as z.core.$ZodRawIssue))
 }) as z.ZodType<JsonSchema>
@@ -76,41 +76,41 @@ const keywords = plainKeywords.extend({
 })
 
 /** Returns where a value differs from its schema. Each part of the schema reads each part of the value at most once. */
-export function differences(schema: JsonSchema, value: Json, path: string): InputFault[] {
+export function differences(schema: JsonSchema, value: Json, path: string): InputIssue[] {
   if (typeof schema === 'boolean') return schema ? [] : [{ path, message: 'is not allowed' }]
   const { anyOf, oneOf, allOf = [], not } = schema
-  const message = scalarFault(schema, value)
+  const message = scalarIssue(schema, value)
   if (message !== undefined) return [{ path, message }]
   return [
     ...allOf.flatMap((other) => differences(other, value, path)),
-    ...(anyOf ? choiceFaults(anyOf, value, path) : []),
-    ...(oneOf ? choiceFaults(oneOf, value, path, true) : []),
+    ...(anyOf ? choiceIssues(anyOf, value, path) : []),
+    ...(oneOf ? choiceIssues(oneOf, value, path, true) : []),
     ...(not !== undefined && differences(not, value, path).length === 0 ? [{ path, message: 'is excluded' }] : []),
-    ...(Array.isArray(value) ? itemFaults(schema, value, path) : []),
-    ...(isObject(value) ? propertyFaults(schema, value as Readonly<Record<string, Json>>, path) : []),
+    ...(Array.isArray(value) ? itemIssues(schema, value, path) : []),
+    ...(isObject(value) ? propertyIssues(schema, value as Readonly<Record<string, Json>>, path) : []),
   ]
 }
 
-/** Returns the faults of the closest alternative. */
-function choiceFaults(schemas: readonly JsonSchema[], value: Json, path: string, isExclusive = false): InputFault[] {
+/** Returns the issues of the closest alternative. */
+function choiceIssues(schemas: readonly JsonSchema[], value: Json, path: string, isExclusive = false): InputIssue[] {
   const found = schemas.map((schema) => differences(schema, value, path)).sort((a, b) => a.length - b.length)
   const [closest = [{ path, message: 'is not allowed' }], next = []] = found
   if (closest.length > 0 || !isExclusive || found.length < 2 || next.length > 0) return closest
   return [{ path, message: 'matches several alternatives, of which only one is allowed' }]
 }
 
-function scalarFault(schema: Keywords, value: Json): string | undefined {
+function scalarIssue(schema: Keywords, value: Json): string | undefined {
   const { type, format } = schema
   const kinds = type === undefined ? undefined : [type].flat()
   if (kinds && !kinds.some((kind) => isOfType(value, kind))) return `must be of the type ${kinds.join(' or ')}`
   const allowed = schema.const === undefined ? schema.enum : [schema.const]
   if (allowed && !allowed.some((one) => sameJson(one, value)))
     return `must be ${allowed.map((one) => JSON.stringify(one)).join(' or ')}`.slice(0, 200)
-  if (typeof value === 'number') return numberFault(schema, value)
+  if (typeof value === 'number') return numberIssue(schema, value)
   if (typeof value !== 'string') return undefined
   const known = format === undefined ? undefined : z.fromJSONSchema({ type: 'string', format })
   if (known && !known.safeParse(value).success) return `must have the format ${format}`
-  return countFault([...value].length, [schema.minLength, schema.maxLength], 'characters')
+  return countIssue([...value].length, [schema.minLength, schema.maxLength], 'characters')
 }
 
 function isOfType(value: Json, type: z.infer<typeof types>): boolean {
@@ -120,7 +120,7 @@ function isOfType(value: Json, type: z.infer<typeof types>): boolean {
   return type === 'object' ? isObject(value) : typeof value === type
 }
 
-function numberFault(schema: Keywords, value: number): string | undefined {
+function numberIssue(schema: Keywords, value: number): string | undefined {
   const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = schema
   if (minimum !== undefined && value < minimum) return `must be at least ${minimum}`
   if (maximum !== undefined && value > maximum) return `must be at most ${maximum}`
@@ -131,26 +131,26 @@ function numberFault(schema: Keywords, value: number): string | undefined {
   return isMultiple ? undefined : `must be a multiple of ${multipleOf}`
 }
 
-function countFault(size: number, [min = 0, max = size]: readonly (number | undefined)[], what: string) {
+function countIssue(size: number, [min = 0, max = size]: readonly (number | undefined)[], what: string) {
   if (size < min) return `must have at least ${min} ${what}`
   return size > max ? `must have at most ${max} ${what}` : undefined
 }
 
-function itemFaults(schema: Keywords, value: readonly Json[], path: string): InputFault[] {
+function itemIssues(schema: Keywords, value: readonly Json[], path: string): InputIssue[] {
   const { items = true, prefixItems = [], contains, uniqueItems, minItems, maxItems } = schema
   const isWithout = contains !== undefined && value.every((item) => differences(contains, item, path).length > 0)
   const hasRepeated = uniqueItems === true && new Set(value.map(canonicalJson)).size < value.length
   const message =
-    countFault(value.length, [minItems, maxItems], 'items') ??
+    countIssue(value.length, [minItems, maxItems], 'items') ??
     (isWithout ? 'lacks a required item' : hasRepeated ? 'has an item twice' : undefined)
   if (message !== undefined) return [{ path, message }]
   return value.flatMap((item, index) => differences(prefixItems[index] ?? items, item, `${path}[${index}]`))
 }
 
-function propertyFaults(schema: Keywords, value: Readonly<Record<string, Json>>, path: string): InputFault[] {
+function propertyIssues(schema: Keywords, value: Readonly<Record<string, Json>>, path: string): InputIssue[] {
   const { properties = {}, additionalProperties = true, propertyNames = true, required = [] } = schema
   const names = Object.keys(value)
-  const message = countFault(names.length, [schema.minProperties, schema.maxProperties], 'properties')
+  const message = countIssue(names.length, [schema.minProperties, schema.maxProperties], 'properties')
   const missing = required.filter((name) => !Object.hasOwn(value, name))
   return [
     ...(message === undefined ? [] : [{ path, message }]),

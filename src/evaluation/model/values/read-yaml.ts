@@ -11,7 +11,7 @@ const options = { merge: true, prettyErrors: true, intAsBigInt: true } as const
 /** Receives the value of a document, and the names of its top-level entries to which an alias refers. */
 type Finish = (value: unknown, anchored: ReadonlySet<string>) => unknown
 
-/** Parses all documents in a YAML text, which can be JSON. Throws an Error with the position of a fault. */
+/** Parses all documents in a YAML text, which can be JSON. Throws an Error with the position of an issue. */
 export function readYaml(text: string, finish: Finish = (value) => value): unknown[] {
   const exact = (_name: unknown, value: unknown) => (typeof value === 'bigint' ? exactNumber(value) : value)
   // YAML allows the line ends of old Macs, and the parser does not.

@@ -1,18 +1,18 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type { FlagDefinition } from '../model.ts'
 import { differences, jsonSchemaSchema } from './json-schema.ts'
-import { shapeFaults } from './shape-faults.ts'
+import { shapeIssues } from './shape-issues.ts'
 import { joinPath } from './well-formed.ts'
 
 /** Maximum product of the nested values of a schema and of a value: about 100 ms. */
 const workMax = 1_000_000
 
 /** Checks the variations of a flag against its JSON Schema. */
-export function valueFaults({ schema, variations }: Pick<FlagDefinition, 'schema' | 'variations'>): InputFault[] {
+export function valueIssues({ schema, variations }: Pick<FlagDefinition, 'schema' | 'variations'>): InputIssue[] {
   if (schema === undefined) return []
   const { data, error } = jsonSchemaSchema.safeParse(schema)
   if (data === undefined)
-    return shapeFaults(error).map(({ path, message }) => ({ path: path === '' ? 'schema' : `schema.${path}`, message }))
+    return shapeIssues(error).map(({ path, message }) => ({ path: path === '' ? 'schema' : `schema.${path}`, message }))
   const size = countValues(schema)
   return Object.entries(variations).flatMap(([name, value]) => {
     const path = joinPath('variations', name)

@@ -1,21 +1,21 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 
 /**
  * Finds JSON that must not be stored: infinite numbers, lone surrogates, the property `__proto__`, and nesting that
- * could overflow the stack. Returns the first fault, or undefined.
+ * could overflow the stack. Returns the first issue, or undefined.
  */
-export function findIllFormed(root: unknown, depthMax: number): InputFault | undefined {
+export function findIllFormed(root: unknown, depthMax: number): InputIssue | undefined {
   return isWellFormed(root, depthMax) ? undefined : illFormedParts(root, depthMax).next().value
 }
 
-/** Yields all faults that `findIllFormed` can find. */
-export function* illFormedParts(root: unknown, depthMax: number): Generator<InputFault, undefined> {
+/** Yields all issues that `findIllFormed` can find. */
+export function* illFormedParts(root: unknown, depthMax: number): Generator<InputIssue, undefined> {
   if (isWellFormed(root, depthMax)) return
-  // Determines the path only after a fault was found, because this takes ten times as long.
+  // Determines the path only after an issue was found, because this takes ten times as long.
   const pending: { value: unknown; path: string; depth: number }[] = [{ value: root, path: '', depth: 0 }]
   for (let next = pending.pop(); next; next = pending.pop()) {
     const { value, path, depth } = next
-    const message = scalarFault(value) ?? (depth > depthMax ? `nests deeper than ${depthMax} levels` : undefined)
+    const message = scalarIssue(value) ?? (depth > depthMax ? `nests deeper than ${depthMax} levels` : undefined)
     if (message !== undefined) yield { path, message }
     if (message !== undefined || typeof value !== 'object' || value === null) continue
     for (const name of Object.keys(value)) {
@@ -27,7 +27,7 @@ export function* illFormedParts(root: unknown, depthMax: number): Generator<Inpu
 }
 
 /**
- * Returns a copy without most faults that `findIllFormed` can find: half of a surrogate pair becomes U+FFFD, as in
+ * Returns a copy without most issues that `findIllFormed` can find: half of a surrogate pair becomes U+FFFD, as in
  * UTF-8, `__proto__` is omitted, and what nests deeper than `levels` becomes null.
  */
 export function repaired(value: unknown, levels: number): unknown {
@@ -42,7 +42,7 @@ export function repaired(value: unknown, levels: number): unknown {
 /** The recursion is limited by `levels`. */
 function isWellFormed(value: unknown, levels: number): boolean {
   if (levels < 0) return false
-  if (typeof value !== 'object' || value === null) return scalarFault(value) === undefined
+  if (typeof value !== 'object' || value === null) return scalarIssue(value) === undefined
   if (Array.isArray(value)) return value.every((item) => isWellFormed(item, levels - 1))
   for (const name of Object.keys(value)) {
     if (name === '__proto__' || !name.isWellFormed()) return false
@@ -71,7 +71,7 @@ export function holdsNegativeZero(value: unknown): boolean {
   return false
 }
 
-function scalarFault(value: unknown): string | undefined {
+function scalarIssue(value: unknown): string | undefined {
   if (typeof value === 'number' && !Number.isFinite(value)) return 'is not a valid JSON number'
   if (typeof value === 'string' && !value.isWellFormed())
     return 'contains half of a surrogate pair, which is not a character'

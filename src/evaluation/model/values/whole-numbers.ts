@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { likelyJsonCause } from '../../../base/json/likely-cause.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { repeatedNameWarning } from '../../../base/json/repeated-names.ts'
@@ -54,7 +54,7 @@ export function exactNumber(value: bigint): number | bigint {
 }
 
 /** Finds the first `bigint` in a definition, because JSON readers would round it. */
-export function findLongNumber(value: unknown, path = ''): InputFault | undefined {
+export function findLongNumber(value: unknown, path = ''): InputIssue | undefined {
   if (typeof value === 'bigint')
     return { path, message: `is ${value}, which JSON parsers round to ${Number(value)}: use a string` }
   if (typeof value !== 'object' || value === null) return undefined
@@ -63,8 +63,8 @@ export function findLongNumber(value: unknown, path = ''): InputFault | undefine
     const member = (value as Readonly<Record<string, unknown>>)[name]
     // Building the path is expensive, so it is skipped for other values.
     if (typeof member !== 'bigint' && typeof member !== 'object') continue
-    const fault = findLongNumber(member, isList ? `${path}[${name}]` : joinPath(path, name))
-    if (fault) return fault
+    const issue = findLongNumber(member, isList ? `${path}[${name}]` : joinPath(path, name))
+    if (issue) return issue
   }
   return undefined
 }

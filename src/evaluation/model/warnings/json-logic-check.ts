@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { contextAttributesMax } from '../../../base/limits.ts'
 import type { Json } from '../model.ts'
 import { joinPath } from '../values/well-formed.ts'
@@ -17,7 +17,7 @@ const loops: ReadonlySet<string> = new Set(['map', 'filter', 'all', 'none', 'som
 const growing: ReadonlySet<string> = new Set(['cat', 'merge'])
 
 export interface ExpressionCheck {
-  readonly faults: readonly InputFault[]
+  readonly faults: readonly InputIssue[]
   /** Maximum steps of an evaluation. */
   readonly steps: number
   /** True if it can read the clock (`$flagd.timestamp`). */
@@ -28,7 +28,7 @@ export interface ExpressionCheck {
  * Checks the operators and the maximum running time of a JsonLogic expression before it runs. `path` is its position.
  */
 export function checkJsonLogic(expression: Json, path: string): ExpressionCheck {
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   let changesAnytime = false
 
   /** Returns the maximum steps of a part. */

@@ -3,7 +3,7 @@ import type { RolloutAlgorithm } from '../model.ts'
 /** A valid flag or segment with a probable mistake. */
 export interface Warning {
   readonly code: WarningCode
-  /** The path, as in faults. */
+  /** The path, as in issues. */
   readonly path: string
   /** One sentence with the consequence and a solution. */
   readonly message: string

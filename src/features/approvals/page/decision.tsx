@@ -4,7 +4,7 @@ import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
-import { Fault } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
@@ -43,7 +43,7 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
         {opinions.map((opinion) => (
           <Opinion key={opinion.by.id} opinion={opinion} />
         ))}
-        {refusal && <Fault problem={refusal} />}
+        {refusal && <ErrorMessage problem={refusal} />}
         {state === 'outdated' && <p>{t.outdated}</p>}
         {isPending && !mayDecide && <p class="quiet">{t.mayNot}</p>}
         {isPending && mayDecide && <OpinionForm proposal={proposal} isLate={isLate} onSend={onSend} />}

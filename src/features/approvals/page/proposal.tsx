@@ -6,7 +6,7 @@ import { environmentsAffected } from '../../../dashboard/changes/affected.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
 import { addedStepsMs, servedWords } from '../../../dashboard/changes/served-words.ts'
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
-import { Fault, Skeleton } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Audience, StillUsed } from '../../../dashboard/flags/audience.tsx'
 import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
@@ -63,7 +63,7 @@ export function ProposalScreen() {
         {proposal && <Summary proposal={proposal} />}
       </div>
       {!proposal && !problem && <Skeleton />}
-      {problem && (isMissing(problem) ? <ClosedProposal id={id} /> : <Fault problem={problem} />)}
+      {problem && (isMissing(problem) ? <ClosedProposal id={id} /> : <ErrorMessage problem={problem} />)}
       {proposal && (
         <div class="two">
           <div class="stack">

@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks'
 import { ask, warningsOf } from '../../../dashboard/api/client.ts'
-import { withWarnings } from '../../../dashboard/changes/fault-words.ts'
+import { withWarnings } from '../../../dashboard/changes/issue-words.ts'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
-import { Fault } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { environments, may, namespace } from '../../../dashboard/state/scope.ts'
 import { provider, readProvider } from '../../../dashboard/state/session.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
@@ -34,7 +34,7 @@ export function Protection() {
   }
   return (
     <Card heading={t.heading} head={<span class="quiet">{t.text}</span>}>
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       <div class="body fields">
         {environments.value.map((name) => {
           const count = required.get(name) ?? 0

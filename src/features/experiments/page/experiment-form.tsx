@@ -5,7 +5,7 @@ import type { Experiment, Flag } from '../../../dashboard/api/types.ts'
 import { Button, RemoveButton } from '../../../dashboard/components/button.tsx'
 import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
-import { Fault } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { MergeDialog } from '../../../dashboard/screens/flag/merge-dialog.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import type { Draft } from '../../../dashboard/state/drafts.ts'
@@ -95,7 +95,7 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
             </Button>
           )}
           <SelectField label={t.control} look="control" value={control} options={names} onChoose={setControl} />
-          {problem && <Fault problem={problem} />}
+          {problem && <ErrorMessage problem={problem} />}
           {may('write') && (
             <footer>
               {held && (

@@ -3,7 +3,7 @@ import { Problem, pathOf } from '../../../dashboard/api/client.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { count, now } from '../../../dashboard/components/format.ts'
-import { Fault } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
@@ -48,7 +48,7 @@ export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isP
   const { body, problem } = useResponse<Report>(path, query, `${flag.version} ${Math.floor(now.value / minuteMs)}`)
   const [isEditing, setEditing] = useState(false)
   const hasNone = flag.experiment === undefined || (problem instanceof Problem && problem.status === 404)
-  if (problem && !hasNone) return <Fault problem={problem} />
+  if (problem && !hasNone) return <ErrorMessage problem={problem} />
   if (!body && !hasNone) return <div class="card waiting" aria-busy="true" />
   return (
     <div class="stack">

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { flagBytesMax, referenceDepthMax } from '../../../base/limits.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
@@ -34,10 +34,10 @@ export function resolveReferences(
   expression: Json,
   evaluators: Readonly<Record<string, Json>>,
   path: string,
-  faults: InputFault[],
+  issues: InputIssue[],
 ): Json {
   let room = flagBytesMax
-  const wrong = new Map<string, InputFault>()
+  const wrong = new Map<string, InputIssue>()
 
   function resolve(part: Json, at: string, depth: number): Json {
     // Without references, the size of the document limits the expression.
@@ -62,6 +62,6 @@ export function resolveReferences(
 
   const resolved = resolve(expression, path, 0)
   if (room < 0) wrong.set('', { path, message: 'becomes too large when its evaluators are put in their places' })
-  faults.push(...wrong.values())
+  issues.push(...wrong.values())
   return resolved
 }

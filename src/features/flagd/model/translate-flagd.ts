@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
@@ -23,7 +23,7 @@ import { rulesOf } from './flagd-targeting.ts'
  * Non-ASCII texts are hashed as UTF-8, as in the flagd server and its specification, but not in flagd-core for
  * JavaScript.
  *
- * Throws FlagsError MALFORMED or INVALID with the path of each fault.
+ * Throws FlagsError MALFORMED or INVALID with the path of each issue.
  */
 export function translateFlagd(body: unknown): TranslatedDocument {
   const form = flagdForm(body)
@@ -31,7 +31,7 @@ export function translateFlagd(body: unknown): TranslatedDocument {
     kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
     pathOf: form.pathOf,
   })
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   const flags = Object.entries(document.flags).map(([key, flag]) => {
     return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
   })
@@ -41,7 +41,7 @@ export function translateFlagd(body: unknown): TranslatedDocument {
 interface Place {
   readonly document: FlagdDocument
   readonly origin: string
-  readonly faults: InputFault[]
+  readonly faults: InputIssue[]
 }
 
 function translateFlag(key: string, flag: FlagdFlag, { document, origin, faults }: Place): Translated {

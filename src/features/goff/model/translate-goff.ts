@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { conditionsMax } from '../../../base/limits.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
@@ -28,21 +28,21 @@ import { QueryError } from './goff-tokens.ts'
  * | `bucketingKey` | `bucketBy`, and a first rule that returns the caller's default for contexts without that key |
  * | `metadata`, `version` | `metadata`, a tag |
  *
- * Throws FlagsError MALFORMED with the path of each fault.
+ * Throws FlagsError MALFORMED with the path of each issue.
  */
 export function translateGoff(body: unknown): TranslatedDocument {
   const { $schema: _, ...flagsOnly } = isObject(body) ? body : {}
   const document = readVendor(goffDocument, isObject(body) ? flagsOnly : body, {
     kind: 'a file of GO Feature Flag: {KEY: {"variations", "defaultRule", …}}',
   })
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   const flags = Object.entries(document).map(([key, flag]) => translateFlag(key, flag, faults))
   return { flags, segments: [], faults }
 }
 
-function translateFlag(key: string, flag: GoffFlag, faults: InputFault[]): Translated {
+function translateFlag(key: string, flag: GoffFlag, issues: InputIssue[]): Translated {
   const origin = joinPath('', key)
-  const translation = new FlagTranslation(flag, origin, faults)
+  const translation = new FlagTranslation(flag, origin, issues)
   const { rules, fallthrough } = translation.targeting()
   const { metadata = {} } = flag
   const variations = translation.variations()
@@ -71,13 +71,13 @@ const stepsMax = 100
 class FlagTranslation {
   readonly #flag: GoffFlag
   readonly #origin: string
-  readonly #faults: InputFault[]
+  readonly #issues: InputIssue[]
   readonly #reported = new Set<string>()
 
-  constructor(flag: GoffFlag, origin: string, faults: InputFault[]) {
+  constructor(flag: GoffFlag, origin: string, issues: InputIssue[]) {
     this.#flag = flag
     this.#origin = origin
-    this.#faults = faults
+    this.#issues = issues
   }
 
   /** Includes the variations of the schedule steps. A step can add variations, but cannot change their values. */
@@ -87,7 +87,7 @@ class FlagTranslation {
       for (const [name, value] of Object.entries(step.variations ?? {})) {
         const known = Object.hasOwn(variations, name) ? variations[name] : value
         if (JSON.stringify(known) !== JSON.stringify(value))
-          this.#fault(`.scheduledRollout[${index}].variations`, `gives "${name}" another value: name it anew`)
+          this.#issue(`.scheduledRollout[${index}].variations`, `gives "${name}" another value: name it anew`)
         variations[name] = known as Json
       }
     }
@@ -98,7 +98,7 @@ class FlagTranslation {
     const { targeting, scheduledRollout } = this.#flag
     const steps = scheduledRollout?.length ?? 0
     if (steps > stepsMax || (steps + 1) * (targeting?.length ?? 0) > conditionsMax) {
-      this.#fault(
+      this.#issue(
         '.scheduledRollout',
         `is too long: each of its steps repeats all rules, of which there may be ${conditionsMax}`,
       )
@@ -166,7 +166,7 @@ class FlagTranslation {
   #serveOf(rule: GoffRule, path: string): Serve | undefined {
     const served = serveOf(rule, this.#flag.bucketingKey || undefined, (date) => this.#toMs(date))
     if ('serve' in served) return served.serve
-    this.#fault(path + served.within, served.message)
+    this.#issue(path + served.within, served.message)
     return undefined
   }
 
@@ -175,7 +175,7 @@ class FlagTranslation {
       return conditionOfQuery(query ?? '')
     } catch (error) {
       if (!(error instanceof QueryError)) throw error
-      this.#fault(`${path}.query`, error.message)
+      this.#issue(`${path}.query`, error.message)
       return always
     }
   }
@@ -183,15 +183,15 @@ class FlagTranslation {
   #toMs(date: string): number {
     const ms = parseInstant(date)
     if (ms === undefined)
-      this.#fault('', `has a date that is none: "${date.slice(0, 40)}" must be like 2026-01-31T12:00:00Z`)
+      this.#issue('', `has a date that is none: "${date.slice(0, 40)}" must be like 2026-01-31T12:00:00Z`)
     return ms ?? 0
   }
 
-  /** Reports each fault once, because each step of a schedule reads the rules again. */
-  #fault(within: string, message: string): void {
-    const fault = { path: this.#origin + within, message }
-    const text = `${fault.path} ${message}`
-    if (!this.#reported.has(text)) this.#faults.push(fault)
+  /** Reports each issue once, because each step of a schedule reads the rules again. */
+  #issue(within: string, message: string): void {
+    const issue = { path: this.#origin + within, message }
+    const text = `${issue.path} ${message}`
+    if (!this.#reported.has(text)) this.#issues.push(issue)
     this.#reported.add(text)
   }
 }

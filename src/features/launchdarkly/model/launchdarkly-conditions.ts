@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type { BucketCondition, Bucketing, Condition, Json, Operator } from '../../../evaluation/model/model.ts'
 import { launchDarklyOperatorNames } from '../../../evaluation/model/operator-names.ts'
 import { always, anyOf, never } from '../../../formats/join-conditions.ts'
@@ -8,7 +8,7 @@ import type { LdClause } from './launchdarkly-document.ts'
 export interface Scope {
   /** Returns the key of an imported segment, or undefined if LaunchDarkly has none. */
   readonly segment: (key: string) => string | undefined
-  readonly faults: InputFault[]
+  readonly faults: InputIssue[]
 }
 
 const userKind = 'user'
@@ -37,7 +37,7 @@ const textual: Readonly<Record<string, readonly [positive: Operator, negative?: 
 }
 const typed: ReadonlySet<string> = new Set(launchDarklyOperatorNames)
 
-/** Translates a clause. Adds a fault if there is no equivalent. */
+/** Translates a clause. Adds an issue if there is no equivalent. */
 export function clauseCondition(clause: LdClause, at: string, scope: Scope): Condition {
   const { op, contextKind } = clause
   const values = clause.values ?? []
@@ -129,7 +129,7 @@ interface Hashing {
   readonly salt: string
 }
 
-/** Translates what a percentage hashes. Returns undefined and adds a fault if the attribute has no equivalent. */
+/** Translates what a percentage hashes. Returns undefined and adds an issue if the attribute has no equivalent. */
 export function bucketingOf({ contextKind, bucketBy, salt }: Hashing, at: string, scope: Scope) {
   const attribute = attributeOf(pathOf(bucketBy || 'key', contextKind), contextKind)
   if (attribute === undefined) {

@@ -143,9 +143,9 @@ export interface LdProject {
   readonly warnings: readonly Warning[]
 }
 
-/** Reads a document. Throws FlagsError MALFORMED with the path of each fault. */
+/** Reads a document. Throws FlagsError MALFORMED with the path of each issue. */
 export function readLaunchDarkly(body: unknown): LdProject {
-  const faults = isObject(body) ? unusableFaults(body) : []
+  const faults = isObject(body) ? unusableIssues(body) : []
   if (faults.length > 0) throw new FlagsError('MALFORMED', `${faults[0]?.message} Nothing was imported.`, { faults })
   if (isObject(body) && Array.isArray(body.items)) return projectOfRest(readVendor(restFlags, body, expected))
   if (isObject(body) && 'descriptions' in body) return combined(readVendor(project, body, expected))
@@ -157,7 +157,7 @@ const expected = {
 }
 
 /** Documents of LaunchDarkly that contain no rules. */
-function unusableFaults(body: Readonly<Record<string, unknown>>) {
+function unusableIssues(body: Readonly<Record<string, unknown>>) {
   if ('flagsState' in body) {
     const message =
       'This file of ldcli contains values for one context, but no rules. Import the response of /sdk/latest-all, or use flags-mesh import --from launchdarkly.'

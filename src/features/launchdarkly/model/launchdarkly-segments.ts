@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type { Condition, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
@@ -19,7 +19,7 @@ type Name = (environment: string, key: string) => string | undefined
  * Translates the segments of all environments. LaunchDarkly has one segment for each environment, and Flags has one for
  * all. Segments that differ get the key `KEY.ENVIRONMENT`.
  */
-export function translateSegments({ environments, segments }: LdProject, faults: InputFault[]): TranslatedSegments {
+export function translateSegments({ environments, segments }: LdProject, issues: InputIssue[]): TranslatedSegments {
   // Responses of the REST API contain flags only. The import then checks whether their segments exist.
   if (!segments) return { definitions: [], keyIn: (_environment, key) => key }
   const live = new Map(
@@ -29,7 +29,7 @@ export function translateSegments({ environments, segments }: LdProject, faults:
     }),
   )
   const keys = [...new Set([...live.values()].flatMap((all) => [...all.keys()]))]
-  const translate = (key: string, name: Name, found: InputFault[]) =>
+  const translate = (key: string, name: Name, found: InputIssue[]) =>
     environments.flatMap((environment) => {
       const segment = live.get(environment)?.get(key)
       if (!segment) return []
@@ -51,7 +51,7 @@ export function translateSegments({ environments, segments }: LdProject, faults:
     }
   }
   const definitions = keys.flatMap((key) => {
-    const all = translate(key, nameOf, faults)
+    const all = translate(key, nameOf, issues)
     const origin = joinPath('segments', key)
     return (shared.has(key) ? all.slice(0, 1) : all).map(({ environment, definition }) => {
       return { origin, definition: { ...definition, key: nameOf(environment, key) } }

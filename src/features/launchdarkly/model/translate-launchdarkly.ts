@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import type {
   EnvironmentSettings,
   Json,
@@ -47,11 +47,11 @@ import { type TranslatedSegments, translateSegments } from './launchdarkly-segme
  * | no availability to client-side SDKs | `availableTo: ["server"]` |
  * | maintainer; temporary; archived | `owner`; `lifecycle`; a disabled flag with the tag `archived` |
  *
- * Throws FlagsError MALFORMED with the path of each fault.
+ * Throws FlagsError MALFORMED with the path of each issue.
  */
 export function translateLaunchDarkly(body: unknown): TranslatedDocument {
   const project = readLaunchDarkly(body)
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   const segments = translateSegments(project, faults)
   const variations = new Map(
     [...project.flags].map(([key, flag]) => {
@@ -70,7 +70,7 @@ interface Translation {
   readonly segments: TranslatedSegments
   /** The names of the variations by flag. */
   readonly variations: ReadonlyMap<string, readonly string[]>
-  readonly faults: InputFault[]
+  readonly faults: InputIssue[]
 }
 
 /** An experiment continues with its percentages, but without its metrics, which the document does not contain. */

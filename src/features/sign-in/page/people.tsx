@@ -7,7 +7,7 @@ import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
 import { ItemTable } from '../../../dashboard/components/item-table.tsx'
 import { ListScreen } from '../../../dashboard/components/list-screen.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
-import { Fault } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { roleText, scopeText } from '../../../dashboard/screens/keys/keys.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
@@ -134,7 +134,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
   }
   return (
     <>
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       {body && (
         <ItemTable
           heading={t.title}

@@ -1,4 +1,4 @@
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { murmur32 } from '../../../base/hash.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
@@ -44,7 +44,7 @@ import { off, on, UnleashVariations } from './unleash-variations.ts'
  *
  * Non-ASCII texts are hashed as UTF-8, as in all clients of Unleash except the client for Node.
  *
- * Throws FlagsError MALFORMED or INVALID with the path of each fault.
+ * Throws FlagsError MALFORMED or INVALID with the path of each issue.
  */
 export function translateUnleash(body: unknown): TranslatedDocument {
   if (isObject(body) && Array.isArray(body.featureEnvironments)) return translateExport(body)
@@ -86,7 +86,7 @@ function translateState(
   state: UnleashState,
   translate: (translation: Translation) => readonly Translated[],
 ): TranslatedDocument {
-  const faults: InputFault[] = []
+  const faults: InputIssue[] = []
   const variations = new Map([...state.features].map(([name, { part }]) => [name, new UnleashVariations(part)]))
   const translated = translate({ state, variations, faults }).map(hoistLists)
   const segments = [...state.segments.values()].map((segment) => translateSegment(segment, faults))
@@ -103,13 +103,13 @@ const withoutConstraints =
 interface Translation {
   readonly state: UnleashState
   readonly variations: ReadonlyMap<string, UnleashVariations>
-  readonly faults: InputFault[]
+  readonly faults: InputIssue[]
 }
 
-function translateSegment({ part, origin }: Located<UnleashSegment>, faults: InputFault[]): Translated {
+function translateSegment({ part, origin }: Located<UnleashSegment>, issues: InputIssue[]): Translated {
   const { id, name, constraints } = part
   // A segment without constraints would match every user.
-  if (constraints === undefined) faults.push({ path: `${origin}.constraints`, message: withoutConstraints })
+  if (constraints === undefined) issues.push({ path: `${origin}.constraints`, message: withoutConstraints })
   const condition = allOf((constraints ?? []).map(constraintCondition))
   return {
     origin,

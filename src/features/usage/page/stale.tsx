@@ -7,7 +7,7 @@ import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Screen } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
 import { SelectAll, SelectionBar, SelectRow, useSelection } from '../../../dashboard/components/selection.tsx'
-import { Empty, Fault, Skeleton } from '../../../dashboard/components/states.tsx'
+import { Empty, ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { useGrowing } from '../../../dashboard/components/use-growing.ts'
 import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
@@ -37,7 +37,7 @@ export function StaleScreen() {
         </>
       }
     >
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       {!body && !problem && <Skeleton />}
       {body?.flags.length === 0 && <None countedSince={body.countedSince} days={days} />}
       {body && body.flags.length > 0 && <StaleFlags flags={body.flags} countedSince={body.countedSince} />}

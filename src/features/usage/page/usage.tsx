@@ -4,7 +4,7 @@ import type { Flag } from '../../../dashboard/api/types.ts'
 import { count, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
-import { Empty, Fault } from '../../../dashboard/components/states.tsx'
+import { Empty, ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
@@ -33,7 +33,7 @@ export function Usage({ flag }: { readonly flag: Flag }) {
   const scope = { namespace: namespace.value, environment: environment.value }
   const query = { ...scope, from: new Date((boundaries[0] as number) + 1).toISOString(), by: 'hourAndVariation' }
   const { body, problem } = useResponse<FlagUsage>(`${pathOf('flags', flag.key)}/usage`, query, minute)
-  if (problem) return <Fault problem={problem} />
+  if (problem) return <ErrorMessage problem={problem} />
   if (!body) return <div class="card waiting" aria-busy="true" />
   const bars = barsOf(body.counts, boundaries)
   const total = bars.reduce((sum, bar) => sum + bar.total, 0)

@@ -2,7 +2,7 @@ import { ask } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Dialog } from '../../../dashboard/components/dialog.tsx'
 import { Table } from '../../../dashboard/components/item-table.tsx'
-import { Fault, Skeleton } from '../../../dashboard/components/states.tsx'
+import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
@@ -34,7 +34,7 @@ export function Deliveries({ hook: { id, url }, onClose }: DeliveriesProps) {
   const resend = (message: string) => send(`${path}/${encodeURIComponent(message)}/again`).then(again)
   return (
     <Dialog heading={t.deliveriesOf(url)} isWide onClose={onClose}>
-      {problem && <Fault problem={problem} />}
+      {problem && <ErrorMessage problem={problem} />}
       {!body && !problem && <Skeleton />}
       {body?.deliveries.length === 0 && <p>{t.noDeliveries}</p>}
       {body && body.deliveries.length > 0 && (

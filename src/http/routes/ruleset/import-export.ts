@@ -138,8 +138,8 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
 
 /** Returns a resource as text for the YAML parser, which also reads the documents in it. */
 function jsonBytes(resource: unknown): Buffer {
-  const fault = findLongNumber(resource)
-  if (fault) throw refusalOfDocument([fault])
+  const issue = findLongNumber(resource)
+  if (issue) throw refusalOfDocument([issue])
   return Buffer.from(JSON.stringify(resource))
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { InputFault } from '../../../base/errors.ts'
-import { batchRequestsMax, faultsListedMax } from '../../../base/limits.ts'
+import type { InputIssue } from '../../../base/errors.ts'
+import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
 import { scheduleWarnings } from '../../../evaluation/compile/time/schedule-warnings.ts'
@@ -104,7 +104,7 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): v
       const rest = JSON.stringify({
         key: definition.key,
         changed,
-        fault: faultText(draft.fault, faults),
+        fault: issueText(draft.fault, faults),
         ...(warnings.length > 0 && { warnings }),
         ...(approvals.length > 0 && { approvals }),
       })
@@ -115,12 +115,12 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): v
 }
 
 /** Returns the faults of the compiled draft and those of the checks as one text, separated by `; `. */
-function faultText(compiled: string, faults: readonly InputFault[]): string | undefined {
+function issueText(compiled: string, issues: readonly InputIssue[]): string | undefined {
   const known = compiled === '' ? [] : compiled.split('; ')
   // Both report missing and circular references, in their own words.
-  const isKnown = ({ path, message }: InputFault) =>
+  const isKnown = ({ path, message }: InputIssue) =>
     known.some((text) => (path === '' ? text.includes(message) : text.startsWith(`${path} `)))
-  const others = faults.filter((fault) => !isKnown(fault)).slice(0, faultsListedMax)
+  const others = issues.filter((issue) => !isKnown(issue)).slice(0, issuesListedMax)
   return [...known, ...others.map(({ path, message }) => `${path} ${message}`)].join('; ') || undefined
 }
 

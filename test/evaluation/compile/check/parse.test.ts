@@ -218,11 +218,11 @@ test.each<[body: object, fault: string]>([
     ruled({ attribute: 'a', op: 'eq', caseInsensitiv: true, value: 7 }),
     'rules[0].if.caseInsensitiv is not a known property (did you mean caseInsensitive?)',
   ],
-])('the error for %j names the first fault and states that nothing was stored', (body, fault) => {
-  expect(() => parseFlag('default', body)).toThrow(`The flag has the wrong shape: ${fault}. Nothing was stored.`)
+])('the error for %j names the first issue and states that nothing was stored', (body, issue) => {
+  expect(() => parseFlag('default', body)).toThrow(`The flag has the wrong shape: ${issue}. Nothing was stored.`)
 })
 
-test.each(malformed)('%s is malformed, and the fault is named by its path', (_name, body, paths) => {
+test.each(malformed)('%s is malformed, and the issue is named by its path', (_name, body, paths) => {
   expect(flagRefusal(body)).toEqual({ code: 'MALFORMED', status: 400, paths })
 })
 

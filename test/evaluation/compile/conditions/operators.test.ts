@@ -182,8 +182,8 @@ const nonsense: [op: Operator, values: Json[], fault: string][] = [
   ['textLt', [3], `.values[0] must be ${text}`],
 ]
 
-test.each(nonsense)('%s refuses the values %j, and says which and why', (op, values, fault) => {
-  const [within = '', ...message] = fault.split(' ')
+test.each(nonsense)('%s refuses the values %j, and says which and why', (op, values, issue) => {
+  const [within = '', ...message] = issue.split(' ')
   const compile = () => operatorNamed(op)(values, false)
   expect(compile).toThrow(CompileError)
   expect(compile).toThrow(expect.objectContaining({ within, message: message.join(' ') }))

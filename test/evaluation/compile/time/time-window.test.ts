@@ -77,7 +77,7 @@ test.each([
   [{ timeZone: 'Europe/Atlantis' }, 'rules[0].if.during.timeZone'],
   [{ from: '9:00' }, 'rules[0].if.during.from'],
   [{ days: ['monday'] }, 'rules[0].if.during.days[0]'],
-])('the window %j is rejected with the path of the fault', (during, path) => {
+])('the window %j is rejected with the path of the issue', (during, path) => {
   const refused = () => parseFlag('default', { key: 'f', rules: [{ if: { during }, serve: { variation: 'on' } }] })
   expect(refused).toThrow(expect.objectContaining({ faults: [expect.objectContaining({ path })] }))
 })

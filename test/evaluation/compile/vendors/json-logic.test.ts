@@ -11,7 +11,7 @@ function flag(jsonLogic: unknown, more: object = {}): object {
 }
 
 /** Returns the errors of a flag whose rule has this expression as its condition. */
-function faults(jsonLogic: unknown): unknown {
+function issues(jsonLogic: unknown): unknown {
   try {
     parseFlag('default', flag(jsonLogic))
   } catch (error) {
@@ -40,14 +40,14 @@ test.each<[what: string, expression: Json, fault: string]>([
     '.reduce[1] "merge" is not allowed in a "reduce"',
   ],
   ['what fails for every context', { '/': [1, 0] }, ' fails for every context'],
-])('%s is refused with its path', (_, expression, fault) => {
-  expect(faults(expression)).toEqual(['INVALID', expect.stringContaining(`rules[0].if.jsonLogic${fault}`)])
+])('%s is refused with its path', (_, expression, issue) => {
+  expect(issues(expression)).toEqual(['INVALID', expect.stringContaining(`rules[0].if.jsonLogic${issue}`)])
 })
 
 test('the limit applies to all expressions of a flag together', () => {
   const loop = { some: [{ var: 'tags' }, { '===': [{ var: '' }, 'x'] }] }
   const rules = (count: number) => Array(count).fill({ if: { jsonLogic: loop }, serve: { variation: 'on' } })
-  expect(faults(loop)).toEqual([])
+  expect(issues(loop)).toEqual([])
   expect(() => parseFlag('default', { key: 'f', rules: rules(10) })).not.toThrow()
   expect(() => parseFlag('default', { key: 'f', rules: rules(50) })).toThrow('the limit for a flag is 100000')
 })

@@ -24,11 +24,11 @@ test.each<[value: unknown, fault: [path: string, message: string] | undefined]>(
   [nested(3), undefined],
   [nested(4), ['[0].a[0].a', 'nests deeper than 3 levels']],
   [Number.NaN, ['', 'is not a valid JSON number']],
-])('of %j the first fault is %j', (value, fault) => {
-  expect(findIllFormed(value, 3)).toEqual(fault && { path: fault[0], message: fault[1] })
+])('of %j the first issue is %j', (value, issue) => {
+  expect(findIllFormed(value, 3)).toEqual(issue && { path: issue[0], message: issue[1] })
 })
 
-test('a repaired value has no fault but numbers that are too large', () => {
+test('a repaired value has no issue but numbers that are too large', () => {
   const value = parseJson('{"a": ["x\\ud83d", 1, null], "\\ud83d": true, "__proto__": 2, "b": [[[[1]]]]}')
   expect(repaired(value, 3)).toEqual({ a: ['x\ufffd', 1, null], '\ufffd': true, b: [[null]] })
   expect(findIllFormed(repaired(value, 3), 3)).toBeUndefined()

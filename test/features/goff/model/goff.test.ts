@@ -143,9 +143,9 @@ test.each<[what: string, flag: object, fault: string]>([
     { scheduledRollout: Array.from({ length: 101 }, (_, day) => ({ date: `20${day + 100}-01-01T00:00:00Z` })) },
     '["new cart"].scheduledRollout is too long',
   ],
-])('%s is refused by its path', (_what, flag, fault) => {
+])('%s is refused by its path', (_what, flag, issue) => {
   const [first = ''] = refusal(flag)
-  expect(first.slice(0, fault.length)).toBe(fault)
+  expect(first.slice(0, issue.length)).toBe(issue)
 })
 
 test('a file of GO Feature Flag is recognised, and a flagd one is not taken for it', () => {

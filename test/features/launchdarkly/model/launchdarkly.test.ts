@@ -184,7 +184,7 @@ test('targets of many environments move to segments if they are too many togethe
   }
 })
 
-test('a fault that all environments share is listed once', () => {
+test('an issue that all environments share is listed once', () => {
   const rules = [{ clauses: [{ ...clause, op: 'matches', values: ['a(?=b)'] }], variation: 0 }]
   const environment = { flags: { shop: flag({ rules }) } }
   const body = { environments: { production: environment, 'eu.staging': environment }, descriptions: {} }
@@ -258,7 +258,7 @@ test.each<[what: string, body: object, path: string, message: string]>([
     'is missing in empty',
   ],
 ])('%s is rejected by name, or left out', (_what, body, path, message) => {
-  const faultsOf = () => {
+  const issuesOf = () => {
     try {
       imported(body)
     } catch (error) {
@@ -266,9 +266,9 @@ test.each<[what: string, body: object, path: string, message: string]>([
     }
     return []
   }
-  const [fault] = faultsOf()
-  expect(fault?.path).toBe(path)
-  expect(fault?.message).toContain(message)
+  const [issue] = issuesOf()
+  expect(issue?.path).toBe(path)
+  expect(issue?.message).toContain(message)
   const left = imported(body, true)
   expect(left.skipped.length).toBeGreaterThan(0)
   expect(left.flags.map(({ key }) => key)).not.toContain('shop')

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { faultWords, withoutEnvironment } from '../../../changes/fault-words.ts'
+import { issueWords, withoutEnvironment } from '../../../changes/issue-words.ts'
 import { verdict } from '../../../state/drafts.ts'
 import { may } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
@@ -23,9 +23,9 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
   useLayoutEffect(() => {
     if (isNew) fields.current?.querySelector<HTMLElement>('input, select')?.focus()
   }, [isNew])
-  const faults = faultsOf(path)
+  const issues = issuesOf(path)
   return (
-    <div class={`line${isLast ? ' default' : ''}${faults.length > 0 ? ' wrong' : ''}${isOpen ? ' open' : ''}`}>
+    <div class={`line${isLast ? ' default' : ''}${issues.length > 0 ? ' wrong' : ''}${isOpen ? ' open' : ''}`}>
       <button
         type="button"
         class="rule"
@@ -37,8 +37,8 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
         {sentence}
         <span class="edit">{isOpen ? texts.close : texts.edit}</span>
       </button>
-      {faults.map((fault) => (
-        <p class="fault">{fault}</p>
+      {issues.map((issue) => (
+        <p class="fault">{issue}</p>
       ))}
       {isOpen && (
         <div class="editor" ref={fields}>
@@ -50,12 +50,12 @@ export function Line({ path, number, isLast, isNew = false, sentence, editor }: 
 }
 
 /** Returns the faults and warnings of a part, such as `rules[1]`. */
-function faultsOf(part: string): readonly string[] {
+function issuesOf(part: string): readonly string[] {
   const { problem, faults = [], warnings = [] } = verdict.value ?? {}
   const isHere = (path: string) => {
     const { rest: own } = withoutEnvironment(path)
     return own === part || own.startsWith(`${part}.`) || own.startsWith(`${part}[`)
   }
   const found = [...(problem?.faults ?? []), ...warnings, ...faults].filter(({ path }) => isHere(path))
-  return [...new Set(found.map(faultWords))]
+  return [...new Set(found.map(issueWords))]
 }

@@ -3,7 +3,7 @@ import { isObject } from '../../../../base/is-object.ts'
 import { parseTyped } from '../../../../evaluation/model/values/typed-values.ts'
 import { joinPath } from '../../../../evaluation/model/values/well-formed.ts'
 import type { Flag, Json } from '../../../api/types.ts'
-import { fieldFault } from '../../../changes/fault-words.ts'
+import { fieldIssue } from '../../../changes/issue-words.ts'
 import { TextInput } from '../../../components/text-input.tsx'
 import { verdict } from '../../../state/drafts.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
@@ -101,7 +101,7 @@ interface FieldProps {
 
 function Field({ path, name, schema, isRequired, value, onChange }: FieldProps) {
   const id = useId()
-  const fault = verdict.value?.problem?.faults.find((one) => one.path === path)
+  const issue = verdict.value?.problem?.faults.find((one) => one.path === path)
   const description = descriptionOf(schema)
   const { type, enum: named } = isObject(schema) ? schema : {}
   const choices: readonly unknown[] | undefined = Array.isArray(named)
@@ -132,11 +132,11 @@ function Field({ path, name, schema, isRequired, value, onChange }: FieldProps) 
         <TextInput
           id={id}
           value={text}
-          isWrong={fault !== undefined}
+          isWrong={issue !== undefined}
           onChange={(next) => onChange(next === '' ? undefined : readValue(next, type))}
         />
       )}
-      {fault && <small class="bad-t">{fieldFault(fault.message)}</small>}
+      {issue && <small class="bad-t">{fieldIssue(issue.message)}</small>}
     </label>
   )
 }

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { InputFault } from '../../../base/errors.ts'
+import type { InputIssue } from '../../../base/errors.ts'
 import { areSimilar } from './similar-names.ts'
 import { joinPath, pathText } from './well-formed.ts'
 
@@ -19,11 +19,11 @@ export const withKnownNames: z.core.ParseContext<Issue> = {
 }
 
 /** Converts the errors of zod to faults, one per unknown property, with paths as in the API. */
-export function shapeFaults(error: z.ZodError | undefined): InputFault[] {
+export function shapeIssues(error: z.ZodError | undefined): InputIssue[] {
   return (error?.issues ?? []).flatMap((issue) => flatten(issue, []))
 }
 
-function flatten(issue: Issue, prefix: readonly PropertyKey[]): InputFault[] {
+function flatten(issue: Issue, prefix: readonly PropertyKey[]): InputIssue[] {
   const path = [...prefix, ...issue.path]
   if (issue.code === 'unrecognized_keys') {
     const isNamed = issue.message.startsWith(knownMark) && issue.keys.length <= suggestionsMax

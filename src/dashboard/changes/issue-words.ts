@@ -1,12 +1,12 @@
-import type { InputFault } from '../../base/errors.ts'
+import type { InputIssue } from '../../base/errors.ts'
 import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { texts } from '../texts.ts'
 
 const t = taskTexts.faults
 
-/** Describes a fault that the node has found in a flag or in an imported file, in the words of the page. */
-export function faultWords({ path, message }: InputFault): string {
+/** Describes an issue that the node has found in a flag or in an imported file, in the words of the page. */
+export function issueWords({ path, message }: InputIssue): string {
   const { subject, rest } = withoutSubject(path)
   const { environment, name } = partIn(rest)
   const said = path.endsWith('.segment') && message.startsWith('must be 1-') ? t.noSegment : translated(message)
@@ -19,19 +19,19 @@ export function faultWords({ path, message }: InputFault): string {
 const warningsMax = 3
 
 /** Adds warnings to a message, and the number of further ones. */
-export function withWarnings(text: string, warnings: readonly InputFault[]): string {
+export function withWarnings(text: string, warnings: readonly InputIssue[]): string {
   const more = warnings.length - warningsMax
-  const shown = warnings.slice(0, warningsMax).map(faultWords)
+  const shown = warnings.slice(0, warningsMax).map(issueWords)
   return [text, ...shown, ...(more > 0 ? [t.moreWarnings(more)] : [])].join('. ')
 }
 
-/** Describes a fault next to its field: `At most 1,000`. */
-export function fieldFault(message: string): string {
+/** Describes an issue next to its field: `At most 1,000`. */
+export function fieldIssue(message: string): string {
   return capitalized(translated(message))
 }
 
-/** Separates the faults that a node reports as one text, such as `rules[0].if.segment refers to …; rules[1] …`. */
-export function faultsIn(text: string): readonly InputFault[] {
+/** Separates the issues that a node reports as one text, such as `rules[0].if.segment refers to …; rules[1] …`. */
+export function issuesIn(text: string): readonly InputIssue[] {
   const parts = text === '' ? [] : text.split('; ')
   return parts.map((part) => {
     const [, path = '', message = part] =

@@ -1,0 +1,32 @@
+import { type InputIssue, refusalOfDocument } from '../../base/errors.ts'
+import { translatedIssue, withoutRepeated } from '../../base/translated-issues.ts'
+import type { ImportOptions } from './import-types.ts'
+
+/** Issues of an imported document, by their position in the original file. */
+export class ImportIssues {
+  /** The skipped definitions, with the reason. */
+  readonly skipped: InputIssue[]
+  readonly #options: ImportOptions
+  readonly #found: InputIssue[] = []
+
+  constructor(options: ImportOptions) {
+    this.#options = options
+    this.skipped = [...(options.skipped ?? [])]
+  }
+
+  /** Adds an issue. Its path is relative to the flag or segment. */
+  add(section: 'flags' | 'segments', index: number, issue: InputIssue): void {
+    const origin = this.#options.origins?.[section][index]
+    const { path, message } = issue
+    if (origin !== undefined) this.#found.push(translatedIssue(origin, issue))
+    else this.#found.push({ path: path === '' ? `${section}[${index}]` : `${section}[${index}].${path}`, message })
+  }
+
+  /** Throws INVALID if there are issues, unless the import skips invalid definitions. */
+  refuseUnlessSkipped(): void {
+    if (this.#found.length === 0) return
+    const found = withoutRepeated(this.#found.splice(0))
+    if (!this.#options.skipInvalid) throw refusalOfDocument(found)
+    this.skipped.push(...found)
+  }
+}
