@@ -35,8 +35,8 @@ export class ServerUnderLoad<Ready> {
     const before = await this.#cpuUs()
     const answered = await autocannon({ url, headers, connections, pipelining, duration: seconds })
     const { requests, latency, errors } = answered
-    const refused = answered['4xx'] + answered['5xx']
-    if (errors + refused > 0) throw new Error(`${errors} errors and ${refused} refusals from ${url}`)
+    const rejected = answered['4xx'] + answered['5xx']
+    if (errors + rejected > 0) throw new Error(`${errors} errors and ${rejected} refusals from ${url}`)
     const used = (await this.#cpuUs()) - before
     return { requestsPerSecond: requests.average, cpuUsPerRequest: used / requests.total, p99Ms: latency.p99 }
   }

@@ -36,7 +36,7 @@ export interface OpenApi {
 }
 
 /** Error statuses that every operation can return without documenting them. */
-const refusalsOfAll: ReadonlySet<number> = new Set([400, 401, 403, 413, 415, 429, 500, 503])
+const rejectionsOfAll: ReadonlySet<number> = new Set([400, 401, 403, 413, 415, 429, 500, 503])
 
 /** Reads an OpenAPI 3.1 document, limited to the features that ours uses. Throws if it is invalid. */
 export function readOpenApi(text: string): OpenApi {
@@ -84,7 +84,7 @@ export function readOpenApi(text: string): OpenApi {
     },
 
     faultOf({ responses }, status, contentType, body) {
-      const response = responses[status] ?? (refusalsOfAll.has(status) ? responses.default : undefined)
+      const response = responses[status] ?? (rejectionsOfAll.has(status) ? responses.default : undefined)
       if (!response) return `the status ${status} is not documented`
       if (!response.content) return body === '' ? '' : 'there should be no body'
       const type = contentType.split(';')[0] ?? ''

@@ -31,7 +31,7 @@ export class PacedSocket {
     const address = `127.0.0.1:${socket.address().port}`
     this.#seal = new Seal({ cluster, keyring, address, bodyBytesMax: packetBytesMax, drops: new Drops() })
     socket.on('message', (datagram) => this.#onDatagram(datagram))
-    // A stopped node refuses datagrams. Other checks detect that.
+    // A stopped node rejects datagrams. Other checks detect that.
     socket.on('error', () => undefined)
   }
 

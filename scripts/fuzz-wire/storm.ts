@@ -61,7 +61,7 @@ const faultsMax = 10
  * The node rejects a larger body before it is complete and closes the connection. A client that is still sending can
  * lose the response.
  */
-const refusedWholeBytesMax = 64 * 1024
+const rejectedWholeBytesMax = 64 * 1024
 const lostConnection: readonly unknown[] = ['EPIPE', 'ECONNRESET', 'UND_ERR_SOCKET']
 
 /** A run against one node. */
@@ -144,7 +144,7 @@ export class Storm {
         this.#bodiesAnswered++
       } catch (error) {
         const { code } = ((error as Error).cause ?? {}) as { readonly code?: unknown }
-        if (body.length > refusedWholeBytesMax && lostConnection.includes(code)) this.#bodiesAnswered++
+        if (body.length > rejectedWholeBytesMax && lostConnection.includes(code)) this.#bodiesAnswered++
         else this.#fault(`a bulk body was not answered: ${error} (${code})`)
       }
     }

@@ -79,7 +79,7 @@ export class FlagsError extends Error {
 }
 
 /** Rejects a document. Lists up to 100 issues. */
-export function refusalOfDocument(issues: readonly InputIssue[]): FlagsError {
+export function rejectionOfDocument(issues: readonly InputIssue[]): FlagsError {
   const listed = issues.slice(0, issuesListedMax)
   const count =
     issues.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${issues.length} errors.`

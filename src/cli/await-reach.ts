@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
 import { printable } from '../base/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
-import { CommandError, RefusedError } from './command-error.ts'
+import { CommandError, RejectedError } from './command-error.ts'
 import { pathOf } from './connection/api-client.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
@@ -101,7 +101,7 @@ async function read(
       return (await api.request({ method: 'GET', path, query: { namespace, version, environment } })) as Reach
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
-      const status = error instanceof RefusedError ? error.status : undefined
+      const status = error instanceof RejectedError ? error.status : undefined
       const isLasting = status !== undefined && status < tooManyRequests
       if (isLasting || performance.now() - sinceMs >= timeoutMs) {
         const reason = status === 404 ? 'The node does not support --wait. Update it.' : error.message

@@ -13,7 +13,7 @@ export class CommandError extends Error {
 }
 
 /** A node rejected a request. The message contains the reason and each fault of the input. */
-export class RefusedError extends CommandError {
+export class RejectedError extends CommandError {
   readonly status: number
   readonly faults: readonly InputIssue[]
   readonly detail: string
@@ -33,8 +33,8 @@ export class RefusedError extends CommandError {
   }
 
   /** Returns the same error with other faults. */
-  with(issues: readonly InputIssue[]): RefusedError {
-    return new RefusedError(this.status, this.detail, issues, this.code)
+  with(issues: readonly InputIssue[]): RejectedError {
+    return new RejectedError(this.status, this.detail, issues, this.code)
   }
 }
 /** Returns the text for users. Unexpected errors keep their stack trace. */

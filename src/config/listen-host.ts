@@ -33,7 +33,7 @@ export function unreachableFamily({
 }
 
 /** Throws if other machines can reach a node without keys, because they could change every flag. */
-export function refuseExposure({ host, meshKeyring, adminKey }: Exposure): void {
+export function rejectExposure({ host, meshKeyring, adminKey }: Exposure): void {
   const isLoopback = host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'))
   if (isLoopback) return
   const missing = [

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import type { DocumentFormat } from '../base/document-formats.ts'
-import { FlagsError, type InputIssue, refusalOfDocument } from '../base/errors.ts'
+import { FlagsError, type InputIssue, rejectionOfDocument } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
@@ -50,7 +50,7 @@ export function readVendor<Schema extends z.ZodType>(
 }
 
 /** Throws FlagsError INVALID if there are issues. */
-export function refuseIssues(issues: readonly InputIssue[]): void {
+export function rejectIssues(issues: readonly InputIssue[]): void {
   if (issues.length === 0) return
-  throw refusalOfDocument(issues)
+  throw rejectionOfDocument(issues)
 }

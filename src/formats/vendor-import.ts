@@ -6,7 +6,7 @@ import type { Warning } from '../evaluation/model/warnings/warning.ts'
 import { importers } from '../features/importers.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
-import { refuseIssues, type Translated, type TranslatedDocument } from './read-vendor.ts'
+import { rejectIssues, type Translated, type TranslatedDocument } from './read-vendor.ts'
 
 /** Formats of other servers that the import accepts. */
 export type VendorFormat = Exclude<DocumentFormat, 'flags'>
@@ -69,7 +69,7 @@ export function* vendorSteps(
     yield
   }
   const issues = withoutRepeated(found)
-  if (!skipInvalid) refuseIssues(issues)
+  if (!skipInvalid) rejectIssues(issues)
   const { flags, segments } = soundOf(wellFormed, issues)
   const inNamespace = ({ definition }: Translated) => ({ ...definition, namespace })
   const originOf = ({ origin }: Translated) => pathOf(origin)

@@ -2,7 +2,7 @@ import { isObject } from '../base/is-object.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
 import { Connection } from './connection/connection.ts'
-import { type NodeApi, refusal, textOf } from './connection/node-api.ts'
+import { type NodeApi, rejection, textOf } from './connection/node-api.ts'
 import { objectIn } from './connection/response-body.ts'
 import { FlagsClientError } from './errors.ts'
 import { type Evaluable, evaluable } from './evaluable.ts'
@@ -107,7 +107,7 @@ export class RemoteSession extends Connection implements ResultSource {
     }
     return api.ask(node, request, async (response, idleTimeout) => {
       if (response.status !== 304) {
-        if (!response.ok) throw await refusal(node, response)
+        if (!response.ok) throw await rejection(node, response)
         const results = parseResults(await textOf(response, idleTimeout), node)
         // The user may have changed in the meantime.
         if (context === this.context) {

@@ -125,8 +125,8 @@ test('endless bodies stay within their budget, with and without a key', async ()
     150,
   )
   // On a busy machine, some clients are too slow, which the node also reports.
-  const refusals = floods.map(({ answers }) => answers.filter((line) => !line.includes(' 408 ')))
-  expect(refusals.map((lines) => [...new Set(lines)].join())).toEqual([
+  const rejections = floods.map(({ answers }) => answers.filter((line) => !line.includes(' 408 ')))
+  expect(rejections.map((lines) => [...new Set(lines)].join())).toEqual([
     'HTTP/1.1 401 Unauthorized',
     'HTTP/1.1 401 Unauthorized',
     'HTTP/1.1 404 Not Found',
@@ -138,7 +138,7 @@ test('endless bodies stay within their budget, with and without a key', async ()
   await until('only its share is kept', async () =>
     keyed.ended() >= 300 - bodiesBytesMax / 2 / body.length ? true : null,
   )
-  const refused = node.log.filter(({ code, level }) => code === 'OVERLOADED' && level === 'warn')
-  expect(refused.length).toBeGreaterThan(0)
-  expect(refused.length).toBeLessThan(10)
+  const rejected = node.log.filter(({ code, level }) => code === 'OVERLOADED' && level === 'warn')
+  expect(rejected.length).toBeGreaterThan(0)
+  expect(rejected.length).toBeLessThan(10)
 })

@@ -13,9 +13,9 @@ test('a node whose database is removed at run time rejects writes immediately, r
   expect(names).toContain('flags.db')
   for (const name of names) rmSync(join(dataDir, name))
 
-  const refused = await ask(node, 'POST', '/flags', { key: 'lost', enabled: true })
-  expect(refused).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
-  expect(refused?.body.detail).toMatch(
+  const rejected = await ask(node, 'POST', '/flags', { key: 'lost', enabled: true })
+  expect(rejected).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
+  expect(rejected?.body.detail).toMatch(
     /deleted or replaced while the node was running.*check that the peers have all flags/,
   )
   expect(await ask(node, 'GET', '/health')).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })

@@ -20,10 +20,10 @@ function remount(directory: string, mode: 'ro' | 'rw'): void {
   execFileSync('mount', ['-o', `remount,${mode}`, directory])
 }
 
-async function expectRefusing(node: NodeProcess): Promise<void> {
-  const refused = await ask(node, 'POST', '/flags', { key: 'refused' })
-  expect(refused).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
-  expect(refused?.body.detail).toMatch(/cannot be written \(/)
+async function expectRejecting(node: NodeProcess): Promise<void> {
+  const rejected = await ask(node, 'POST', '/flags', { key: 'refused' })
+  expect(rejected).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
+  expect(rejected?.body.detail).toMatch(/cannot be written \(/)
   expect((await ask(node, 'GET', '/health'))?.status).toBe(503)
   expect((await ask(node, 'GET', '/health/ready'))?.status).toBe(200)
 }
@@ -46,7 +46,7 @@ test.runIf(isRoot)(
     expect(await flagKeysOf(reading)).toEqual(new Set(['first', 'last']))
     expect((await meshOf(reading)).self.id).toBe(self.id)
     expect((await ask(reading, 'POST', '/evaluate', { flagKey: 'last' }))?.body).toMatchObject({ value: true })
-    await expectRefusing(reading)
+    await expectRejecting(reading)
     expect(reading.log.find(({ msg }) => msg === 'storage unavailable, rejecting writes')).toBeDefined()
     // The node receives the writes of others. They are stored only on its peers.
     await convergence([peer, reading])
@@ -77,7 +77,7 @@ test.runIf(isRoot)(
     const reading = await startNode({ dataDir, cluster })
     await convergence([peer, reading])
     expect((await ask(reading, 'POST', '/evaluate', { flagKey: 'by-the-peer' }))?.body).toMatchObject({ value: true })
-    await expectRefusing(reading)
+    await expectRejecting(reading)
   },
 )
 
@@ -113,9 +113,9 @@ test.runIf(isRoot)(
     const node = await startNode({ dataDir: disk.directory, cluster })
     expect((await ask(node, 'POST', '/flags', { key: 'stored', enabled: true }))?.status).toBe(201)
     disk.fail()
-    const refused = await ask(node, 'POST', '/flags', { key: 'refused' })
-    expect(refused).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
-    expect(refused?.body.detail).toMatch(/the disk (fails|can no longer be written)/)
+    const rejected = await ask(node, 'POST', '/flags', { key: 'refused' })
+    expect(rejected).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
+    expect(rejected?.body.detail).toMatch(/the disk (fails|can no longer be written)/)
     expect(await ask(node, 'GET', '/health')).toMatchObject({ status: 503 })
     expect((await ask(node, 'GET', '/health/ready'))?.status).toBe(200)
     expect((await ask(node, 'POST', '/evaluate', { flagKey: 'stored' }))?.body).toMatchObject({ value: true })
@@ -124,6 +124,6 @@ test.runIf(isRoot)(
     expect(await node.end('SIGKILL')).toBeNull()
     const again = await startNode({ dataDir: disk.directory, cluster })
     expect((await ask(again, 'POST', '/evaluate', { flagKey: 'stored' }))?.body).toMatchObject({ value: true })
-    await expectRefusing(again)
+    await expectRejecting(again)
   },
 )

@@ -74,16 +74,16 @@ test.skipIf(process.platform !== 'linux')(
       const [bytes] = (await once(socket, 'data', { signal: AbortSignal.timeout(60_000) })) as [Buffer]
       return bytes.toString('latin1')
     }
-    let [opened, refusal] = [0, '']
-    for (let i = 0; refusal === '' && i < 60; i++) {
+    let [opened, rejection] = [0, '']
+    for (let i = 0; rejection === '' && i < 60; i++) {
       // Opens 100 streams concurrently from many addresses, so that only the limit of the key applies.
       const responses = await Promise.all(Array.from({ length: 100 }, () => open(greedy, `127.0.0.${2 + (i % 50)}`)))
       opened += responses.filter((response) => response.startsWith('HTTP/1.1 200 ')).length
-      refusal = responses.find((response) => response.startsWith('HTTP/1.1 503 ')) ?? ''
+      rejection = responses.find((response) => response.startsWith('HTTP/1.1 503 ')) ?? ''
     }
     expect(opened).toBe(5_000)
-    expect(refusal).toContain('This key has 5000 open streams')
-    expect(refusal.toLowerCase()).toContain('retry-after: 5')
+    expect(rejection).toContain('This key has 5000 open streams')
+    expect(rejection.toLowerCase()).toContain('retry-after: 5')
     expect(await open(other, '127.0.0.99')).toMatch(/^HTTP\/1.1 200 /)
   },
 )

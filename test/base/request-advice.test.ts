@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { refusalOfDocument } from '../../src/base/errors.ts'
+import { rejectionOfDocument } from '../../src/base/errors.ts'
 import { withoutRequestAdvice } from '../../src/base/request-advice.ts'
 
 test.each([
@@ -9,7 +9,7 @@ test.each([
     'Nothing was stored. Delete unused flags, or others.',
   ],
   ['Ask Ann. Repeat the request with ?propose=true to propose it.', 'Ask Ann.'],
-  [refusalOfDocument([]).message, 'The document contains errors. Nothing was imported. Correct them.'],
+  [rejectionOfDocument([]).message, 'The document contains errors. Nothing was imported. Correct them.'],
   ['The flag "a" already exists. If-None-Match allows only a new one.', 'The flag "a" already exists.'],
   ['The flag "a" already exists. Change it with PUT or PATCH.', 'The flag "a" already exists.'],
   ['Nothing was changed. Use PATCH with only the properties of your environment.', 'Nothing was changed.'],

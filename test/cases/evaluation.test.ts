@@ -287,7 +287,7 @@ test('D2: names that callers make up cost the metrics no more than 21 series', a
   expect(series).toContain('flags_unnamed_environment_total{environment=""} 30')
 })
 
-test.each(evaluations)('D3: %s refuses an empty namespace and an empty environment', async (_, ask) => {
+test.each(evaluations)('D3: %s rejects an empty namespace and an empty environment', async (_, ask) => {
   const bed = await createTestbed()
   await bed.send('POST', '/flags', { key: 'f' })
   expect((await ask(bed, 'namespace=')).status).toBe(400)

@@ -297,6 +297,6 @@ test('P9: OPTIONS is answered by CORS where it is on, and is a method like any o
     expect([url, response.status, response.headers.allow]).toEqual([url, 405, allow])
   }
   const closed = await createTestbed({ corsOrigins: [] })
-  const refused = await closed.send('OPTIONS', `${one}f`, undefined, preflight)
-  expect([refused.status, refused.headers.allow]).toEqual([405, 'POST'])
+  const rejected = await closed.send('OPTIONS', `${one}f`, undefined, preflight)
+  expect([rejected.status, rejected.headers.allow]).toEqual([405, 'POST'])
 })

@@ -94,12 +94,12 @@ test('the error for a flag above a limit states its size, the limit, and how to 
     variants: [{ name: 'v', weight: 1, payload: { type: 'string', value: 'x'.repeat(66_000) } }],
   })
   const document = { version: 1, features: [feature({}), large] }
-  const refused = await (await importing('?format=unleash')).importDocument(document)
-  expect(refused).toMatchObject({
+  const rejected = await (await importing('?format=unleash')).importDocument(document)
+  expect(rejected).toMatchObject({
     status: 422,
     json: { errors: [{ path: 'features[1]', message: expect.stringMatching(/is \d+ bytes .* at most 65536/) }] },
   })
-  expect(refused.text).toContain('skipInvalid=true')
+  expect(rejected.text).toContain('skipInvalid=true')
   const { importDocument, evaluate, send } = await importing('?skipInvalid=true')
   const taken = await importDocument(document)
   expect(taken).toMatchObject({ status: 200, json: { flags: { created: 1 }, skipped: [{ path: 'features[1]' }] } })

@@ -149,7 +149,7 @@ async function change(node: TestNode, { key, choice, ...step }: Step, { kinds, b
   }
 }
 
-/** A refused change must have no effect. */
+/** A rejected change must have no effect. */
 async function attempt(node: TestNode, step: Step, from: Repertoire): Promise<void> {
   const before = node.catalog.exportDocument()
   try {

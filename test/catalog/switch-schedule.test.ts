@@ -51,7 +51,7 @@ test('a schedule does not undo a manual switch-off, and other changes do not aff
 test.each([
   ['steps that go back', [step(8, true), step(7, false)], 'switchSchedule[1].at'],
   ['a day that does not exist', [{ at: '2027-02-30T00:00:00Z', enabled: true }], 'switchSchedule[0].at'],
-])('%s are refused', async (_, switchSchedule, path) => {
+])('%s are rejected', async (_, switchSchedule, path) => {
   const { send } = await createTestbed()
   expect((await send('POST', '/flags', { key: 'sale', switchSchedule })).json).toMatchObject({ errors: [{ path }] })
 })

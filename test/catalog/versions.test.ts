@@ -24,7 +24,7 @@ async function patch({ catalog, actor }: TestNode, body: object, ifMatch?: strin
 
 const versionAt = ({ catalog }: TestNode) => catalog.flags.get('default', 'x')?.version
 
-test('If-Match refuses a change based on a version that lacks a merged write', async () => {
+test('If-Match rejects a change based on a version that lacks a merged write', async () => {
   const { mesh, a, atA } = await startMerged()
   expect(versionAt(a)).toBe(atA.version)
   mesh.heal()

@@ -223,8 +223,8 @@ test('an import with an outdated plan is rejected completely', async () => {
   const document = { flags: [{ key: 'a', enabled: true }, { key: 'b' }] }
   const { plan } = (await as(adminKey, 'POST', '/import?dryRun=true', document)).json as { plan: string }
   await as(adminKey, 'POST', '/flags', { key: 'b', description: 'by somebody else' })
-  const refused = await as(adminKey, 'POST', '/import', document, { 'if-match': `"${plan}"` })
-  expect(refused).toMatchObject({ status: 412, json: { code: 'VERSION_MISMATCH' } })
+  const rejected = await as(adminKey, 'POST', '/import', document, { 'if-match': `"${plan}"` })
+  expect(rejected).toMatchObject({ status: 412, json: { code: 'VERSION_MISMATCH' } })
   expect(await flag('a')).toMatchObject({ code: 'FLAG_NOT_FOUND' })
   const again = (await as(adminKey, 'POST', '/import?dryRun=true', document)).json as { plan: string }
   expect((await as(adminKey, 'POST', '/import', document, { 'if-match': `"${again.plan}"` })).status).toBe(200)
@@ -309,8 +309,8 @@ test('import reads the features of a running Unleash with a client token', async
   expect(taken).toMatchObject({ code: 0, err: '' })
   expect(unleash.heard).toMatchObject([{ url: '/api/v1/health/live' }, { url: '/api/client/features' }])
   expect(await flag('f')).toMatchObject({ enabled: true, fallthrough: { variation: 'on' } })
-  const refusing = await startFakeNode(401, {})
-  expect((await run('import', '--from', refusing.url)).err).toContain('set --token to a client token')
+  const rejecting = await startFakeNode(401, {})
+  expect((await run('import', '--from', rejecting.url)).err).toContain('set --token to a client token')
   expect((await run('import')).code).toBe(2)
 })
 

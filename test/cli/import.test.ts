@@ -113,16 +113,16 @@ const report = (created: number) => ({
 })
 
 /** Imports 20,001 flags, the last of which needs the first, into a node that rejects some requests. */
-async function importLarge(isRefused: (isDryRun: boolean, flags: number) => boolean, ...options: string[]) {
+async function importLarge(isRejected: (isDryRun: boolean, flags: number) => boolean, ...options: string[]) {
   const issues = [{ path: 'flags[1].offVariation', message: 'does not exist' }]
-  const refused = { detail: 'The document contains errors. Nothing was imported.', code: 'INVALID', errors: issues }
+  const rejected = { detail: 'The document contains errors. Nothing was imported.', code: 'INVALID', errors: issues }
   const written: number[] = []
   const node = await startFakeServer(({ url = '', body }) => {
     const document = JSON.parse(body) as ImportDocument
     const { length } = document.flags
     expect(Object.keys(document)).toEqual(['flags', 'segments'])
     const isDryRun = url.includes('dryRun=true')
-    if (isRefused(isDryRun, length)) return [422, refused]
+    if (isRejected(isDryRun, length)) return [422, rejected]
     if (!isDryRun) written.push(length)
     return [200, report(length), { 'flags-write': `version-${written.length}` }]
   })

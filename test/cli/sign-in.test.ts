@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RefusedError } from '../../src/cli/command-error.ts'
+import { RejectedError } from '../../src/cli/command-error.ts'
 import { signIn } from '../../src/cli/connection/sign-in.ts'
 import { slowDownSeconds } from '../conformance/contracts/openid-connect.ts'
 
@@ -25,7 +25,7 @@ function responding(responses: unknown[]) {
 }
 
 test('login asks less often each time that the provider wants it, and continues after a node was overloaded', async () => {
-  const busy = new RefusedError(503, 'The identity provider cannot be used.', [])
+  const busy = new RejectedError(503, 'The identity provider cannot be used.', [])
   const responses = [device, { pending: true }, { pending: true, slowDown: true }, busy, { pending: true }, session]
   const waitedMs: number[] = []
   const signedIn = await signIn(responding(responses), terminal, async (ms) => void waitedMs.push(ms))
@@ -34,6 +34,6 @@ test('login asks less often each time that the provider wants it, and continues 
 })
 
 test('login ends with the reason when the provider refuses', async () => {
-  const refused = new RefusedError(401, 'The identity provider refused: access denied. Sign in again.', [])
-  await expect(signIn(responding([device, refused]), terminal, async () => undefined)).rejects.toBe(refused)
+  const rejected = new RejectedError(401, 'The identity provider refused: access denied. Sign in again.', [])
+  await expect(signIn(responding([device, rejected]), terminal, async () => undefined)).rejects.toBe(rejected)
 })

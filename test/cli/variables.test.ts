@@ -40,7 +40,7 @@ test.each([
   ['flags_äbc', 1, 'The API key contains characters other than printable ASCII'],
   ['flags_abc\u201d', 1, 'The API key contains characters other than printable ASCII'],
   ['flags_a bc', 1, 'The API key contains blanks or line breaks'],
-])('the API key %s is refused with the cause, which does not show it', async (key, code, cause) => {
+])('the API key %s is rejected with the cause, which does not show it', async (key, code, cause) => {
   const { run, env } = await createMeshToAsk()
   env.FLAGS_API_KEY = key
   const outcome = await run('list')

@@ -154,7 +154,7 @@ test.each([
   [['--data-dir', '/data\r'], '--data-dir must be the path of a directory'],
   [['--data-dir', 'file:///data'], '--data-dir must be the path of a directory'],
   [['--log-level', 'loud'], "--log-level must be one of trace, debug, info, warn, error, fatal, silent, not 'loud'"],
-])('%j is refused and named', (argv, complaint) => {
+])('%j is rejected and named', (argv, complaint) => {
   expect(complaintOf(argv)).toContain(complaint)
 })
 
@@ -243,7 +243,7 @@ test.each([
   'bm90IDMyIGJ5dGVzLCBub3QgMzI=',
   `${meshKey},oops-secret`,
   `${meshKey.slice(0, 20)}*${meshKey.slice(21)}`,
-])('the mesh key %s is refused without showing it', (key) => {
+])('the mesh key %s is rejected without showing it', (key) => {
   for (const complaint of [complaintOf(['--mesh-key', key]), complaintOf([], { FLAGS_MESH_KEY: key })]) {
     expect(complaint).toMatch(/mesh-key must be|FLAGS_MESH_KEY must be/)
     expect(complaint).toContain('flags-mesh keygen mesh')
@@ -251,7 +251,7 @@ test.each([
   }
 })
 
-test('an admin key that can be guessed is refused without showing it', () => {
+test('an admin key that can be guessed is rejected without showing it', () => {
   const complaint = complaintOf([], { FLAGS_ADMIN_KEY: 'hunter2' })
   expect(complaint).toContain('FLAGS_ADMIN_KEY must be at least 16 characters')
   expect(complaint).not.toContain('hunter2')

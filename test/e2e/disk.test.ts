@@ -117,10 +117,10 @@ test('writes to a disk that does not respond return 503, and take effect once on
   await until('the log has all', async () =>
     node.log.filter(({ msg }) => msg === 'write unconfirmed').length === early.length ? true : null,
   )
-  const refused = { status: 503, body: { code: 'STORAGE_UNAVAILABLE' } }
-  expect(await ask(node, 'POST', '/flags', { key: 'late' })).toMatchObject(refused)
+  const rejected = { status: 503, body: { code: 'STORAGE_UNAVAILABLE' } }
+  expect(await ask(node, 'POST', '/flags', { key: 'late' })).toMatchObject(rejected)
   // Would change nothing yet, but the pending write could still take effect afterwards.
-  expect(await ask(node, 'PATCH', '/flags/held', { enabled: true })).toMatchObject(refused)
+  expect(await ask(node, 'PATCH', '/flags/held', { enabled: true })).toMatchObject(rejected)
   expect((await ask(node, 'GET', '/health/ready'))?.status).toBe(200)
 
   rmSync(stallFile)
@@ -163,7 +163,7 @@ test.runIf(isRoot)(
     await convergence([full, peer])
     const load = startEvaluations([full, peer], 'first')
     const acknowledged: string[] = []
-    const refused = await until(
+    const rejected = await until(
       'a write is refused',
       async () => {
         const key = acknowledged.length === 0 ? 'first' : `flag-${acknowledged.length}`
@@ -173,7 +173,7 @@ test.runIf(isRoot)(
       },
       60_000,
     )
-    expect(refused).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
+    expect(rejected).toMatchObject({ status: 503, body: { code: 'STORAGE_UNAVAILABLE' } })
     expect(acknowledged.length).toBeGreaterThan(20)
     expect((await ask(full, 'GET', '/health'))?.status).toBe(503)
     expect((await ask(full, 'GET', '/health/ready'))?.status).toBe(200)

@@ -129,14 +129,14 @@ test('bodies of every kind pass through, and one that is rejected early gets its
   expect((await post(inPieces)).status).toBe(201)
   expect((await post(undefined, '/evaluate')).status).toBe(400)
   // A client that keeps sending a rejected body can lose the response, because the node closes the connection.
-  const refused = () =>
+  const rejected = () =>
     post('x'.repeat(5_000_000), '/evaluate').then(
       ({ status }) => status,
       () => 'lost',
     )
-  const refusals = [await refused(), await refused(), await refused(), await refused(), await refused()]
-  expect(refusals.filter((one) => one !== 'lost')).toContain(413)
-  expect(new Set(refusals).difference(new Set(['lost', 413]))).toEqual(new Set())
+  const rejections = [await rejected(), await rejected(), await rejected(), await rejected(), await rejected()]
+  expect(rejections.filter((one) => one !== 'lost')).toContain(413)
+  expect(new Set(rejections).difference(new Set(['lost', 413]))).toEqual(new Set())
   expect((await fetch(`${node.url}/flags/pieces`, { method: 'HEAD' })).status).toBe(200)
   expect((await fetch(`${node.url}/flags/pieces`, { method: 'DELETE' })).status).toBe(204)
   expect((await fetch(`${node.url}/flags`, { method: 'OPTIONS' })).status).toBe(405)

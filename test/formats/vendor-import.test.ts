@@ -14,7 +14,7 @@ import { createTestbed } from '../http/testbed.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
 
-function refusal(format: VendorFormat, body: unknown): unknown {
+function rejection(format: VendorFormat, body: unknown): unknown {
   try {
     vendorToDocument(format, body, 'default')
   } catch (error) {
@@ -94,29 +94,29 @@ test.each<[VendorFormat, what: string, body: unknown, code: string, fault: strin
   ],
   ['unleash', 'weights beyond measure', feature({ variants: heavy }), 'INVALID', 'features[0].variants have weights'],
   ['unleash', 'nesting without end', JSON.parse('['.repeat(200) + ']'.repeat(200)), 'MALFORMED', '[0]'],
-])('%s: %s is refused, and the issue has its path in the document that was sent', (format, _, body, code, issue) => {
-  expect(refusal(format, body)).toEqual([code, expect.stringContaining(issue)])
+])('%s: %s is rejected, and the issue has its path in the document that was sent', (format, _, body, code, issue) => {
+  expect(rejection(format, body)).toEqual([code, expect.stringContaining(issue)])
 })
 
 test('evaluators that double each other, or go on and on, cannot fill the memory or the stack', () => {
   const doubling = (i: number) => ({ and: [{ $ref: `e${i + 1}` }, { $ref: `e${i + 1}` }] })
   const going = (i: number) => ({ '!': { $ref: `e${i + 1}` } })
-  const refused = (count: number, evaluator: (i: number) => object, last: object) => {
+  const rejected = (count: number, evaluator: (i: number) => object, last: object) => {
     const named = Array.from({ length: count }, (_, i) => [`e${i}`, evaluator(i)])
     const $evaluators = { ...Object.fromEntries(named), [`e${count}`]: last }
-    return refusal('flagd', {
+    return rejection('flagd', {
       $evaluators,
       flags: { f: { state: 'ENABLED', variants: {}, targeting: { $ref: 'e0' } } },
     })
   }
-  expect(refused(15, doubling, { and: [1, 2, 3, 4] })).toEqual([
+  expect(rejected(15, doubling, { and: [1, 2, 3, 4] })).toEqual([
     'INVALID',
     expect.stringContaining('becomes too large'),
   ])
-  expect(refused(50_000, going, {})).toEqual(['INVALID', expect.stringContaining('in a circle or too far')])
+  expect(rejected(50_000, going, {})).toEqual(['INVALID', expect.stringContaining('in a circle or too far')])
 })
 
-test('whatever is sent is taken or refused with a code', () => {
+test('whatever is sent is taken or rejected with a code', () => {
   const format = fc.constantFrom<VendorFormat[]>('flagd', 'unleash')
   const thing = fc.oneof(fc.jsonValue(), fc.constant({}), fc.constant([]))
   const body = fc.oneof(
@@ -130,7 +130,7 @@ test('whatever is sent is taken or refused with a code', () => {
   )
   fc.assert(
     fc.property(format, body, (which, sent) => {
-      expect(['taken', 'MALFORMED', 'INVALID']).toContain([refusal(which, sent)].flat()[0])
+      expect(['taken', 'MALFORMED', 'INVALID']).toContain([rejection(which, sent)].flat()[0])
     }),
     { numRuns },
   )

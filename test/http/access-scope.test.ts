@@ -81,7 +81,7 @@ test('a key confined to an environment changes that environment and nothing else
   const { as, makeKey } = await createTwoTeams()
   const secret = await makeKey({ role: 'write', environments: ['qa'] })
   const before = (await as(adminKey, 'GET', '/flags/f')).json as { version: string }
-  const refused = [
+  const rejected = [
     ['PATCH', '/flags/f', { environments: { production: { enabled: false } } }],
     ['PATCH', '/flags/f', { enabled: false }],
     ['PATCH', '/flags/f', { description: 'x' }],
@@ -96,7 +96,7 @@ test('a key confined to an environment changes that environment and nothing else
     ['POST', '/import?mode=replace', { flags: [] }],
     ['POST', '/import', { flags: [{ key: 'g' }] }],
   ] as const
-  for (const [method, url, body] of refused) {
+  for (const [method, url, body] of rejected) {
     const response = await as(secret, method, url, body)
     expect([method, url, body, response.status]).toEqual([method, url, body, 403])
   }

@@ -117,8 +117,8 @@ test.each(roles)(
         const request = [row.name, role, confinement.named]
         if (isStream(row) && mayCall(row.access, role, confinement)) continue
         const { status } = await as(secret, row.method, url, body, headers)
-        const refused = status === 401 || status === 403
-        expect([...request, refused]).toEqual([...request, !mayCall(row.access, role, confinement)])
+        const rejected = status === 401 || status === 403
+        expect([...request, rejected]).toEqual([...request, !mayCall(row.access, role, confinement)])
         expect(status).toBeLessThan(500)
       }
     }

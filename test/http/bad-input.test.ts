@@ -112,7 +112,7 @@ const reads: readonly Row[] = [
   ['a batch that is no list', 'POST', '/evaluate/batch', { requests: {} }, 400, 'requests'],
 ]
 
-async function expectRefused([, method, url, body, status, path]: Row): Promise<void> {
+async function expectRejected([, method, url, body, status, path]: Row): Promise<void> {
   const { send, catalog } = await createTestbed()
   await send('POST', '/flags', { key: 'here' })
   const root = catalog.root()
@@ -127,11 +127,11 @@ async function expectRefused([, method, url, body, status, path]: Row): Promise<
 }
 
 for (const row of writes) {
-  test(`${row[0]} is refused, and nothing is stored`, () => expectRefused(row))
+  test(`${row[0]} is refused, and nothing is stored`, () => expectRejected(row))
 }
 
 for (const row of reads) {
-  test(`${row[0]} is refused`, () => expectRefused(row))
+  test(`${row[0]} is refused`, () => expectRejected(row))
 }
 
 test('a user with half an emoji in the name gets the same value as others, and events of others count', async () => {

@@ -25,7 +25,7 @@ test('every route responds with the prefix and without it', async () => {
   expect((await send('GET', '/flags/a')).status).toBe(200)
 })
 
-test('creating a flag twice is refused with 409', async () => {
+test('creating a flag twice is rejected with 409', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'a' })
   const again = await send('POST', '/flags', { key: 'a' })
@@ -82,7 +82,7 @@ test('PUT creates with 201 and replaces with 200', async () => {
   expect(replaced.json).not.toHaveProperty('description')
 })
 
-test('If-Match lets a write through that has seen the version in force, and refuses any other', async () => {
+test('If-Match lets a write through that has seen the version in force, and rejects any other', async () => {
   const { send } = await createTestbed()
   const first = await send('PUT', '/flags/a', { description: 'one' })
   const etag = String(first.headers.etag)
@@ -164,10 +164,10 @@ test('each change may say why, and the history keeps it', async () => {
 test('a disk that fails gives 503 with Retry-After, and changes nothing', async () => {
   const { send, replica, log } = await createTestbed()
   replica.failWrites('ENOSPC: no space left on device')
-  const refused = await send('POST', '/flags', { key: 'a' })
-  expect(refused.status).toBe(503)
-  expect(refused.headers['retry-after']).toMatch(/^\d+$/)
-  expect(refused.json).toMatchObject({ code: 'STORAGE_UNAVAILABLE', requestId: expect.any(String) })
+  const rejected = await send('POST', '/flags', { key: 'a' })
+  expect(rejected.status).toBe(503)
+  expect(rejected.headers['retry-after']).toMatch(/^\d+$/)
+  expect(rejected.json).toMatchObject({ code: 'STORAGE_UNAVAILABLE', requestId: expect.any(String) })
   expect(log.map((line) => line.code)).toContain('STORAGE_UNAVAILABLE')
   expect((await send('GET', '/flags/a')).status).toBe(404)
 })

@@ -108,8 +108,8 @@ test('no request causes an internal error, and every rejection is a problem docu
       const response = await app.inject({ method, url, headers, payload: hasBody ? payload : undefined })
       expect(response.statusCode, response.body).toBeLessThan(500)
       if (response.statusCode < 400) return
-      const refusal = response.json() as { code?: string; errorCode?: string }
-      expect(refusal.code ?? refusal.errorCode).toMatch(/^[A-Z_]+$/)
+      const rejection = response.json() as { code?: string; errorCode?: string }
+      expect(rejection.code ?? rejection.errorCode).toMatch(/^[A-Z_]+$/)
     }),
     { numRuns: 500 },
   )

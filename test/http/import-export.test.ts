@@ -56,13 +56,13 @@ test('mode=replace deletes what the document leaves out, mode=merge keeps it', a
   expect((await send('GET', '/flags/new')).status).toBe(200)
 })
 
-test('one bad flag refuses the whole document, and every error has its path', async () => {
+test('one bad flag rejects the whole document, and every error has its path', async () => {
   const { send, catalog } = await createTestbed()
   const root = catalog.root()
   const flags = [{ key: 'fine' }, { key: 'bad|key' }, { key: 'b', fallthrough: { variation: 'nope' } }]
-  const refused = await send('POST', '/import', { flags, segments: [{ key: 's', x: 1 }] })
-  expect(refused.status).toBe(422)
-  const { errors } = refused.json as { errors: { path: string }[] }
+  const rejected = await send('POST', '/import', { flags, segments: [{ key: 's', x: 1 }] })
+  expect(rejected.status).toBe(422)
+  const { errors } = rejected.json as { errors: { path: string }[] }
   expect(errors.map((error) => error.path)).toEqual(['flags[1].key', 'flags[2].fallthrough.variation', 'segments[0].x'])
   expect(catalog.root()).toBe(root)
 })

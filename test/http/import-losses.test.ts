@@ -55,9 +55,9 @@ test.for(files)('an import of the format %s never deletes a flag that is in the 
   const bed = await createTestbed()
   const { send } = bed
   await send('POST', '/import', { flags: ['menu', 'search', 'gone'].map((key) => ({ key })) })
-  const refused = await send('POST', `/import?format=${format}&mode=replace`, file)
-  expect([400, 422]).toContain(refused.status)
-  expect(refused.text).toMatch(/search|\[1\]/)
+  const rejected = await send('POST', `/import?format=${format}&mode=replace`, file)
+  expect([400, 422]).toContain(rejected.status)
+  expect(rejected.text).toMatch(/search|\[1\]/)
   expect(await keysIn(bed)).toEqual(['gone', 'menu', 'search'])
   const { status, json } = await send('POST', `/import?format=${format}&mode=replace&skipInvalid=true`, file)
   expect([status, json]).toMatchObject([200, { flags: { deleted: 1 }, skipped: expect.any(Array) }])
@@ -82,8 +82,8 @@ test('in YAML, only an entry to which an alias refers is an anchor of GO Feature
   expect((await bed.send('POST', '/import', anchored, yaml)).json).toMatchObject({ format: 'goff' })
   expect(await keysIn(bed)).toEqual(['menu'])
   const unused = anchored.replace('  <<: *common\n', '').replace('<<: *common', 'disable: false')
-  const refused = await bed.send('POST', '/import', unused, yaml)
-  expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('common')])
+  const rejected = await bed.send('POST', '/import', unused, yaml)
+  expect([rejected.status, rejected.text]).toEqual([400, expect.stringContaining('common')])
 })
 
 test('words that YAML reads as booleans stay the names of variations', async () => {

@@ -9,10 +9,10 @@ test('a segment that is in use is not deleted, and the response names its users'
   await send('POST', '/segments', { key: 'insiders', if: { any: [{ segment: 'staff' }] } })
   await send('POST', '/flags', { key: 'a', enabled: true, environments: { qa: { rules: bySegment('staff') } } })
   await send('POST', '/flags', { key: 'team/b', enabled: true, rules: bySegment('staff') })
-  const refused = await send('DELETE', '/segments/staff')
-  expect(refused.status).toBe(422)
+  const rejected = await send('DELETE', '/segments/staff')
+  expect(rejected.status).toBe(422)
   const message = 'refers to the segment "staff"'
-  expect(refused.json).toMatchObject({
+  expect(rejected.json).toMatchObject({
     code: 'INVALID',
     errors: [
       { path: 'flags.a.environments.qa.rules[0].if.segment', message },

@@ -70,8 +70,8 @@ test('a secret is nowhere: not in logs, errors, exports, metrics, nor in what is
   const { as, log, replica } = await createGuardedTestbed()
   const { secret, id } = (await as(adminKey, 'POST', '/keys', { name: 'ci', role: 'write' })).json as MadeKey
   await as(secret, 'POST', '/flags', { key: 'f' })
-  const refusal = await as(`${secret}x`, 'GET', '/flags')
-  const responses = [refusal, await as(adminKey, 'GET', '/export'), await as(adminKey, 'GET', '/metrics')]
+  const rejection = await as(`${secret}x`, 'GET', '/flags')
+  const responses = [rejection, await as(adminKey, 'GET', '/export'), await as(adminKey, 'GET', '/metrics')]
   const stored = [...replica.records()].map(({ key, value }) => key + new TextDecoder().decode(value ?? undefined))
   const random = secret.slice(`flags_${id}_`.length)
   const everything = [...responses.map((response) => response.text), JSON.stringify(log), ...stored].join('\n')
@@ -168,7 +168,7 @@ test('a secret or a context in a URL stands in no line of the log, however it wa
   expect(text).toContain('user_id=u1')
 })
 
-test('a key that makes no sense is refused with the path of each fault', async () => {
+test('a key that makes no sense is rejected with the path of each fault', async () => {
   const { as } = await createGuardedTestbed()
   const bad = [
     [{ role: 'read' }, 'name'],

@@ -24,8 +24,8 @@ test.each([
     const { send, a, b, changed } = await createFlags()
     const before = (await send('GET', '/flags')).json
     for (const version of [a, b]) {
-      const refused = await send(method, url, body(changed), unchangedSince(version))
-      expect(refused).toMatchObject({ status: 412, json: { code: 'VERSION_MISMATCH' } })
+      const rejected = await send(method, url, body(changed), unchangedSince(version))
+      expect(rejected).toMatchObject({ status: 412, json: { code: 'VERSION_MISMATCH' } })
     }
     expect((await send(method, url, body(changed), onlyNew)).status).toBe(412)
     expect((await send('GET', '/flags')).json).toEqual(before)

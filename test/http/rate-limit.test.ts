@@ -28,10 +28,10 @@ test('a key can send as many requests per minute as its limit, which the headers
     'ratelimit-reset': '60',
   })
   vi.setSystemTime(start + 20_500)
-  const refused = await as(secret, 'GET', '/flags')
-  expect(refused.status).toBe(429)
-  expect(refused.headers).toMatchObject({ 'ratelimit-remaining': '0', 'retry-after': '40' })
-  expect(refused.json).toMatchObject({ code: 'RATE_LIMITED' })
+  const rejected = await as(secret, 'GET', '/flags')
+  expect(rejected.status).toBe(429)
+  expect(rejected.headers).toMatchObject({ 'ratelimit-remaining': '0', 'retry-after': '40' })
+  expect(rejected.json).toMatchObject({ code: 'RATE_LIMITED' })
   vi.setSystemTime(start + 60_000)
   expect((await as(secret, 'GET', '/flags')).status).toBe(200)
 })
@@ -72,7 +72,7 @@ test('what a key has used is kept when another key changes', async () => {
   expect((await as(secret, 'GET', '/flags')).status).toBe(429)
 })
 
-test('a request over the limit is refused before its body is parsed, on OFREP as well', async () => {
+test('a request over the limit is rejected before its body is parsed, on OFREP as well', async () => {
   const { as, makeKey } = await createGuardedTestbed()
   const secret = await makeKey({ role: 'write', rateLimit: 1 })
   await as(secret, 'GET', '/flags')

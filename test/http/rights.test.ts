@@ -182,16 +182,16 @@ test.each<Credential>([...kinds, 'expired key', 'revoked key'])(
           })
       const said = `${response.text} ${JSON.stringify(response.headers)}`
       const seen = contents.filter((content) => said.includes(marks[content]))
-      const isRefused = response.status === 401 || response.status === 403
-      const outcome = isRefused || response.status >= 500 ? response.status : 'answered'
+      const isRejected = response.status === 401 || response.status === 403
+      const outcome = isRejected || response.status >= 500 ? response.status : 'answered'
       // SDKs of LaunchDarkly retry only after 503, and the node cannot know whether a key is revoked or new.
       const isUnknown = secret !== undefined && kind === 'no key'
       const isRetried =
         request.includes(' /ld/') && (isUnknown || (request.includes('/:id') && headers['x-api-key'] === undefined))
-      const refusal = isRetried ? 503 : kind === 'no key' || isToken ? 401 : 403
+      const rejection = isRetried ? 503 : kind === 'no key' || isToken ? 401 : 403
       const shown = allowed.includes(kind) ? shows.filter((one) => !hidden[kind].includes(one)) : []
       found.push([request, outcome, ...seen].join(', '))
-      expected.push([request, allowed.includes(kind) ? 'answered' : refusal, ...shown].join(', '))
+      expected.push([request, allowed.includes(kind) ? 'answered' : rejection, ...shown].join(', '))
     }
     expect(found).toEqual(expected)
   },

@@ -159,12 +159,12 @@ test.each([
   ['a time that is no date-time', { percentage: 10, at: 'tomorrow' }, 400],
   ['a percentage with weights', { percentage: 10, weights: [{ variation: 'on', weight: 10_000 }] }, 400],
   ['weights that do not add up', { weights: [{ variation: 'on', weight: 9_000 }] }, 422],
-])('%s is refused and changes nothing', async (_what, body, status) => {
+])('%s is rejected and changes nothing', async (_what, body, status) => {
   const { send } = await createTestbed()
   const { headers } = await send('POST', '/flags', { key: 'a' })
-  const refused = await send('POST', '/flags/a/rollout', body)
-  expect(refused.status).toBe(status)
-  expect((refused.json as { errors: object[] }).errors[0]).toMatchObject({
+  const rejected = await send('POST', '/flags/a/rollout', body)
+  expect(rejected.status).toBe(status)
+  expect((rejected.json as { errors: object[] }).errors[0]).toMatchObject({
     path: expect.any(String),
     message: expect.any(String),
   })

@@ -110,8 +110,8 @@ test('the stream of a page never contains the key of a flag for servers only, or
 test('a flag that pages receive cannot refer to a flag for servers only', async () => {
   const bed = await startShop()
   const prerequisites = [{ flag: secret, variations: ['on'] }]
-  const refused = await bed.as(adminKey, 'POST', '/flags', { key: 'new', prerequisites })
-  expect(refused.json).toMatchObject({ status: 422, errors: [{ path: 'prerequisites[0].flag' }] })
+  const rejected = await bed.as(adminKey, 'POST', '/flags', { key: 'new', prerequisites })
+  expect(rejected.json).toMatchObject({ status: 422, errors: [{ path: 'prerequisites[0].flag' }] })
   const own = await bed.as(adminKey, 'POST', '/flags', { key: 'new', prerequisites, availableTo: ['server'] })
   expect(own.status).toBe(201)
   await bed.as(adminKey, 'POST', '/flags', { key: 'newer', prerequisites: [{ flag: 'banner', variations: ['on'] }] })

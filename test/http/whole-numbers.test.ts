@@ -14,7 +14,7 @@ test.each([
     'rules[0].if.values[1]',
     flag(1, `[{"if": {"attribute": "x", "op": "in", "values": [1, ${long}]}, "serve": {"variation": "a"}}]`),
   ],
-])('a flag with a number at %s that JSON readers round is refused', async (path, body) => {
+])('a flag with a number at %s that JSON readers round is rejected', async (path, body) => {
   const { send } = await createTestbed()
   const response = await send('POST', '/flags', body)
   expect([response.status, response.json]).toMatchObject([
@@ -42,7 +42,7 @@ test.each([
     '/import?format=launchdarkly',
     `{"flags": {}, "segments": {"s": {"key": "s", "version": 1, "salt": "x", "rules": [{"clauses": [${clause}]}]}}}`,
   ],
-])('%s %s refuses such a number with the reason', async (method, path, body) => {
+])('%s %s rejects such a number with the reason', async (method, path, body) => {
   const { send } = await createTestbed()
   const { status, text } = await send(method, path, body)
   expect([status, text]).toEqual([422, expect.stringContaining(long)])
@@ -58,7 +58,7 @@ test('a number that an export contains can be imported again, though its double 
   expect((await send('POST', '/import', `{"flags": [${flag('49663021475068180001')}]}`)).status).toBe(422)
 })
 
-test('an import in YAML refuses such a number, and leaves out its flag alone where invalid ones are skipped', async () => {
+test('an import in YAML rejects such a number, and leaves out its flag alone where invalid ones are skipped', async () => {
   const { send } = await createTestbed()
   const yaml = (name: string) =>
     `{key: ${name}, enabled: true, variations: {a: {id: ${name === 'good' ? rounded : long}}}}`

@@ -50,7 +50,7 @@ function verdictOf({ status, json }: ReceivedResponse): string {
 type Verdicts = Readonly<Record<'single' | 'preview' | 'batch' | 'dryRun', string>>
 const invalid: Verdicts = { single: 'INVALID', preview: 'fault', batch: 'INVALID', dryRun: 'INVALID' }
 const tolerated = (code: string): Verdicts => ({ single: 'INVALID', preview: 'fault', batch: code, dryRun: code })
-const refused = (code: string, said: string): Verdicts => ({ single: code, preview: said, batch: code, dryRun: said })
+const rejected = (code: string, said: string): Verdicts => ({ single: code, preview: said, batch: code, dryRun: said })
 
 interface Case {
   readonly name: string
@@ -114,7 +114,7 @@ const cases: readonly Case[] = [
     prepare: (bed) =>
       asAdmin(bed)('PUT', '/freezes/default', { until: new Date(Date.now() + 3_600_000).toISOString() }),
     patch: { fallthrough: { variation: 'off' } },
-    verdicts: refused('FORBIDDEN', 'ENVIRONMENT_FROZEN'),
+    verdicts: rejected('FORBIDDEN', 'ENVIRONMENT_FROZEN'),
     reason: 'is frozen until',
   },
 ]
@@ -191,10 +191,10 @@ test('all dry runs and previews name the protected environments', async () => {
   const bed = await createGuardedTestbed({}, {})
   await asAdmin(bed)('POST', '/flags', target)
   const restriction = { ...production, createdAt: '', createdBy: '' }
-  const refuse = (): never => {
+  const reject = (): never => {
     throw new FlagsError('APPROVAL_REQUIRED', 'The change requires approval.')
   }
-  bed.catalog.policies.add({ restrictions: () => [restriction], admit: refuse, refuse })
+  bed.catalog.policies.add({ restrictions: () => [restriction], admit: reject, reject })
   for (const [way, requestOf] of Object.entries(ways)) {
     const { json } = await asAdmin(bed)(...(requestOf({ fallthrough: { variation: 'off' } }) as Request))
     expect(json, way).toMatchObject(

@@ -92,7 +92,7 @@ test('a node that stops closes its connections to peers', async (context) => {
   await untilTrue('the connection is closed', () => b.connections.size === 0, 20_000)
 })
 
-test('a recorded frame is refused when it is played again, and so is one from another key', async (context) => {
+test('a recorded frame is rejected when it is played again, and so is one from another key', async (context) => {
   const { a, b } = await pair(context, { keyring, cluster: 'one' })
   a.mesh.sendBulk(b.mesh.address, Buffer.from('once'))
   await untilTrue('it arrives', () => b.frames.length === 1)
@@ -104,7 +104,7 @@ test('a recorded frame is refused when it is played again, and so is one from an
   expect(stranger.a.mesh.counters().drops.badSeal).toBe(1)
 })
 
-test('random bodies are refused and counted', async (context) => {
+test('random bodies are rejected and counted', async (context) => {
   const { a } = await pair(context)
   const dropped = () => Object.values(a.mesh.counters().drops).reduce((sum, count) => sum + count, 0)
   fc.assert(

@@ -52,7 +52,7 @@ test('a book remembers the names that were claimed last', () => {
   expect(book.take('b', 1, 'another attempt')).toBe(true)
 })
 
-test('what is neither a question nor a response is refused and answered by nothing, and no response is longer than its question', () => {
+test('what is neither a question nor a response is rejected and answered by nothing, and no response is longer than its question', () => {
   const sent: Uint8Array[] = []
   const claims = new Claims({ members: () => [], self: () => 'self', send: (_, body) => sent.push(body) })
   const hex = fc.stringMatching(/^[0-9a-f]{16}$/)

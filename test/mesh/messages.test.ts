@@ -99,8 +99,8 @@ test('random bytes and mutations of real messages never throw, and only whole me
   )
 })
 
-test('an update is refused whole when one of its fields is not sane', () => {
-  const refused: readonly unknown[] = [
+test('an update is rejected whole when one of its fields is not sane', () => {
+  const rejected: readonly unknown[] = [
     { ...update, host: '10.0.0.1' },
     { ...update, host: '10.0.0.1:70000' },
     { ...update, host: 'a b:1' },
@@ -112,13 +112,13 @@ test('an update is refused whole when one of its fields is not sane', () => {
     { ...update, meta: { ...update.meta, url: 'file:///etc/passwd' } },
     { ...update, meta: { ...update.meta, url: 'http://10.0.0.1:8080/path' } },
   ]
-  for (const data of refused) {
+  for (const data of rejected) {
     expect(decodeSwimMessages(encodeSwimMessage(swimTypes.update, data))).toBeNull()
   }
   expect(decodeSwimMessages(encodeSwimMessage(swimTypes.update, update))).toHaveLength(1)
 })
 
-test('a compound with a message too few or too many bytes is refused', () => {
+test('a compound with a message too few or too many bytes is rejected', () => {
   const ping = encodeSwimMessage(swimTypes.ping, { seq: 1 })
   const compound = (count: number, ...rest: Uint8Array[]) => Buffer.concat([Buffer.from([0, count, 0]), ...rest])
   const framed = Buffer.concat([Buffer.from([ping.length, 0]), ping])

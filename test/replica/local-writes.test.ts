@@ -25,7 +25,7 @@ test('a write is neither visible nor told to anyone before it is on the disk', (
   expect(bench.packets.flatMap(({ message }) => message.rumors)).toHaveLength(peers.length)
 })
 
-test('a write that the disk refuses leaves nothing behind, and the next one goes through', () => {
+test('a write that the disk rejects leaves nothing behind, and the next one goes through', () => {
   const bench = new BenchReplica()
   const first = bench.write({ key: 'k', value: bytes('lost') })
   const second = bench.write({ key: 'k', value: bytes('kept') })
@@ -101,7 +101,7 @@ test('stamps go on growing after a restart with the clock set back by a day', ()
   expect(after.write({ key: 'other', value: bytes('2') }).stamp > stamp).toBe(true)
 })
 
-test('a node whose clock is off against half of its peers refuses writes, says so, and trusts itself again when it is set right', () => {
+test('a node whose clock is off against half of its peers rejects writes, says so, and trusts itself again when it is set right', () => {
   const bench = new BenchReplica()
   bench.up(...peers)
   for (const peer of peers.slice(0, 2)) {
@@ -232,7 +232,7 @@ test('when a node stops, what it has just heard from peers goes to the disk', ()
   expect(bench.appends.map(({ records }) => records)).toEqual([[record]])
 })
 
-test("a peer's change that the disk refuses stays visible and is offered again", () => {
+test("a peer's change that the disk rejects stays visible and is offered again", () => {
   const bench = new BenchReplica()
   const record = { key: 'k', stamp: makeStamp(bench.now().wallMs, 0, 'f'.repeat(16)), seen: noStamp, value: bytes('v') }
   bench.replica.onPacket(bench.now(), peers[0] as string, packetOf(bench.now(), { rumors: [{ record, ask: null }] }))

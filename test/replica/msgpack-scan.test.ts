@@ -52,7 +52,7 @@ test.each([
   ['integers of 64 bits', [0xcf, ...zeros(8)]],
   ['extensions', [0xd4, 0, 0]],
   ['what MessagePack does not use', [0xc1]],
-])('%s are refused', (_, value) => {
+])('%s are rejected', (_, value) => {
   expect(isPlain(...value)).toBe(false)
   expect(isPlain(0x91, ...value)).toBe(false)
 })

@@ -154,7 +154,7 @@ test('when somebody waits, the disk is asked at once, or as soon as it has answe
   expect(appends).toHaveLength(2)
 })
 
-test('what a disk refused is offered again a second later, and counts as unsaved until then', () => {
+test('what a disk rejected is offered again a second later, and counts as unsaved until then', () => {
   const { pendingWrites, counters, hear, appends, timers } = journalOf()
   hear('a', 1)
   pendingWrites.flushSoon()
@@ -168,7 +168,7 @@ test('what a disk refused is offered again a second later, and counts as unsaved
   expect(appends).toEqual([['a'], ['a']])
 })
 
-test('a refusal sets the timer where none is set', () => {
+test('a rejection sets the timer where none is set', () => {
   const { pendingWrites, map, hear, timers } = journalOf()
   hear('a', 1)
   pendingWrites.flushSoon()

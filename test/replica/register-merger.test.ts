@@ -119,7 +119,7 @@ test('a register from more than a day ahead is told of, whether a peer or the di
 })
 
 test.each(['before the genuine one', 'after the genuine one'])(
-  'a forged entry that a peer sends %s is refused, though it is stamped later',
+  'a forged entry that a peer sends %s is rejected, though it is stamped later',
   (when) => {
     const genuine = recordOf('log|x')
     const forged = recordOf('log|x', noon + 1, bytes('as it never was'))
@@ -185,7 +185,7 @@ test('for ten minutes after the full hour what has expired is not taken back, un
   expect(takenAt(noon - hourMs)).toBe(true)
 })
 
-test('a full window takes what is newer than its oldest entry, which goes, and refuses what is older', () => {
+test('a full window takes what is newer than its oldest entry, which goes, and rejects what is older', () => {
   const { merger, events, counted, keys } = intakeWith(windowOfTwo)
   merger.absorb(now, [recordOf('log|2', noon + 2), recordOf('log|3', noon + 3), recordOf('k', noon)])
   events.length = 0

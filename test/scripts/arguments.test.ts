@@ -57,7 +57,7 @@ test.each<[string[], NodeJS.ProcessEnv, RegExp]>([
   [['stop', 'now'], {}, /stop takes no arguments/],
   [['restart', '1', '2'], {}, /restart takes the number of one node, like restart 0/],
   [['logs', 'x'], {}, /logs takes the number of one node/],
-])('%j with %j is refused before anything is started', (argv, env, complaint) => {
+])('%j with %j is rejected before anything is started', (argv, env, complaint) => {
   const parse = () => parseCommand(argv, env, '/checkout')
   expect(parse).toThrow(UsageError)
   expect(parse).toThrow(complaint)

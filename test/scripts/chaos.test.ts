@@ -36,7 +36,7 @@ function life(
   return { node, id, process, agent: new Agent(), fromWallMs, toWallMs, pauses: 0 }
 }
 
-test('chaos refuses what it does not know, and names it', async () => {
+test('chaos rejects what it does not know, and names it', async () => {
   expect(await chaos(['--faults', 'flood'])).toMatchObject({ code: 2, err: expect.stringContaining("'flood'") })
   expect(await chaos(['--nodes', 'many'])).toMatchObject({ code: 2, err: expect.stringContaining('--nodes') })
   expect(() => parseOptions(['--nodse', '3'], 1)).toThrow('--nodse')

@@ -51,7 +51,7 @@ async function untilComplete(): Promise<void> {
   await expect.poll(async () => (await run('status')).out.match(/ready +sees 3 of 3/g)?.length).toBe(3)
 }
 
-test('a detached mesh starts, is seen by status and logs, refuses a second one, and stops', async () => {
+test('a detached mesh starts, is seen by status and logs, rejects a second one, and stops', async () => {
   const started = await run('3', '--detach')
   expect(started).toMatchObject({ code: 0, err: 'starting 3 nodes ...\n' })
   const lines = started.out.trimEnd().split('\n')

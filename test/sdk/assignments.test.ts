@@ -126,10 +126,10 @@ test('users from before the change keep their variation by a date', async () => 
 
 test('a failing storage does not affect evaluations', async () => {
   const { url } = await startRollout()
-  const refuse = () => {
+  const reject = () => {
     throw new Error('quota exceeded')
   }
-  const client = await connect({ urls: [url], assignments: { getItem: refuse, setItem: refuse } })
+  const client = await connect({ urls: [url], assignments: { getItem: reject, setItem: reject } })
   const errors: string[] = []
   client.on('error', ({ message }) => errors.push(message))
   expect(client.evaluate('new-checkout', { targetingKey: 'a' }).reason).toBe('SPLIT')

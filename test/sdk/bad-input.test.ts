@@ -103,8 +103,8 @@ test.each([429, 503])('a node that answers %i is left alone for as long as it as
 })
 
 test('a rejected key is retried with backoff, and reported once', async () => {
-  const refused = () => Response.json({ detail: 'This key is not known.' }, { status: 401 })
-  const { fetch, asked } = scriptedNode({ ruleset: [refused] })
+  const rejected = () => Response.json({ detail: 'This key is not known.' }, { status: 401 })
+  const { fetch, asked } = scriptedNode({ ruleset: [rejected] })
   const client = await connect({ urls, fetch })
   const errors = errorsOf(client)
   await vi.advanceTimersByTimeAsync(60 * 60_000)

@@ -124,8 +124,8 @@ test('a key for one environment determines the environment, also after a start f
   await until(() => !client.isEnabled('new'))
   await client.close()
 
-  const refused = await connect({ urls: [bed.url], apiKey: await keyFor('qa', 'production') })
-  expect(refused.status.error?.message).toContain('Set `environment` to one of them.')
+  const rejected = await connect({ urls: [bed.url], apiKey: await keyFor('qa', 'production') })
+  expect(rejected.status.error?.message).toContain('Set `environment` to one of them.')
   await bed.app.close()
   const restarted = await connect({ ...options, apiKey: 'any', timeoutMs: 100 })
   expect(restarted.snapshot()).toMatchObject({ environment: 'production', flags: { new: { variation: 'off' } } })

@@ -45,7 +45,7 @@ test('where no stream comes through, the ruleset is asked for at each interval, 
   expect(asked.length).toBeLessThan(50)
 })
 
-test('a refused key is tried ever less', () => {
+test('a rejected key is tried ever less', () => {
   const asked = play(['a', 'b', 'c'], () => ({ what: 'refused' }), 60 * 60_000)
   expect(asked.length).toBeLessThan(25)
 })

@@ -147,17 +147,17 @@ test('every append that was acknowledged survives kill -9, and so does the ident
   expect(identities.size).toBe(1)
 })
 
-test('a directory in use is refused with the pid of its owner, and free once that one was killed', async () => {
+test('a directory in use is rejected with the pid of its owner, and free once that one was killed', async () => {
   const directory = makeDirectory()
   const { child, lines } = appendForever(directory)
   await once(lines, 'line')
-  const refused = new SqliteStore(directory, null, thread)
-  await expect(refused.load()).rejects.toMatchObject({
+  const rejected = new SqliteStore(directory, null, thread)
+  await expect(rejected.load()).rejects.toMatchObject({
     code: 'STORAGE_UNAVAILABLE',
     message: expect.stringContaining(`in use by another process (pid ${child.pid})`),
   })
-  await expect(refused.append([], notesAt(1))).rejects.toMatchObject({ code: 'STORAGE_UNAVAILABLE' })
-  await refused.close()
+  await expect(rejected.append([], notesAt(1))).rejects.toMatchObject({ code: 'STORAGE_UNAVAILABLE' })
+  await rejected.close()
   child.kill('SIGKILL')
   await once(child, 'exit')
   const store = new SqliteStore(directory, null, thread)
@@ -167,25 +167,25 @@ test('a directory in use is refused with the pid of its owner, and free once tha
 
 const hasPrlimit = existsSync('/usr/bin/prlimit')
 
-test.skipIf(!hasPrlimit)('a full disk refuses appends and says why, and room again clears it', async () => {
+test.skipIf(!hasPrlimit)('a full disk rejects appends and says why, and room again clears it', async () => {
   const directory = makeDirectory()
   // A limit on the file size simulates the full disk. It requires no privileges and can be removed from outside.
   const { child, lines } = appendForever(directory, ['/usr/bin/prlimit', '--fsize=1000000:unlimited'])
   const acknowledged: string[] = []
-  let refusals = 0
+  let rejections = 0
   for await (const line of lines) {
     const [word, subject, ...rest] = line.split(' ')
     if (word === 'ok') acknowledged.push(`k${subject}`)
-    if (word === 'ok' && refusals > 0) {
+    if (word === 'ok' && rejections > 0) {
       expect(rest.join(' ')).toBe('sound')
       break
     }
     if (word !== 'no') continue
     expect(rest.join(' ')).toMatch(/^FlagsError: .+ \| .+/)
     expect(line).not.toContain('| null')
-    if (++refusals === 5) spawn('/usr/bin/prlimit', ['--pid', String(child.pid), '--fsize=unlimited'])
+    if (++rejections === 5) spawn('/usr/bin/prlimit', ['--pid', String(child.pid), '--fsize=unlimited'])
   }
-  expect(refusals).toBeGreaterThanOrEqual(5)
+  expect(rejections).toBeGreaterThanOrEqual(5)
   child.kill('SIGKILL')
   await once(child, 'exit')
 
@@ -267,7 +267,7 @@ test('a file of a newer release is rejected and stays unchanged', async () => {
   expect(readdirSync(directory).filter((name) => name.includes('corrupt'))).toEqual([])
 })
 
-test('a directory that cannot be made is refused with what to do', async () => {
+test('a directory that cannot be made is rejected with what to do', async () => {
   const file = join(makeDirectory(), 'file')
   writeFileSync(file, '')
   const store = new SqliteStore(join(file, 'data'), null, thread)

@@ -53,7 +53,7 @@ function checkVersionsOf(
 }
 
 /** Errors that concern the whole write, not one of its changes. */
-const wholeRefusals: readonly ErrorCode[] = ['FORBIDDEN', 'VERSION_MISMATCH']
+const wholeRejections: readonly ErrorCode[] = ['FORBIDDEN', 'VERSION_MISMATCH']
 
 /**
  * Determines the changed resources of one kind. Throws FORBIDDEN before other errors, because their messages reveal
@@ -78,7 +78,7 @@ async function plan<D extends Definition, T extends D & Stored>(
       const change = planOne(model, { namespace, key, before, after }, options)
       if (change) planned.push(change)
     } catch (error) {
-      if (!(error instanceof FlagsError) || wholeRefusals.includes(error.code)) throw error
+      if (!(error instanceof FlagsError) || wholeRejections.includes(error.code)) throw error
       options.view?.checkIssues(namespace, error.faults)
       faults.push(...issuesIn(error).map((issue) => within(kind, key, issue)))
     }

@@ -64,7 +64,7 @@ export function createImporter(deps: ImporterDeps): Importer {
       const namespaces = new Set(named.length > 0 ? named : [namespace])
       // Runs before all other checks, because their messages reveal existing resources.
       for (const name of namespaces) view?.checkWrite(name)
-      faults.refuseUnlessSkipped()
+      faults.rejectUnlessSkipped()
       // Without a valid definition, it is unknown which namespaces the document replaces.
       const isFaulty = named.length === 0 && flagBodies.length + segmentBodies.length > 0
       const replaced = mode === 'replace' && !isFaulty ? namespaces : new Set<string>()
@@ -152,7 +152,7 @@ async function checkAll(
       wrong[change.kind].add(index)
       for (const issue of own) faults.add(`${change.kind}s`, index, issue)
     }
-    faults.refuseUnlessSkipped()
+    faults.rejectUnlessSkipped()
     flagsLeft = flagsLeft.filter(({ index }) => !wrong.flag.has(index))
     segmentsLeft = segmentsLeft.filter(({ index }) => !wrong.segment.has(index))
   }

@@ -1,4 +1,4 @@
-import { type InputIssue, refusalOfDocument } from '../../base/errors.ts'
+import { type InputIssue, rejectionOfDocument } from '../../base/errors.ts'
 import { translatedIssue, withoutRepeated } from '../../base/translated-issues.ts'
 import type { ImportOptions } from './import-types.ts'
 
@@ -23,10 +23,10 @@ export class ImportIssues {
   }
 
   /** Throws INVALID if there are issues, unless the import skips invalid definitions. */
-  refuseUnlessSkipped(): void {
+  rejectUnlessSkipped(): void {
     if (this.#found.length === 0) return
     const found = withoutRepeated(this.#found.splice(0))
-    if (!this.#options.skipInvalid) throw refusalOfDocument(found)
+    if (!this.#options.skipInvalid) throw rejectionOfDocument(found)
     this.skipped.push(...found)
   }
 }

@@ -34,7 +34,7 @@ export interface EnvironmentPolicy<Own extends Restriction = Restriction> {
   /** Returns the warnings of a dry run that affects these restrictions. */
   warnings?(affected: readonly Own[], options: WriteOptions): readonly Warning[]
   /** Throws FORBIDDEN, because creating or deleting the environment would change all flags there. */
-  refuse(restriction: Own): never
+  reject(restriction: Own): never
 }
 
 export type WritePolicy = DefinitionPolicy | EnvironmentPolicy
@@ -116,7 +116,7 @@ export class WritePolicies {
     const affected = this.#ofEnvironments.map(
       (policy) => [policy, policy.restrictions(namespace).filter(({ environment }) => environment === name)] as const,
     )
-    for (const [policy, own] of refusalsFirst(affected)) policy.refuse(own[0] as Restriction)
+    for (const [policy, own] of rejectionsFirst(affected)) policy.reject(own[0] as Restriction)
   }
 
   /** Returns a function that returns the restrictions that a change affects. It is valid until a flag changes. */
@@ -153,7 +153,7 @@ export class WritePolicies {
   }
 
   #admit(affected: Affected, changes: readonly ResourceChange[], options: WriteOptions): WriteOptions {
-    const needsApproval = refusalsFirst(affected)
+    const needsApproval = rejectionsFirst(affected)
       .map(([policy, own]) => policy.admit(own, changes, options))
       .includes(true)
     const { approval, ...others } = options
@@ -164,8 +164,8 @@ export class WritePolicies {
   }
 }
 
-/** Returns the affected policies. Refusals come first, so that a change that must fail is not proposed. */
-function refusalsFirst(affected: Affected): Affected {
+/** Returns the affected policies. Rejections come first, so that a change that must fail is not proposed. */
+function rejectionsFirst(affected: Affected): Affected {
   const rankOf = ([, own]: Affected[number]) => Number(own.some(({ approvals }) => approvals !== undefined))
   return affected.filter(([, own]) => own.length > 0).sort((a, b) => rankOf(a) - rankOf(b))
 }

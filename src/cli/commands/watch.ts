@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { EventParser } from '../../base/event-stream.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { printable } from '../../base/printable.ts'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { CommandError, RejectedError } from '../command-error.ts'
 import { pathOf } from '../connection/api-client.ts'
 import { type Session, type Start, talking } from '../connection/session.ts'
 
@@ -53,7 +53,7 @@ async function follow(session: Session, last: string, heard: (root: string) => v
   try {
     response = await api.open({ method: 'GET', path: '/stream', query: { namespace }, ...headers })
   } catch (error) {
-    if (last === '' || error instanceof RefusedError || !(error instanceof CommandError)) throw error
+    if (last === '' || error instanceof RejectedError || !(error instanceof CommandError)) throw error
     return
   }
   if (last === '') terminal.err(`Watching ${api.url}. Press Ctrl-C to stop.\n`)

@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { unquoted } from '../../config/unquoted.ts'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { CommandError, RejectedError } from '../command-error.ts'
 import { warningsOf } from '../output/warnings-of.ts'
 
 export interface ApiRequest {
@@ -98,7 +98,7 @@ export function createApiClient(access: Access): ApiClient {
     const text = await response.text()
     if (asked.proposes !== false && parseProblem(text).code === 'APPROVAL_REQUIRED')
       throw await proposed(await open({ ...asked, proposes: false, query: { ...query, propose: 'true' } }, signal))
-    throw refusalOf(response.status, text, client.url)
+    throw rejectionOf(response.status, text, client.url)
   }
 
   const client: ApiClient = {
@@ -225,12 +225,12 @@ function parseResponse(text: string, url: string): unknown {
 }
 
 /** Converts a problem (RFC 9457) to an error with a solution. */
-function refusalOf(status: number, text: string, url: string): RefusedError {
+function rejectionOf(status: number, text: string, url: string): RejectedError {
   const { detail = `${url} answered ${status}.`, errors, code } = parseProblem(text)
   // Nodes of earlier releases lack routes.
   if (code === 'METHOD_NOT_ALLOWED' || /\bno such route\b/.test(detail))
-    return new RefusedError(status, `${url} does not support this command. Update the node, or correct FLAGS_URL.`, [])
-  return new RefusedError(status, status === 401 ? `${detail} Set FLAGS_API_KEY.` : detail, errors, code)
+    return new RejectedError(status, `${url} does not support this command. Update the node, or correct FLAGS_URL.`, [])
+  return new RejectedError(status, status === 401 ? `${detail} Set FLAGS_API_KEY.` : detail, errors, code)
 }
 
 interface ProblemText {

@@ -1,7 +1,7 @@
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { RefusedError } from '../command-error.ts'
+import { RejectedError } from '../command-error.ts'
 import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'
 
@@ -18,7 +18,7 @@ export async function readEnvironments({
     const response = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
     return (response as ApiResponse<'environments'>).environments
   } catch (error) {
-    if (!(error instanceof RefusedError && error.status === 404)) throw error
+    if (!(error instanceof RejectedError && error.status === 404)) throw error
     // Nodes of 0.3.0 and earlier have no such route. Their environments exist only in the settings of flags.
     const flags = await readPages<Flag>(api, 'flags', { namespace })
     const names = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))

@@ -1,5 +1,5 @@
 import type { Flag } from '../../evaluation/model/model.ts'
-import { RefusedError } from '../command-error.ts'
+import { RejectedError } from '../command-error.ts'
 import { type ApiClient, pathOf } from './api-client.ts'
 
 /** Returns all flags or segments that match the query. */
@@ -29,7 +29,7 @@ export async function flagsNamed(
     if (keys.length === 1) return [(await api.request({ method: 'GET', path, query: { namespace } })) as Flag]
     return (await readPages<Flag>(api, 'flags', { namespace })).filter(({ key }) => keys.includes(key))
   } catch (error) {
-    if (error instanceof RefusedError) return []
+    if (error instanceof RejectedError) return []
     throw error
   }
 }

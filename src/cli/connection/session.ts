@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { CommandError, RejectedError } from '../command-error.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
 import { readFreshProfile } from './sign-in.ts'
@@ -140,7 +140,7 @@ export async function yamlOf(value: unknown): Promise<string> {
 
 /** Adds the key of an existing flag to the error for a misspelled one. */
 async function withSimilarKey(error: unknown, { api, namespace }: Session): Promise<unknown> {
-  if (!(error instanceof RefusedError)) return error
+  if (!(error instanceof RejectedError)) return error
   const [, key] = /^There is no flag "([^"]+)"\.$/.exec(error.detail) ?? []
   if (key === undefined) return error
   // One page is sufficient for a suggestion. The caller reports the first error in every case.

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { mkdirSync, rmSync, statSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { CommandError, RejectedError } from '../command-error.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient } from './api-client.ts'
 import { type Profile, profilesFile, readProfile, readProfiles, writeProfiles } from './profiles.ts'
@@ -38,7 +38,7 @@ export async function providerOf(api: ApiClient): Promise<string | null> {
   try {
     return ((await api.request({ method: 'GET', path: '/sign-in' })) as { readonly issuer: string | null }).issuer
   } catch (error) {
-    if (error instanceof RefusedError) return null
+    if (error instanceof RejectedError) return null
     throw error
   }
 }
@@ -72,7 +72,7 @@ const slowDownSeconds = 5
 
 /** The person can still confirm the code after a node or the provider was unavailable or overloaded. */
 function laterIfBusy(error: unknown): { readonly slowDown: true } {
-  if (error instanceof RefusedError && [429, 503].includes(error.status)) return { slowDown: true }
+  if (error instanceof RejectedError && [429, 503].includes(error.status)) return { slowDown: true }
   throw error
 }
 
@@ -107,7 +107,7 @@ async function renew({ url, session }: Profile): Promise<Pick<Profile, 'apiKey' 
     const api = createApiClient({ urls: url })
     return sessionIn((await api.request({ method: 'POST', path: '/sign-in/renew', body })) as SessionResponse)
   } catch (error) {
-    if (!(error instanceof RefusedError) || error.status >= 500) throw error
+    if (!(error instanceof RejectedError) || error.status >= 500) throw error
     throw new CommandError(`Your session has ended. Run flags-mesh login ${url}.`)
   }
 }

@@ -4,7 +4,7 @@ import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import { isCollection, wholeDocument } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
-import { CommandError, RefusedError } from '../command-error.ts'
+import { CommandError, RejectedError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'
 
 type Section = 'flags' | 'segments'
@@ -109,7 +109,7 @@ async function translated(part: unknown, { file, namespace, warn }: Origin): Pro
     return document
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error
-    throw new RefusedError(400, `${sourceName(file)}: ${error.message}`, error.faults)
+    throw new RejectedError(400, `${sourceName(file)}: ${error.message}`, error.faults)
   }
 }
 

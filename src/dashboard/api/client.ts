@@ -53,10 +53,10 @@ export const nodeUrl = signal('')
 /** True if the node requires a key, or rejected the current one. */
 export const isLockedOut = signal(false)
 /** The last key or session that the node rejected, and its reason. */
-export const refusedKey = signal<string | undefined>(undefined)
-export const refusedReason = signal('')
+export const rejectedKey = signal<string | undefined>(undefined)
+export const rejectedReason = signal('')
 
-export interface RefusedWrite {
+export interface RejectedWrite {
   readonly path: string
   readonly options: AskOptions
 }
@@ -64,7 +64,7 @@ export interface RefusedWrite {
 /** The code of a write that requires approval. The page proposes it, or offers to, so it shows no error. */
 export const awaitsApproval = 'APPROVAL_REQUIRED'
 /** The last write that requires approval. The page offers to propose it. */
-export const refusedWrite = signal<RefusedWrite | undefined>(undefined)
+export const rejectedWrite = signal<RejectedWrite | undefined>(undefined)
 
 /** The data that all screens share. */
 type Shared = 'flags' | 'mesh' | 'proposals'
@@ -172,10 +172,10 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   // The response to a request with an earlier key can arrive after the login with another one.
   if (response.status === 401 && key === apiKey.peek()) {
     isLockedOut.value = true
-    refusedKey.value = key
-    refusedReason.value = problem.detail ?? ''
+    rejectedKey.value = key
+    rejectedReason.value = problem.detail ?? ''
   }
-  if (problem.code === awaitsApproval && !path.startsWith('/proposals')) refusedWrite.value = { path, options }
+  if (problem.code === awaitsApproval && !path.startsWith('/proposals')) rejectedWrite.value = { path, options }
   throw new Problem(response.status, problem, Number(response.headers.get('retry-after') ?? 0) * 1_000)
 }
 

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { apiKey, refusedKey, refusedReason } from '../api/client.ts'
+import { apiKey, rejectedKey, rejectedReason } from '../api/client.ts'
 import { Icon } from '../components/icon.tsx'
 import { self } from '../state/scope.ts'
 import { isSignedIn, logIn, provider, readProvider, signIn, signInProblem } from '../state/session.ts'
@@ -17,24 +17,24 @@ export function Login() {
   const me = self.value
   const isForEvaluation = me?.role === 'evaluate'
   // The key is not wrong while the node checks it.
-  const wasRefused = isForEvaluation || (apiKey.value !== undefined && apiKey.value === refusedKey.value)
-  const issue = isForEvaluation ? t.evaluateOnly(me.name) : isSignedIn.value ? refusedReason.value : t.wrong
+  const wasRejected = isForEvaluation || (apiKey.value !== undefined && apiKey.value === rejectedKey.value)
+  const issue = isForEvaluation ? t.evaluateOnly(me.name) : isSignedIn.value ? rejectedReason.value : t.wrong
   if (!provider.value) return <main class="login" aria-busy="true" />
   const { issuer, name } = provider.value
-  const isKeyShown = isKeyAsked || !issuer || (wasRefused && !isSignedIn.value)
+  const isKeyShown = isKeyAsked || !issuer || (wasRejected && !isSignedIn.value)
   return (
     <main class="login">
       <div class="card form">
         <Icon name="lock" size={24} />
         <h1>{issuer ? t.signInHeading : t.heading}</h1>
-        {wasRefused && (
+        {wasRejected && (
           <p id="login-fault" class="bad-t">
             {issue}
           </p>
         )}
         {issuer && <SignIn name={name ?? issuer} />}
         {isKeyShown ? (
-          <KeyForm isWrong={wasRefused} isPrimary={!issuer} />
+          <KeyForm isWrong={wasRejected} isPrimary={!issuer} />
         ) : (
           <button type="button" class="link" onClick={() => setKeyAsked(true)}>
             {t.useKey}

@@ -165,9 +165,9 @@ async function renew(renewal: string): Promise<void> {
     // The session had expired, for example while the computer slept.
     if (isLockedOut.peek()) void useKey(body.token)
   } catch (error) {
-    // Without a response, the page may reach another node soon. After a refusal, it shows the login.
-    const isRefused = error instanceof Problem && error.status < 500 && error.status !== 429
-    if (!isRefused) renewing = setTimeout(() => void renew(renewal), retryMs)
+    // Without a response, the page may reach another node soon. After a rejection, it shows the login.
+    const isRejected = error instanceof Problem && error.status < 500 && error.status !== 429
+    if (!isRejected) renewing = setTimeout(() => void renew(renewal), retryMs)
   }
 }
 

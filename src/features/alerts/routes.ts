@@ -52,7 +52,7 @@ export function alertRoute(
           summary: 'Turn a flag off because of an alert',
           body: z.unknown().describe('The message of any monitoring system'),
           example: { status: 'firing' },
-          refusals: { 404: 'The URL is unknown or revoked, or the flag does not exist' },
+          errorResponses: { 404: 'The URL is unknown or revoked, or the flag does not exist' },
           responses: { 200: response },
         },
       },

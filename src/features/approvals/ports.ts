@@ -53,7 +53,7 @@ export interface Proposals {
   apply(id: string, options: WriteOptions): Promise<Decided>
   withdraw(id: string, options: WriteOptions): Promise<void>
   /** Returns why a person cannot decide about a proposal, or undefined. */
-  refusalOf(proposal: Proposal, person: Person): string | undefined
+  rejectionOf(proposal: Proposal, person: Person): string | undefined
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
   /** Returns whether a view includes all changes of a proposal. */

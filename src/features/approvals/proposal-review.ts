@@ -57,7 +57,7 @@ export class ProposalReview {
   }
 
   /** Returns why a person cannot decide about a proposal, or undefined. */
-  refusalOf(proposal: Proposal, { id, view }: Person): string | undefined {
+  rejectionOf(proposal: Proposal, { id, view }: Person): string | undefined {
     if (id === proposal.author.id) return 'You proposed this change. Another person must decide.'
     return this.covers(view, proposal) ? undefined : 'Your rights do not include all changes of this proposal.'
   }

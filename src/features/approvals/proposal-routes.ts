@@ -23,7 +23,7 @@ const readingProposal: Access = watchingNode
 const deciding: Access = { ...readingProposal, role: 'write' }
 
 const missing = { 404: 'There is no open proposal with this id' } as const
-const refusals = { ...missing, 412: 'The flags or segments have changed since the proposal', ...invalid } as const
+const errorResponses = { ...missing, 412: 'The flags or segments have changed since the proposal', ...invalid } as const
 
 /** Adds `/proposals`: list, read, approve, decline, apply and withdraw. Writes with `?propose=true` create them. */
 export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
@@ -58,7 +58,7 @@ export function proposalRoutes(app: App, deps: ProposalResponseDeps): void {
       operation: {
         tag: 'Approvals',
         summary: 'Read a proposal with its changes',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'proposal' },
       },
     },
@@ -94,7 +94,7 @@ function opinionRoutes(app: App, deps: ProposalResponseDeps): void {
           tag: 'Approvals',
           summary: verb === 'approve' ? 'Approve a proposal. The last approval applies it' : 'Decline a proposal',
           example: { comment: 'looks good' },
-          refusals,
+          errorResponses,
           responses: { 200: 'proposal' },
         },
       },
@@ -120,7 +120,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
       operation: {
         tag: 'Approvals',
         summary: 'Apply a proposal that needs no further approval, or any in an emergency',
-        refusals,
+        errorResponses,
         responses: { 200: 'proposal' },
       },
     },
@@ -143,7 +143,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
       operation: {
         tag: 'Approvals',
         summary: 'Withdraw a proposal. Only its author and administrators can',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 204: null },
       },
     },

@@ -30,7 +30,7 @@ export function createProposals(deps: ProposalsDeps): Proposals {
   const alone = <R>(id: string, work: () => Promise<R>) => deps.locks.run([proposalRegisterKey(id)], work)
 
   return {
-    refusalOf: (proposal, person) => review.refusalOf(proposal, person),
+    rejectionOf: (proposal, person) => review.rejectionOf(proposal, person),
     covers: (view, proposal) => review.covers(view, proposal),
     shownChanges: (proposal) => new ServedBefore(deps, proposal).changes(),
     expired: () => records.expired(deps.now().wallMs),
@@ -113,8 +113,8 @@ class ProposalStore {
 
   async decide(id: string, { agrees, comment }: NewOpinion, person: Person, options: WriteOptions): Promise<Decided> {
     const proposal = this.existing(id)
-    const refusal = this.#review.refusalOf(proposal, person)
-    if (refusal !== undefined) throw new FlagsError('FORBIDDEN', `${refusal} Nothing was changed.`)
+    const rejection = this.#review.rejectionOf(proposal, person)
+    if (rejection !== undefined) throw new FlagsError('FORBIDDEN', `${rejection} Nothing was changed.`)
     const status = await this.#review.statusOf(proposal)
     if (agrees && status.state === 'outdated') throw outdated()
     const others = status.opinions.filter(({ by, counts }) => counts && by.id !== person.id)

@@ -62,7 +62,7 @@ export function proposalResponse(
       return { by, agrees, comment, counts, at: new Date(wallMsOf(stamp)).toISOString() }
     }),
     changes,
-    mayDecide: person !== undefined && proposals.refusalOf(status, person) === undefined,
+    mayDecide: person !== undefined && proposals.rejectionOf(status, person) === undefined,
   }
 }
 

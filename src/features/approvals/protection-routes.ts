@@ -60,7 +60,7 @@ export function protectionRoutes(
         tag: 'Approvals',
         summary: 'Require approval for changes of an environment',
         example: { approvals: 1 },
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 200: protectionResponse },
       },
     },
@@ -85,7 +85,7 @@ export function protectionRoutes(
       operation: {
         tag: 'Approvals',
         summary: 'Allow changes of an environment without approval',
-        refusals: { 404: 'The environment is not protected' },
+        errorResponses: { 404: 'The environment is not protected' },
         responses: { 204: null },
       },
     },

@@ -52,7 +52,7 @@ export function createWriteCheck(policies: WritePolicies, protections: Pick<Prot
       if (approval && !('by' in approval && approval.by.length < approvalsRequired(needed, options.actor))) return true
       throw new ApprovalRequired(changes, options, needed)
     },
-    refuse({ environment }) {
+    reject({ environment }) {
       const message = `The environment ${environment} is protected. Nothing was changed. An administrator can remove the protection first.`
       throw new FlagsError('FORBIDDEN', message)
     },

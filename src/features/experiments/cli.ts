@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { parseList } from '../../base/list-text.ts'
-import { CommandError, RefusedError } from '../../cli/command-error.ts'
+import { CommandError, RejectedError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
@@ -35,7 +35,7 @@ export function addExperimentCommands(program: Command, start: Start): void {
       const { api, namespace, environment, print } = session
       const path = pathOf('flags', key, 'experiment')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } }).catch((error) => {
-        if (!(error instanceof RefusedError && error.code === 'NOT_FOUND')) throw error
+        if (!(error instanceof RejectedError && error.code === 'NOT_FOUND')) throw error
         throw new CommandError(
           `${key} has no experiment. Start one: flags-mesh experiment ${key} --event NAME${scopeOptions({ namespace })}`,
         )

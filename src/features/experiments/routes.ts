@@ -25,7 +25,7 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
       operation: {
         tag: 'Experiments',
         summary: 'Read the results of an experiment',
-        refusals: { 404: 'The flag does not exist or has no experiment' },
+        errorResponses: { 404: 'The flag does not exist or has no experiment' },
         responses: { 200: experimentResponse },
       },
     },
@@ -58,7 +58,7 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
       operation: {
         tag: 'Experiments',
         summary: 'Read the state of the guards of a rollout',
-        refusals: notFound,
+        errorResponses: notFound,
         responses: { 200: guardsResponse },
       },
     },

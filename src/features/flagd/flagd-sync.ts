@@ -117,7 +117,7 @@ class FlagdDefinitions {
     return { flagConfiguration: payload, etag: String(response.headers.etag) }
   }
 
-  /** Providers that refuse a message serve the defaults of the program, and only retry. */
+  /** Providers that reject a message serve the defaults of the program, and only retry. */
   #checkSize(selector: string, bytes: number): void {
     if (bytes <= flagdMessageBytesMax || bytes === this.#reportedBytes.get(selector)) return
     this.#reportedBytes.set(selector, bytes)

@@ -45,9 +45,9 @@ export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wall
 
   const policy: EnvironmentPolicy<Freeze> = {
     restrictions: inForce,
-    admit: ([first], _changes, options) => (exceptionOf(options) ?? refuseFrozen(first as Freeze)) === 'emergency',
+    admit: ([first], _changes, options) => (exceptionOf(options) ?? rejectFrozen(first as Freeze)) === 'emergency',
     warnings: (affected, options) => (exceptionOf(options) ? [] : affected.map(frozenWarning)),
-    refuse: refuseFrozen,
+    reject: rejectFrozen,
   }
   catalog.policies.add(policy)
 
@@ -82,7 +82,7 @@ function exceptionOf({ approval }: WriteOptions) {
 }
 
 /** Throws FORBIDDEN. */
-function refuseFrozen({ environment, until }: Freeze): never {
+function rejectFrozen({ environment, until }: Freeze): never {
   const message = `The environment ${environment} is frozen until ${until}. Nothing was changed. Turning off a flag always works, and administrators can add emergency=true.`
   throw new FlagsError('FORBIDDEN', message)
 }

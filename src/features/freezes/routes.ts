@@ -61,7 +61,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
         tag: 'Approvals',
         summary: 'Reject changes of an environment for some time',
         example: { from: '2099-11-26T00:00:00Z', until: '2099-12-01T00:00:00Z' },
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 200: () => z.object(freezeShape) },
       },
     },
@@ -95,7 +95,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       operation: {
         tag: 'Approvals',
         summary: 'Allow changes of an environment again',
-        refusals: { 404: 'The environment is not frozen' },
+        errorResponses: { 404: 'The environment is not frozen' },
         responses: { 204: null },
       },
     },

@@ -52,7 +52,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
         tag: 'Flags',
         summary: 'Require a pattern for the keys of new flags and segments',
         example: { pattern: '^[a-z]+(-[a-z0-9]+)*$' },
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 200: () => response },
       },
     },
@@ -74,7 +74,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
       operation: {
         tag: 'Flags',
         summary: 'Accept all keys again',
-        refusals: { 404: 'The namespace has no pattern' },
+        errorResponses: { 404: 'The namespace has no pattern' },
         responses: { 204: null },
       },
     },

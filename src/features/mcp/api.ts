@@ -16,7 +16,7 @@ export interface AgentRequest {
 export interface AgentApi {
   /** URL of the node, for links to its page. */
   readonly url: string
-  /** Returns the response, with the header `Flags-Warning` as `warning`. Throws ApiRefusal. */
+  /** Returns the response, with the header `Flags-Warning` as `warning`. Throws ApiRejection. */
   request(request: AgentRequest): Promise<Record<string, unknown>>
 }
 
@@ -29,7 +29,7 @@ interface Problem {
 }
 
 /** A node rejected a request. */
-export class ApiRefusal extends Error {
+export class ApiRejection extends Error {
   readonly problem: Problem
 
   constructor(problem: Problem) {
@@ -38,8 +38,8 @@ export class ApiRefusal extends Error {
   }
 }
 
-/** Returns the path of a flag in the API. Throws ApiRefusal for `.` and `..`, which would name another path. */
+/** Returns the path of a flag in the API. Throws ApiRejection for `.` and `..`, which would name another path. */
 export function flagPath(flag: string): string {
   if (!/^\.\.?$/.test(flag)) return `/flags/${encodeURIComponent(flag)}`
-  throw new ApiRefusal({ status: 404, code: 'FLAG_NOT_FOUND', detail: `There is no flag "${flag}".` })
+  throw new ApiRejection({ status: 404, code: 'FLAG_NOT_FOUND', detail: `There is no flag "${flag}".` })
 }

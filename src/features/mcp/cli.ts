@@ -1,10 +1,10 @@
 import type { Command } from 'commander'
 import manifest from '../../../package.json' with { type: 'json' }
 import { parseJson } from '../../base/json/parse-json.ts'
-import { CommandError, RefusedError } from '../../cli/command-error.ts'
+import { CommandError, RejectedError } from '../../cli/command-error.ts'
 import { openSession, type SessionOptions, talking } from '../../cli/connection/session.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
-import { type AgentApi, ApiRefusal } from './api.ts'
+import { type AgentApi, ApiRejection } from './api.ts'
 
 const help = `
 Create a key that can change only one environment, store it as a profile, and add the server to your agent:
@@ -55,11 +55,11 @@ function agentApi(url: string, open: () => Promise<Client>): AgentApi {
         const warning = response.headers.get('flags-warning')
         return { ...(parseJson(await response.text()) as object), ...(warning && { warning }) }
       } catch (error) {
-        if (error instanceof RefusedError) {
+        if (error instanceof RejectedError) {
           const { status, code, detail, faults } = error
-          throw new ApiRefusal({ status, code, detail, ...(faults.length > 0 && { errors: faults }) })
+          throw new ApiRejection({ status, code, detail, ...(faults.length > 0 && { errors: faults }) })
         }
-        if (error instanceof CommandError) throw new ApiRefusal({ detail: error.message })
+        if (error instanceof CommandError) throw new ApiRejection({ detail: error.message })
         throw error
       }
     },

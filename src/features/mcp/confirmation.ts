@@ -9,7 +9,7 @@ import { z } from 'zod'
 import { printable } from '../../base/printable.ts'
 import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { type AgentApi, type AgentRequest, ApiRefusal, flagPath } from './api.ts'
+import { type AgentApi, type AgentRequest, ApiRejection, flagPath } from './api.ts'
 
 /** A prepared request, which the node receives only after the user has seen it. */
 export interface PlannedWrite {
@@ -78,7 +78,7 @@ interface Warning {
   readonly message: string
 }
 
-/** Validates a change without storing it. Throws ApiRefusal, so that users see only valid changes. */
+/** Validates a change without storing it. Throws ApiRejection, so that users see only valid changes. */
 export async function warningsOf({ flag, request }: PlannedWrite, api: AgentApi): Promise<readonly Warning[]> {
   const { method, body, query = {} } = request
   const { namespace, environment } = query
@@ -114,7 +114,7 @@ async function environmentsOf(api: AgentApi, namespace: string | undefined): Pro
     const { environments } = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
     return (environments as readonly { readonly name: string }[]).map(({ name }) => name)
   } catch (error) {
-    if (error instanceof ApiRefusal) return []
+    if (error instanceof ApiRejection) return []
     throw error
   }
 }
@@ -134,7 +134,10 @@ export function isAnswered(responses: Record<string, unknown> | undefined): bool
 }
 
 /** Returns why the user did not confirm the change, or undefined if they did. Every answer is final. */
-export function refusalIn(responses: Record<string, unknown> | undefined, { flag }: PlannedWrite): string | undefined {
+export function rejectionIn(
+  responses: Record<string, unknown> | undefined,
+  { flag }: PlannedWrite,
+): string | undefined {
   const response = inputResponse(responses, question)
   if (response.kind !== 'elicit' || response.action !== 'accept') return 'The user declined this change.'
   const entered = response.content?.flag

@@ -7,7 +7,7 @@ import type { Callers } from '../../http/access/callers.ts'
 import { deriveKeys } from '../../http/access/seals.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { type AgentApi, ApiRefusal } from './api.ts'
+import { type AgentApi, ApiRejection } from './api.ts'
 
 /** Headers that the protocol defines. */
 const protocolHeaders = /^(accept|content-type|mcp-.*)$/
@@ -67,7 +67,7 @@ function createAgentApi(app: App, request: FastifyRequest, callers: Callers | un
         remoteAddress: request.ip,
       })
       const result = parseJson(response.body) as Record<string, unknown> & { readonly detail: string }
-      if (response.statusCode >= 400) throw new ApiRefusal(result)
+      if (response.statusCode >= 400) throw new ApiRejection(result)
       const warning = response.headers['flags-warning']
       return warning === undefined ? result : { ...result, warning }
     },

@@ -1,5 +1,5 @@
 import { McpServer } from '@modelcontextprotocol/server'
-import { type AgentApi, ApiRefusal } from './api.ts'
+import { type AgentApi, ApiRejection } from './api.ts'
 import { createPlannedWrites } from './confirmation.ts'
 import type { Tool } from './tool.ts'
 import { failed, succeeded } from './tool-result.ts'
@@ -79,7 +79,7 @@ export function createAgentServer(deps: AgentServerDeps): McpServer {
         if (isReading) return succeeded(await tool.read(input, api), tool.list)
         return await runWritingTool(tool, input, { api, writes, server, context })
       } catch (error) {
-        if (error instanceof ApiRefusal) {
+        if (error instanceof ApiRejection) {
           const isUnknown = error.problem.code === 'FLAG_NOT_FOUND'
           return failed({ ...error.problem, ...(isUnknown && { next: 'Search for the key with find_flags.' }) })
         }

@@ -11,13 +11,13 @@ import {
 import { reasonCharactersMax } from '../../base/limits.ts'
 import { describeSettings } from '../../evaluation/compile/explain/settings-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { type AgentApi, ApiRefusal } from './api.ts'
+import { type AgentApi, ApiRejection } from './api.ts'
 import {
   ask,
   isAnswered,
   type PlannedWrite,
   type PlannedWrites,
-  refusalIn,
+  rejectionIn,
   warningsOf,
   whyUnasked,
 } from './confirmation.ts'
@@ -33,7 +33,7 @@ interface Call {
 
 /**
  * Prepares a change, asks the user, and writes it after their confirmation. Keys that are restricted to environments
- * need none, and the node rejects those without the role `write`. Throws ApiRefusal.
+ * need none, and the node rejects those without the role `write`. Throws ApiRejection.
  */
 export async function runWritingTool(tool: WritingTool, input: object, call: Call): Promise<ToolResult> {
   const { api, writes, server, context } = call
@@ -41,10 +41,10 @@ export async function runWritingTool(tool: WritingTool, input: object, call: Cal
   if (confirmed) {
     const { inputResponses } = context.mcpReq
     if (!isAnswered(inputResponses)) return ask(confirmed, await writes.sign(confirmed, context), api)
-    const refusal = refusalIn(inputResponses, confirmed)
-    return refusal === undefined
+    const rejection = rejectionIn(inputResponses, confirmed)
+    return rejection === undefined
       ? written(confirmed, api)
-      : failed({ detail: `${refusal} Nothing was changed. Do not repeat the call. Ask the user how to continue.` })
+      : failed({ detail: `${rejection} Nothing was changed. Do not repeat the call. Ask the user how to continue.` })
   }
   const client = clientOf(server, context)
   const { role, environments } = await api.request({ method: 'GET', path: '/whoami' })
@@ -115,7 +115,7 @@ async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallTo
     const next = events && `Check that programs report ${events} with POST /track. The guard needs these events.`
     return succeeded({ key, environment, state, guards, version, warnings, next })
   } catch (error) {
-    if (!(error instanceof ApiRefusal && error.problem.code === 'APPROVAL_REQUIRED')) throw error
+    if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error
     const { id, url, required } = await api.request({ ...request, query: { ...request.query, propose: 'true' } })
     const detail =
       'Nothing has changed yet. The change is proposed, because this environment needs approvals. Give the URL to the user.'

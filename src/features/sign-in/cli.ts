@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { roles } from '../../base/roles.ts'
-import { CommandError, RefusedError } from '../../cli/command-error.ts'
+import { CommandError, RejectedError } from '../../cli/command-error.ts'
 import { roleText } from '../../cli/commands/access/keys.ts'
 import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
@@ -83,7 +83,7 @@ export function addPeopleCommands(program: Command, start: Start): void {
 /** Throws CommandError if no person with this name or id has signed in. Older nodes do not know it. */
 async function checkKnown(api: ApiClient, who: string): Promise<void> {
   const response = await api.request({ method: 'GET', path: '/sessions' }).catch((error: unknown) => {
-    if (error instanceof RefusedError && error.status === 404) return undefined
+    if (error instanceof RejectedError && error.status === 404) return undefined
     throw error
   })
   if (response === undefined) return

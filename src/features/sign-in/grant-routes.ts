@@ -52,7 +52,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
         tag: 'People',
         summary: 'Give rights to people or CI jobs',
         example: { claim: 'groups', value: 'shop', role: 'write', namespaces: ['shop'] },
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 201: grantResponse },
       },
     },
@@ -73,7 +73,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
     url: '/grants/:id',
     config: {
       access: administeringAll,
-      operation: { tag: 'People', summary: 'Take rights back', refusals: missing, responses: { 204: null } },
+      operation: { tag: 'People', summary: 'Take rights back', errorResponses: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: grantsQuery },
     async handler(request, reply) {

@@ -26,7 +26,7 @@ export interface DeviceCode {
 }
 
 /** The provider answered, and refused. `reason` is an error code of OAuth, such as `invalid_grant`. */
-export class Refusal extends Error {
+export class Rejection extends Error {
   readonly reason: string
 
   constructor(reason: string, message: string) {
@@ -48,8 +48,8 @@ export const provenSecondsMax = 30 * 86_400
 type Tokens = Client.TokenEndpointResponse & Client.TokenEndpointResponseHelpers
 
 /**
- * Sends requests to the identity provider. Each method throws Refusal, or PROVIDER_UNAVAILABLE if the provider does not
- * answer.
+ * Sends requests to the identity provider. Each method throws Rejection, or PROVIDER_UNAVAILABLE if the provider does
+ * not answer.
  */
 export class Provider {
   readonly #settings: SignInSettings
@@ -92,7 +92,7 @@ export class Provider {
       const stated = tokens.claims()
       // The provider may have replaced the refresh token, so a failure from here on must not lose the new one.
       const more = await moreAbout(client, config, tokens.access_token, subject).catch((error) => {
-        if (explained(client, this.#settings.issuer, error) instanceof Refusal) throw error
+        if (explained(client, this.#settings.issuer, error) instanceof Rejection) throw error
         return undefined
       })
       const claims = stated || more ? { ...more, ...stated, sub: subject } : undefined
@@ -110,9 +110,9 @@ export class Provider {
     return this.#ask(async (client, config) => {
       if (!config.serverMetadata().device_authorization_endpoint) throw unsupported('')
       const started = await client.initiateDeviceAuthorization(config, { scope }).catch((error) => {
-        const refusal = explained(client, this.#settings.issuer, error)
-        if (refusal instanceof Refusal) throw unsupported(` for this client: ${refusal.message}`)
-        throw isMissing(error) ? unsupported('') : refusal
+        const rejection = explained(client, this.#settings.issuer, error)
+        if (rejection instanceof Rejection) throw unsupported(` for this client: ${rejection.message}`)
+        throw isMissing(error) ? unsupported('') : rejection
       })
       return {
         deviceCode: started.device_code,
@@ -125,7 +125,7 @@ export class Provider {
     })
   }
 
-  /** Throws Refusal with `authorization_pending` until the user has confirmed the code. */
+  /** Throws Rejection with `authorization_pending` until the user has confirmed the code. */
   pollDevice(deviceCode: string): Promise<Identity> {
     return this.#ask(async (client, config) => {
       const kind = 'urn:ietf:params:oauth:grant-type:device_code'
@@ -164,7 +164,7 @@ export class Provider {
 /** Adds the user information, because providers need not repeat it in the ID token. */
 async function identityOf(client: typeof Client, config: Client.Configuration, tokens: Tokens): Promise<Identity> {
   const stated = tokens.claims()
-  if (!stated) throw new Refusal('no_id_token', 'it returned no ID token')
+  if (!stated) throw new Rejection('no_id_token', 'it returned no ID token')
   const more = await moreAbout(client, config, tokens.access_token, stated.sub)
   return { claims: { ...more, ...stated }, refreshToken: tokens.refresh_token }
 }
@@ -197,14 +197,14 @@ function isMissing(error: unknown): boolean {
 
 /** Converts an error of the client to one with a solution. */
 function explained(client: typeof Client, issuer: string, error: unknown): Error {
-  if (error instanceof FlagsError || error instanceof Refusal) return error
-  const refusal = refusalIn(client, error)
-  if (refusal && !passing.has(refusal.reason)) return refusal
+  if (error instanceof FlagsError || error instanceof Rejection) return error
+  const rejection = rejectionIn(client, error)
+  if (rejection && !passing.has(rejection.reason)) return rejection
   if ((error as { readonly code?: string }).code === 'OAUTH_JWT_TIMESTAMP_CHECK_FAILED') {
     const text = `The clock of this node and that of ${issuer} differ by more than ${clockDifferenceMs / 1_000} s. Correct the one that is wrong.`
     return new FlagsError('PROVIDER_UNAVAILABLE', text)
   }
-  const reason = refusal?.message ?? reasonOf(error as Error)
+  const reason = rejection?.message ?? reasonOf(error as Error)
   return new FlagsError('PROVIDER_UNAVAILABLE', `The identity provider ${issuer} cannot be used: ${reason}.`, {
     retryAfterSeconds: 5,
   })
@@ -213,13 +213,13 @@ function explained(client: typeof Client, issuer: string, error: unknown): Error
 /** Errors of OAuth that say nothing about the request. */
 const passing: ReadonlySet<string> = new Set(['server_error', 'temporarily_unavailable'])
 
-function refusalIn(client: typeof Client, error: unknown): Refusal | undefined {
-  const isRefused = error instanceof client.ResponseBodyError && error.status < 500 && error.status !== 429
-  if (isRefused || error instanceof client.AuthorizationResponseError)
-    return new Refusal(error.error, textOf(error.error_description ?? error.error))
+function rejectionIn(client: typeof Client, error: unknown): Rejection | undefined {
+  const isRejected = error instanceof client.ResponseBodyError && error.status < 500 && error.status !== 429
+  if (isRejected || error instanceof client.AuthorizationResponseError)
+    return new Rejection(error.error, textOf(error.error_description ?? error.error))
   if (!(error instanceof client.WWWAuthenticateChallengeError)) return undefined
   const { error: code = 'unauthorized', error_description: text = code } = error.cause[0]?.parameters ?? {}
-  return new Refusal(code, textOf(text))
+  return new Rejection(code, textOf(text))
 }
 
 /** Returns a description without its final period, because it becomes a part of a sentence. */

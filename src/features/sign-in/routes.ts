@@ -57,7 +57,7 @@ const pending = () =>
     slowDown: z.literal(true).optional().describe('Wait 5 seconds longer before each further request'),
   })
 
-const refusals = { 404: 'People cannot sign in at this node' } as const
+const errorResponses = { 404: 'People cannot sign in at this node' } as const
 
 /**
  * Adds `/sign-in`, with which people get a session from the identity provider of the operator. The client holds all
@@ -102,7 +102,7 @@ export function signInRoutes(
         tag: 'People',
         summary: 'Begin a sign-in with a browser',
         example: { hash: 'n4bQgYhMfWWaL-qgxVrQFaO_TxsrC4Is0V1sFbDwCgg' },
-        refusals,
+        errorResponses,
         responses: { 200: begun },
       },
     },
@@ -122,7 +122,7 @@ export function signInRoutes(
         tag: 'People',
         summary: 'Finish a sign-in with a browser',
         example: { response: '?code=CODE&state=STATE', secret: 'test' },
-        refusals,
+        errorResponses,
         responses: { 200: session },
       },
     },
@@ -142,7 +142,7 @@ export function signInRoutes(
         tag: 'People',
         summary: 'Continue a session',
         example: { renewal: 'RENEWAL' },
-        refusals,
+        errorResponses,
         responses: { 200: session },
       },
     },
@@ -178,7 +178,7 @@ function deviceRoutes(app: App, admitted: Admitted): void {
       operation: {
         tag: 'People',
         summary: 'Begin a sign-in without a browser',
-        refusals: { 404: 'People cannot sign in at this node, or the provider has no device flow' },
+        errorResponses: { 404: 'People cannot sign in at this node, or the provider has no device flow' },
         responses: { 200: device },
       },
     },
@@ -194,7 +194,7 @@ function deviceRoutes(app: App, admitted: Admitted): void {
         tag: 'People',
         summary: 'Finish a sign-in without a browser',
         example: { ticket: 'TICKET' },
-        refusals,
+        errorResponses,
         responses: { 200: session, 202: pending },
       },
     },

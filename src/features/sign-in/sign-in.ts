@@ -9,7 +9,7 @@ import type { Seals } from '../../http/access/seals.ts'
 import type { SignInSettings } from '../../http/transport/limits.ts'
 import type { AccessRights } from './access-rights.ts'
 import { describeClaims, nameOf, valuesOf } from './identity.ts'
-import { type Identity, type Provider, provenSecondsMax, Refusal } from './provider.ts'
+import { type Identity, type Provider, provenSecondsMax, Rejection } from './provider.ts'
 import { digestOf, type Session, type Sessions } from './sessions.ts'
 import type { VerifyToken } from './token-verifier.ts'
 
@@ -104,7 +104,7 @@ export class SignIn {
       held.hash !== createHash('sha256').update(secret).digest('base64url')
     )
       throw new FlagsError('UNAUTHENTICATED', 'This sign-in is older than 10 minutes, or began in another tab.')
-    return this.#welcome(await provider.exchange(response, { ...held, state }).catch(refuse))
+    return this.#welcome(await provider.exchange(response, { ...held, state }).catch(reject))
   }
 
   /** Continues a session. If the provider does not answer, the person keeps the access for up to 12 hours. */
@@ -121,7 +121,7 @@ export class SignIn {
       const renewed = identity ? this.#sessionOf(identity, session) : { ...session, untilMs: nowMs + sessionMs }
       return this.#signedIn(renewed, claims ?? {}, { refreshToken: next, subject, answeredMs: nodeTime.wallMs() })
     } catch (error) {
-      if (!(error instanceof FlagsError) || error.code !== 'PROVIDER_UNAVAILABLE') return refuse(error)
+      if (!(error instanceof FlagsError) || error.code !== 'PROVIDER_UNAVAILABLE') return reject(error)
       const untilMs = Math.min(nowMs + sessionMs, answeredMs + withoutProviderMs)
       if (untilMs <= nowMs) throw error
       logger.warn({ person: session.id, reason: error.message }, 'session continues without the identity provider')
@@ -140,9 +140,9 @@ export class SignIn {
     try {
       return this.#welcome(await this.#deps.provider.pollDevice(held.deviceCode))
     } catch (error) {
-      const reason = error instanceof Refusal ? error.reason : ''
+      const reason = error instanceof Rejection ? error.reason : ''
       if (reason === 'slow_down') return { pending: true, slowDown: true }
-      return reason === 'authorization_pending' ? { pending: true } : refuse(error)
+      return reason === 'authorization_pending' ? { pending: true } : reject(error)
     }
   }
 
@@ -227,9 +227,9 @@ const setupIssues: ReadonlySet<string> = new Set([
   'unsupported_response_type',
 ])
 
-/** Converts a refusal of the provider to a response of this node. */
-function refuse(error: unknown): never {
-  if (!(error instanceof Refusal)) throw error
+/** Converts a rejection of the provider to a response of this node. */
+function reject(error: unknown): never {
+  if (!(error instanceof Rejection)) throw error
   const { reason, message } = error
   const text = setupIssues.has(reason)
     ? `The identity provider refuses this mesh: ${message}. An administrator must correct the client at the provider, or the settings --sign-in-* of the nodes.`

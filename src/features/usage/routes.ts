@@ -59,7 +59,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
       operation: {
         tag: 'Usage',
         summary: 'Read the evaluation counts of a flag',
-        refusals: { ...missing, ...invalid },
+        errorResponses: { ...missing, ...invalid },
         responses: { 200: flagUsageResponse },
       },
     },

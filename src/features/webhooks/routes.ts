@@ -76,7 +76,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
       operation: {
         tag: 'Webhooks',
         summary: 'Send a test message to a webhook',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: sendResponse },
       },
     },
@@ -93,7 +93,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
     url: '/hooks/:id',
     config: {
       access: administeringAll,
-      operation: { tag: 'Webhooks', summary: 'Delete a webhook', refusals: missing, responses: { 204: null } },
+      operation: { tag: 'Webhooks', summary: 'Delete a webhook', errorResponses: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: webhooksQuery },
     async handler(request, reply) {
@@ -123,7 +123,7 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
       operation: {
         tag: 'Webhooks',
         summary: 'List the last 20 messages of a webhook',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: deliveriesResponse },
       },
     },
@@ -142,7 +142,7 @@ function deliveryRoutes(app: App, webhooks: Webhooks, { deliveriesOf, sendAgain 
       operation: {
         tag: 'Webhooks',
         summary: 'Send a message again',
-        refusals: { 404: 'The webhook does not exist, or the audit log does not have the change' },
+        errorResponses: { 404: 'The webhook does not exist, or the audit log does not have the change' },
         responses: { 200: sendResponse },
       },
     },

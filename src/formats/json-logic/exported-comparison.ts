@@ -5,7 +5,7 @@ import { isNumeric, item, moduloLogic } from './comparison-logic.ts'
 import { isText } from './is-text.ts'
 
 /**
- * Restores a condition from the JsonLogic of our exports, so that people can edit it. An import would otherwise refuse
+ * Restores a condition from the JsonLogic of our exports, so that people can edit it. An import would otherwise reject
  * several comparisons, because their JsonLogic takes too many steps. Returns undefined for other expressions.
  */
 export function exportedComparison(operator: 'in' | 'some', operands: Json): Condition | undefined {

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
-import { failingNetworksMax, failuresPerMinuteMax, refusedSecretsMax } from '../../base/limits.ts'
+import { failingNetworksMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../base/limits.ts'
 import { networkOf } from '../transport/network-of.ts'
 import { RateWindows } from './rate-limit.ts'
 
@@ -16,12 +16,12 @@ interface Client {
 /** Counts wrong secrets by address. Reads an address only after a failure, because determining it is slow. */
 export class Guesses {
   // A service that keeps sending a revoked key must not lock out the admin at the same address.
-  readonly #refused = new Set<string>()
+  readonly #rejected = new Set<string>()
   readonly #failures = new RateWindows(failingNetworksMax)
 
   /** True for a secret that was wrong before. */
   has(secret: string): boolean {
-    return this.#refused.has(secret)
+    return this.#rejected.has(secret)
   }
 
   /** Throws RATE_LIMITED to an address that keeps guessing. */
@@ -36,12 +36,12 @@ export class Guesses {
   add(secret: string, nowMs: number, from: Client): void {
     this.check(nowMs, from)
     this.#failures.of(networkOf(from.ip)).use(nowMs)
-    if (this.#refused.size >= refusedSecretsMax) this.#refused.clear()
-    if (secret.length <= rememberedCharsMax) this.#refused.add(secret)
+    if (this.#rejected.size >= rejectedSecretsMax) this.#rejected.clear()
+    if (secret.length <= rememberedCharsMax) this.#rejected.add(secret)
   }
 
   /** Call it when a wrong secret can have become valid. */
   forget(): void {
-    this.#refused.clear()
+    this.#rejected.clear()
   }
 }

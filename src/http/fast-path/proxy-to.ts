@@ -45,9 +45,9 @@ export function proxyTo(
       isAnswered = true
       const { statusCode = 502, headers } = result
       if (statusCode < 400) onAnswered(request)
-      const isRefused = statusCode >= 400 && hasMuchToCome(request)
-      if (isRefused) lingerBeforeClose(socket)
-      const isLast = isRefused || headers.connection === 'close' || response.getHeader('connection') === 'close'
+      const isRejected = statusCode >= 400 && hasMuchToCome(request)
+      if (isRejected) lingerBeforeClose(socket)
+      const isLast = isRejected || headers.connection === 'close' || response.getHeader('connection') === 'close'
       response.writeHead(statusCode, { ...without(headers), ...(isLast && { connection: 'close' }) })
       // While the client does not read, this thread does not notice that the main thread has closed the response.
       response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())

@@ -81,7 +81,7 @@ function describe(
       ...responsesOf(operation),
       ...(takes('propose') && proposed),
       ...(takes('emergency') && { 422: problemResponse('An emergency change has no reason') }),
-      ...refusalsOf(operation),
+      ...errorResponsesOf(operation),
       default: problemResponse(anyError),
     },
   }
@@ -102,8 +102,8 @@ function problemResponse(description: string): object {
   return { description, content: { 'application/problem+json': { schema: problem } } }
 }
 
-function refusalsOf({ refusals = {} }: Operation): object {
-  return Object.fromEntries(Object.entries(refusals).map(([status, when]) => [status, problemResponse(when)]))
+function errorResponsesOf({ errorResponses = {} }: Operation): object {
+  return Object.fromEntries(Object.entries(errorResponses).map(([status, when]) => [status, problemResponse(when)]))
 }
 
 /** Converts `GET /flags/:key` to `getFlagsKey`. */

@@ -47,7 +47,7 @@ export interface Operation {
    * Errors specific to the route: status -> condition. Errors that any route can return (400, 401, 403, 413, 415, 429,
    * 500, 503) are described once, as the default.
    */
-  readonly refusals?: Readonly<Partial<Record<404 | 409 | 412 | 422, string>>>
+  readonly errorResponses?: Readonly<Partial<Record<404 | 409 | 412 | 422, string>>>
   readonly headers?: z.ZodType
   /** For routes whose own schema accepts anything, because the catalog validates the body with this one. */
   readonly body?: z.ZodType

@@ -87,7 +87,7 @@ export function docsRoutes(
       operation: {
         tag: 'Node',
         summary: 'Read a file of the API documentation',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: { type: 'text/javascript', description: 'Script or style sheet' } },
       },
     },

@@ -54,12 +54,12 @@ export function hasMuchToCome({ complete, headers }: IncomingMessage): boolean {
 export function handleErrors(app: App, methodsOf: MethodsOf, logError: ErrorLog): void {
   const respond = problemHandler(logError)
   app.setErrorHandler((error, request, reply) =>
-    respond(request.is404 ? refusalOf(request, methodsOf) : error, request, reply),
+    respond(request.is404 ? rejectionOf(request, methodsOf) : error, request, reply),
   )
-  app.setNotFoundHandler((request, reply) => respond(refusalOf(request, methodsOf), request, reply))
+  app.setNotFoundHandler((request, reply) => respond(rejectionOf(request, methodsOf), request, reply))
 }
 
-function refusalOf({ method, url }: FastifyRequest, methodsOf: MethodsOf): FlagsError {
+function rejectionOf({ method, url }: FastifyRequest, methodsOf: MethodsOf): FlagsError {
   const path = url.split('?', 1)[0] as string
   const allow = methodsOf(path)
   if (allow.length > 0 && !allow.includes(method)) {

@@ -25,9 +25,9 @@ export function acceptJson(app: App, budget: SharedBudget): void {
       done(null)
       return
     }
-    const refusal = unreadable(request)
-    if (refusal) {
-      done(refusal)
+    const rejection = unreadable(request)
+    if (rejection) {
+      done(rejection)
       return
     }
     const account = () => accountWith(budget, request.caller?.id ?? request.ip)

@@ -76,8 +76,8 @@ export function readBody(
   function onData(chunk: Buffer): void {
     received += chunk.length
     try {
-      const refusal = excess(received)
-      if (refusal) throw refusal
+      const rejection = excess(received)
+      if (rejection) throw rejection
       if (received !== announced || account !== undefined) {
         if (account === undefined) {
           account = open()
@@ -106,10 +106,10 @@ export function readBody(
     )
   }
 
-  const refusal = announced === undefined ? null : excess(announced)
+  const rejection = announced === undefined ? null : excess(announced)
   // If the request had to wait, its body has already arrived.
-  const whole = refusal || !announced ? null : wholeBody(payload)
-  if (refusal) end(refusal)
+  const whole = rejection || !announced ? null : wholeBody(payload)
+  if (rejection) end(rejection)
   else if (whole) done(null, whole)
   // No body was announced, and the stream emits no more events.
   else if (payload.readableEnded) onEnd()

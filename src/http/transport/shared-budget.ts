@@ -8,7 +8,7 @@ export class SharedBudget {
   readonly #room: () => number
   readonly #held = new Map<string, number>()
   #used = 0
-  #refused = 0
+  #rejected = 0
 
   constructor(max: number, room = () => Number.POSITIVE_INFINITY) {
     this.max = max
@@ -21,7 +21,7 @@ export class SharedBudget {
 
   /** Number of rejected calls of `take`. */
   get refused(): number {
-    return this.#refused
+    return this.#rejected
   }
 
   /** Returns what the holder has, and the current maximum for it. */
@@ -34,7 +34,7 @@ export class SharedBudget {
   take(holder: string, amount: number): boolean {
     const { held, most } = this.shareOf(holder)
     if (held + amount > most || this.#used + amount > this.#room()) {
-      this.#refused++
+      this.#rejected++
       return false
     }
     this.#held.set(holder, held + amount)

@@ -21,7 +21,7 @@ export type SyncOutcome =
   | 'done'
   /** The peer, of an earlier release, also sent parts of later changes. The next session completes them. */
   | 'unsettled'
-  /** The peer refused the session. */
+  /** The peer rejected the session. */
   | 'busy'
   /** No frame arrived for 5 s. */
   | 'silent'

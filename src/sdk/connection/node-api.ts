@@ -102,7 +102,7 @@ export class NodeApi {
     try {
       const headers = { 'last-event-id': since, accept: `text/event-stream;${schemaRead}` }
       const response = await this.#fetch(node, { path: '/stream', query, headers }, idleTimeout)
-      if (!response.ok) throw await refusal(node, response)
+      if (!response.ok) throw await rejection(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))
         throw new FlagsClientError('MALFORMED', `${node} does not return a stream.`)
       const chunks = chunksOf(response)
@@ -169,7 +169,7 @@ async function fetchSafely(fetcher: typeof fetch, url: string, request: RequestI
 }
 
 /** Converts an error response to a FlagsClientError. */
-export async function refusal(node: string, response: Response): Promise<FlagsClientError> {
+export async function rejection(node: string, response: Response): Promise<FlagsClientError> {
   const { status } = response
   const message = `${node} returns ${status}. ${detailOf(await response.text().catch(() => ''))}`.trim()
   if (status === 401 || status === 403) return new FlagsClientError('REFUSED', message)

@@ -40,7 +40,7 @@ const shortLivedMs = 5_000
 /** Delays after consecutive failures in milliseconds. They double from `first` to `last`. */
 const backoffMs = { first: 250, last: 30_000 }
 /** The same after rejected keys, which only a person can replace. */
-const refusedMs = { first: 2_000, last: 5 * 60_000 }
+const rejectedMs = { first: 2_000, last: 5 * 60_000 }
 
 interface NodeNotes {
   configured: boolean
@@ -76,7 +76,7 @@ export class Plan {
   #hasRuleset: boolean
   #current = ''
   #failures = 0
-  #refusals = 0
+  #rejections = 0
   #spreadMs = 1_000
 
   constructor({ nodes, pollMs, hasRuleset, random }: PlanOptions) {
@@ -117,7 +117,7 @@ export class Plan {
       case 'loaded':
         this.#hasRuleset = true
         this.#failures = 0
-        this.#refusals = 0
+        this.#rejections = 0
         current.restsUntilMs = 0
         if (this.#streamable(nowMs).length > 0) return this.#ask(nowMs)
         return { do: 'wait', ms: Math.min(this.#wait(this.#pollMs, 0.8).ms, this.#untilStreamable(nowMs)) }
@@ -126,7 +126,7 @@ export class Plan {
       case 'hidden':
         return this.#wait(this.#pollMs, 0.8)
       case 'ended':
-        this.#refusals = 0
+        this.#rejections = 0
         this.#failures = outcome.livedMs < shortLivedMs ? this.#failures + 1 : 0
         current.restsUntilMs = nowMs + restMs
         current.streamBlocks = 0
@@ -135,7 +135,7 @@ export class Plan {
         current.streamBlockedUntilMs = nowMs + (outcome.retryAfterMs ?? backoff(blockedMs, current.streamBlocks++))
         return { do: 'load', node: this.#current }
       case 'refused':
-        return this.#wait(backoff(refusedMs, this.#refusals++), 0.5)
+        return this.#wait(backoff(rejectedMs, this.#rejections++), 0.5)
       case 'unreadable':
         this.#hasRuleset = false
         current.restsUntilMs = nowMs + restMs

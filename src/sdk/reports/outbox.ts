@@ -1,4 +1,4 @@
-import { type NodeApi, refusal } from '../connection/node-api.ts'
+import { type NodeApi, rejection } from '../connection/node-api.ts'
 import { objectIn } from '../connection/response-body.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
 
@@ -84,13 +84,13 @@ export class Outbox {
 function send(api: NodeApi, node: string, path: string, body: Report): Promise<string | undefined> {
   return api.ask(node, { path, body }, async (response) => {
     const { status } = response
-    if (status === 429 || status >= 500) throw await refusal(node, response)
+    if (status === 429 || status >= 500) throw await rejection(node, response)
     if ([401, 403, 404, 405].includes(status)) {
       // Reading the response frees the connection for the next request.
       await response.text()
       return 'all'
     }
-    if (!response.ok) return `Reports are lost: ${(await refusal(node, response)).message}`
+    if (!response.ok) return `Reports are lost: ${(await rejection(node, response)).message}`
     const { malformed = 0, errors = [] }: ReceivedResponse = objectIn(await response.text())
     return malformed > 0 ? `${malformed} events are invalid: ${JSON.stringify(errors[0])}.` : undefined
   })

@@ -1,4 +1,4 @@
-import { type NodeApi, refusal, schemaRead, textOf } from '../connection/node-api.ts'
+import { type NodeApi, rejection, schemaRead, textOf } from '../connection/node-api.ts'
 import { parseRuleset, type RulesetDocument } from './ruleset-document.ts'
 
 export interface Loaded {
@@ -28,7 +28,7 @@ export function loadRuleset(
     const nodes = api.nodesIn(response)
     const warning = response.headers.get('flags-warning') ?? undefined
     if (response.status === 304) return { ruleset: undefined, nodes, warning }
-    if (!response.ok) throw await refusal(node, response)
+    if (!response.ok) throw await rejection(node, response)
     return { ruleset: parseRuleset(await textOf(response, idleTimeout)), nodes, warning }
   })
 }

@@ -48,7 +48,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   return { writes, write, pass, report }
 }
 
-test('all writes are unconfirmed after ten silent seconds, and others refused until the disk has stored them', async () => {
+test('all writes are unconfirmed after ten silent seconds, and others rejected until the disk has stored them', async () => {
   const { writes, write, pass, report } = createWrites()
   const first = write()
   await pass(8_000)
@@ -56,10 +56,10 @@ test('all writes are unconfirmed after ten silent seconds, and others refused un
   await pass(1_950)
   expect([first.result, second.result]).toEqual(['waiting', 'waiting'])
   await pass(500)
-  const refused = write()
+  const rejected = write()
   await pass(50)
   const unconfirmed = 'WRITE_UNCONFIRMED'
-  expect([first.result, second.result, refused.result]).toEqual([unconfirmed, unconfirmed, 'STORAGE_UNAVAILABLE'])
+  expect([first.result, second.result, rejected.result]).toEqual([unconfirmed, unconfirmed, 'STORAGE_UNAVAILABLE'])
   expect(() => writes.writeNothing()).toThrow('Nothing was stored')
   await report({ type: 'written', id: 1, stamp })
   expect(() => writes.writeNothing()).toThrow('Nothing was stored')

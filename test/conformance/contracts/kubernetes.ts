@@ -13,7 +13,7 @@ export const sources: readonly Source[] = [
   },
 ]
 
-/** Clusters publish the keys of their tokens only to callers with this role, and refuse others with 403. */
+/** Clusters publish the keys of their tokens only to callers with this role, and reject others with 403. */
 export const discoveryRole = 'system:service-account-issuer-discovery'
 export const withoutRoleStatus = 403
 

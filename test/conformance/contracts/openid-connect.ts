@@ -19,7 +19,7 @@ export const sources: readonly Source[] = [
  * Responses of device endpoints to a client that may not use the flow. Keycloak publishes the endpoint for a whole
  * realm, and allows the flow for each client. Google requires a client of another type.
  */
-export const deviceRefusals = [
+export const deviceRejections = [
   {
     status: 400,
     error: 'invalid_grant',

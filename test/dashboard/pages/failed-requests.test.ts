@@ -18,14 +18,14 @@ async function createNode(): Promise<PeopleTestbed> {
 }
 
 /** Answers the matching requests of the page with an error, until the returned function is called. */
-function refuse(request: RegExp): () => void {
+function reject(request: RegExp): () => void {
   const send = fetch
-  let isRefused = true
+  let isRejected = true
   vi.stubGlobal('fetch', async (path: string, init: RequestInit) =>
-    isRefused && request.test(path) ? Response.json({ detail: cause }, { status: 503 }) : send(path, init),
+    isRejected && request.test(path) ? Response.json({ detail: cause }, { status: 503 }) : send(path, init),
   )
   return () => {
-    isRefused = false
+    isRejected = false
   }
 }
 
@@ -47,13 +47,13 @@ test.each([
   ['/ui/proposals/0123456789abcdef', /\/audit\?/, 'Cannot load the changes.'],
 ])('the screen %s reports that the request %s has failed', async (path, request, text) => {
   await openPage(await createNode(), path, adminKey)
-  refuse(request)
+  reject(request)
   await expectAlert(text)
 })
 
 test('the errors of shared data disappear when the node answers again', async () => {
   const page = await openPage(await createNode(), '/ui/flags', adminKey)
-  const accept = refuse(/\/(flags|proposals)\?/)
+  const accept = reject(/\/(flags|proposals)\?/)
   await expectAlert('Cannot load the flags.')
   await expectAlert('Cannot load the proposals.')
   accept()
@@ -102,7 +102,7 @@ test('the dialog to delete a flag says that the counts are incomplete', async ()
 
 test('the dialog to delete a flag does not present it as unused if its evaluations are missing', async () => {
   const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
-  refuse(/^[^?]*\/usage\?.*hours=24/)
+  reject(/^[^?]*\/usage\?.*hours=24/)
   await page.click('Delete')
   await expect.poll(() => document.querySelector('dialog')?.textContent).toContain(`the evaluations. ${cause}`)
 })
@@ -115,7 +115,7 @@ test.each([
   await node.as(adminKey, 'PUT', '/protections/default', { approvals: 1 })
   const { json } = await node.as(node.session('ada'), method, '/flags/checkout?propose=true&reason=sale', body)
   await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
-  refuse(/\/usage\?/)
+  reject(/\/usage\?/)
   await expectAlert('Cannot load the evaluations.')
 })
 
@@ -126,13 +126,13 @@ test('an applied proposal does not look empty if its changes are missing', async
   const { id } = json as { id: string }
   expect((await node.as(node.session('bob'), 'POST', `/proposals/${id}/approve`, {})).status).toBe(200)
   await openPage(node, `/ui/proposals/${id}`, adminKey)
-  refuse(/\/audit\?.*from=/)
+  reject(/\/audit\?.*from=/)
   await expectAlert('Cannot load the changes.')
 })
 
 test('the preview of a rollout counts no users without a response, and asks again', async () => {
   const page = await openPage(await createNode(), '/ui/flags/checkout', adminKey)
-  const accept = refuse(/\/whatif\?/)
+  const accept = reject(/\/whatif\?/)
   await page.enter('exactly', '100')
   await page.enter('Enter one user key', Array.from({ length: 1_001 }, (_, index) => `user-${index}`).join('\n'))
   await expectAlert('Cannot preview the change.')
@@ -146,7 +146,7 @@ test('the dialog to merge a change opens although the newer version is missing, 
   const page = await openPage(node, '/ui/flags/checkout', adminKey)
   await page.enter('exactly', '100')
   await node.as(node.session('ada'), 'PATCH', '/flags/checkout', { description: 'New checkout' })
-  const accept = refuse(/\/flags\/checkout\?namespace=default$/)
+  const accept = reject(/\/flags\/checkout\?namespace=default$/)
   await page.click(/^Save/)
   await expectAlert('Cannot load the changes.')
   accept()

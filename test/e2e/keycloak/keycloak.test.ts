@@ -58,8 +58,8 @@ test('a person signs in at one node, uses and renews the session at another, and
   const renewed = await a.send('POST', '/sign-in/renew', { renewal })
   expect(renewed.status).toBe(200)
   await setEnabled(false)
-  const refused = await b.send('POST', '/sign-in/renew', { renewal: (renewed.json as Session).renewal })
-  expect(refused.status).toBe(401)
+  const rejected = await b.send('POST', '/sign-in/renew', { renewal: (renewed.json as Session).renewal })
+  expect(rejected.status).toBe(401)
   await setEnabled(true)
 })
 

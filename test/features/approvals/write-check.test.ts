@@ -7,7 +7,7 @@ const person = (name: string) => ({ id: `person:${name}`, name, from: '' })
 const production = { namespace: 'default', environment: 'production', approvals: 2, createdAt: '', createdBy: 'admin' }
 const after = { key: 'f', namespace: 'default', type: 'boolean', variations: { on: true }, enabled: true } as const
 
-test('a write whose approvals were counted before the environment required more is refused', () => {
+test('a write whose approvals were counted before the environment required more is rejected', () => {
   const check = new WritePolicies({ flags: () => [], segment: () => undefined }, async () => undefined)
   createWriteCheck(check, { of: () => [production] })
   const change = {

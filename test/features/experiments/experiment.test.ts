@@ -97,18 +97,18 @@ test('a batch that another node has taken counts nothing, and one without a name
   expect(asked).toEqual(['track|[null,"default","default","b"]', 'usage||c'])
 })
 
-test('what makes no sense in an experiment is refused, and a flag without one says how to get it', async () => {
+test('what makes no sense in an experiment is rejected, and a flag without one says how to get it', async () => {
   const { send } = await createTestbed()
-  const refused = async (experiment: object) => (await send('POST', '/flags', { ...flag, experiment })).json
-  expect(await refused({ control: 'of', events })).toMatchObject({
+  const rejected = async (experiment: object) => (await send('POST', '/flags', { ...flag, experiment })).json
+  expect(await rejected({ control: 'of', events })).toMatchObject({
     status: 422,
     errors: [{ path: 'experiment.control' }],
   })
-  expect(await refused({ control: 'off', events: [events[0], events[0]] })).toMatchObject({
+  expect(await rejected({ control: 'off', events: [events[0], events[0]] })).toMatchObject({
     status: 422,
     errors: [{ path: 'experiment.events[1].name' }],
   })
-  expect(await refused({ control: 'off', events: [] })).toMatchObject({ status: 400 })
+  expect(await rejected({ control: 'off', events: [] })).toMatchObject({ status: 400 })
   await send('POST', '/flags', { key: 'plain' })
   const { status, json } = await send('GET', '/flags/plain/experiment')
   expect(status).toBe(404)

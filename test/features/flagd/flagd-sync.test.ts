@@ -121,7 +121,7 @@ test('providers with an engine of their own receive the conditions that it evalu
   }
 })
 
-test('the log names flags that providers refuse because of their size', async () => {
+test('the log names flags that providers reject because of their size', async () => {
   const { app, send, catalog } = await createTestbed()
   const warn = vi.fn()
   const sync = await startFlagdSync(app, at, { catalog, logger: { ...logger, info: () => {}, warn } as never })

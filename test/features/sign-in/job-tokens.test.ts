@@ -38,7 +38,7 @@ test('a CI job uses the token of its CI system as API key', async () => {
   expect((await as(token, 'POST', '/grants', { claim: 'a', value: 'b', role: 'admin' })).status).toBe(403)
 })
 
-test('tokens for other services, jobs and issuers are refused, and so are forged ones', async () => {
+test('tokens for other services, jobs and issuers are rejected, and so are forged ones', async () => {
   const { as } = await createNode()
   const { privateKey } = await generateKeyPair('RS256')
   const forged = new SignJWT({ sub: subject, iss: issuer, aud: audience })
@@ -72,8 +72,11 @@ test('a job without a grant learns the value to grant, also if GitHub has added 
   const grant = { claim: 'sub', value: subjects.withNames, issuer, role: 'write' }
   expect((await as(adminKey, 'POST', '/grants', grant)).status).toBe(201)
   expect((await as(await tokenWith({ sub: subjects.withNames }), 'GET', '/flags')).status).toBe(200)
-  const refused = await as(await tokenWith({ sub: subjects.withIds }), 'GET', '/flags')
-  expect(refused).toMatchObject({ status: 403, json: { detail: expect.stringContaining(`'sub=${subjects.withIds}'`) } })
+  const rejected = await as(await tokenWith({ sub: subjects.withIds }), 'GET', '/flags')
+  expect(rejected).toMatchObject({
+    status: 403,
+    json: { detail: expect.stringContaining(`'sub=${subjects.withIds}'`) },
+  })
 })
 
 test('an issuer works with and without its final slash, in the setting and in grants', async () => {

@@ -29,9 +29,9 @@ test('the validation of many unknown keys is rate-limited', async () => {
   const { send } = await createNewTestbed({ adminKey })
   const guesses = (round: number) => ({ tokens: Array.from({ length: 100 }, (_, i) => `guess ${round} ${i}`) })
   expect(await send('POST', '/edge/validate', guesses(1))).toMatchObject({ status: 200, json: { tokens: [] } })
-  const refused = await send('POST', '/edge/validate', guesses(2))
-  expect(refused.status).toBe(429)
-  expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
+  const rejected = await send('POST', '/edge/validate', guesses(2))
+  expect(rejected.status).toBe(429)
+  expect(Number(rejected.headers['retry-after'])).toBeGreaterThan(0)
   const tooMany = { tokens: Array.from({ length: 101 }, () => 'x') }
   expect((await send('POST', '/edge/validate', tooMany)).status).toBe(400)
   const tooLarge = { tokens: ['x'.repeat(100_000)] }

@@ -6,7 +6,7 @@ test.each([
   ['a number that is none', { a: { yes: 1, no: 0, variants: { red: 'x' } } }],
   ['less than nothing', { a: { yes: -1, no: 0 } }],
   ['no toggles', undefined],
-])('a report with %s is refused', async (_what, toggles) => {
+])('a report with %s is rejected', async (_what, toggles) => {
   const { send } = await createTestbed()
   const response = await send('POST', '/api/client/metrics', { bucket: { toggles } })
   expect(response).toMatchObject({

@@ -131,11 +131,11 @@ test.each([
   ['a made-up reason', [{ ...row, reason: 'MOOD' }], 'counts[0].reason'],
   ['more rows than a report may have', Array.from({ length: 1_001 }, () => row), 'counts'],
   ['nothing', [], 'counts'],
-])('a report with %s is refused whole, and counts nothing', async (_, counts, path) => {
+])('a report with %s is rejected whole, and counts nothing', async (_, counts, path) => {
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'f', enabled: true })
-  const refused = await send('POST', '/usage', report(1, counts))
-  expect(refused).toMatchObject({ status: 400, json: { errors: [{ path }] } })
+  const rejected = await send('POST', '/usage', report(1, counts))
+  expect(rejected).toMatchObject({ status: 400, json: { errors: [{ path }] } })
   expect((await send('GET', '/flags/f/usage')).json).toMatchObject({ evaluations: 0, lastEvaluatedAt: null })
   expect((await send('POST', '/usage', report(1, [row]))).json).toEqual({ counted: true })
 })

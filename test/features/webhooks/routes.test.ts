@@ -28,7 +28,7 @@ test.each<[string, object, string]>([
   ['no event', { ...webhook, events: [] }, 'events'],
   ['an event that does not exist', { ...webhook, events: ['flag.changd'] }, 'events[0]'],
   ['a secret that is too short', { ...webhook, secret: 'whsec_abc' }, 'secret'],
-])('%s is refused by its path', async (_, body, path) => {
+])('%s is rejected by its path', async (_, body, path) => {
   const { send } = await createTestbed()
   const { status, json } = await send('POST', '/hooks', body)
   expect(status).toBe(400)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { authenticatedKeysMax, failuresPerMinuteMax, refusedSecretsMax } from '../../../src/base/limits.ts'
+import { authenticatedKeysMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../../src/base/limits.ts'
 import type { CallerKey } from '../../../src/catalog/access/api-keys.ts'
 import { createCallers } from '../../../src/http/access/callers.ts'
 import { createLogins } from '../../../src/http/access/logins.ts'
@@ -83,12 +83,12 @@ test('the number of remembered secrets is limited, for valid and invalid ones', 
     const ip = `10.0.${Math.floor(guesses++ / failuresPerMinuteMax)}.1`
     expect(() => wrong.callers.authenticate(`wrong-${i}`, now, { ip })).toThrow('is unknown')
   }
-  for (let i = 0; i < refusedSecretsMax; i++) guess(i)
+  for (let i = 0; i < rejectedSecretsMax; i++) guess(i)
   guess(0)
-  expect(wrong.lookups).toHaveLength(refusedSecretsMax)
-  guess(refusedSecretsMax)
+  expect(wrong.lookups).toHaveLength(rejectedSecretsMax)
+  guess(rejectedSecretsMax)
   guess(1)
-  expect(wrong.lookups).toHaveLength(refusedSecretsMax + 2)
+  expect(wrong.lookups).toHaveLength(rejectedSecretsMax + 2)
 })
 
 test('a key is recalled until the moment at which it expires, and has its own limit and reach', () => {

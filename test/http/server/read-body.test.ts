@@ -66,7 +66,7 @@ test('a client that goes in the middle of its body gives back what it held', asy
   await expect.poll(() => budget.used).toBe(0)
 })
 
-test('beyond its share a caller is refused and hung up on, and its other requests go on', async () => {
+test('beyond its share a caller is rejected and hung up on, and its other requests go on', async () => {
   const { budget, port } = await serve(400)
   const first = await say(port, head(200) + text.slice(0, 150))
   await expect.poll(() => budget.used).toBe(150)

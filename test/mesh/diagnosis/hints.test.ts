@@ -82,13 +82,13 @@ const seeds = (...states: ('met' | 'unanswered' | 'unresolved')[]) => ({
   seeds: () => states.map((state, index) => ({ seed: `seed-${index}:7946`, state })),
 })
 
-const [refused, cutOff] = ['ECONNREFUSED', 'connected, but no answer within 5 s']
+const [rejected, cutOff] = ['ECONNREFUSED', 'connected, but no answer within 5 s']
 
 type Row = [problem: string, healthy: string, hint: RegExp, parts: Partial<HintDeps>, similar: Partial<HintDeps>]
 
 test.each<Row>([
   ['no network', 'a network without peers', /^no network/, { isOffline: () => true }, {}],
-  ['a closed port', 'a peer that restarts', /allow TCP/, failing(5_000, refused), failing(1_000, refused)],
+  ['a closed port', 'a peer that restarts', /allow TCP/, failing(5_000, rejected), failing(1_000, rejected)],
   ['a small MTU', 'one lost answer', /lower the MTU/, failing(5_000, cutOff), failing(1_000, cutOff)],
   [
     'a foreign program',

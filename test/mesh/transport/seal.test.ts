@@ -176,7 +176,7 @@ test('a keyring is read from keys in base64, blanks around them ignored', () => 
   expect(parseKeyring(' \n')).toEqual([])
 })
 
-test('a bad key is refused by its position and not shown', () => {
+test('a bad key is rejected by its position and not shown', () => {
   const short = randomBytes(16).toString('base64')
   expect(() => parseKeyring(`${key(1)},${short}`)).toThrow(/^Mesh key 2 has 16 bytes instead of 32/)
   expect(() => parseKeyring(`${key(1)},`)).toThrow(/^Mesh key 2 is not base64/)

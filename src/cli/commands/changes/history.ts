@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
-import { RefusedError } from '../../command-error.ts'
+import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { remarksOf } from '../../output/remarks.ts'
@@ -75,7 +75,7 @@ function formerKeyIn({ reason = '' }: Partial<Version> = {}): string | undefined
 
 /** The audit log can have dropped the history of a deleted key. */
 function ignoreMissing(error: unknown): undefined {
-  if (!(error instanceof RefusedError && error.status === 404)) throw error
+  if (!(error instanceof RejectedError && error.status === 404)) throw error
 }
 
 /** Maximum entries of a page of the audit log. Older versions are listed without their differences. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
@@ -76,6 +76,6 @@ async function post(
     const body = JSON.stringify(document)
     return (await api.request({ method: 'POST', path: '/import', query, body, ...condition })) as ImportReport
   } catch (error) {
-    throw error instanceof RefusedError ? error.with(error.faults.map(placed)) : error
+    throw error instanceof RejectedError ? error.with(error.faults.map(placed)) : error
   }
 }

@@ -5,7 +5,7 @@ import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { findCut } from '../../../formats/export-marks.ts'
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
@@ -151,9 +151,9 @@ async function postImport(
     const response = await api.open(request)
     return { report: (await response.json()) as ImportReport, version: response.headers.get('flags-write') }
   } catch (error) {
-    if (skipInvalid || !(error instanceof RefusedError) || error.code !== 'INVALID') throw error
+    if (skipInvalid || !(error instanceof RejectedError) || error.code !== 'INVALID') throw error
     const advice = 'To import everything else, add --skip-invalid.'
-    throw new RefusedError(error.status, `${error.detail} ${advice}`, error.faults, error.code)
+    throw new RejectedError(error.status, `${error.detail} ${advice}`, error.faults, error.code)
   } finally {
     progress.stop()
   }

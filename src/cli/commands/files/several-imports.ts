@@ -1,4 +1,4 @@
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import type { ImportDocument, ImportPart } from '../../input/import-parts.ts'
 import { differenceOf, type ImportReport, sumOf } from '../../output/import-report.ts'
 import type { Terminal } from '../../output/terminal.ts'
@@ -11,7 +11,7 @@ export interface Imported {
 
 type Post = (document: ImportDocument, dryRun: boolean) => Promise<Imported>
 
-/** Returns what an import of all parts would change. Throws RefusedError if a node would reject one of them. */
+/** Returns what an import of all parts would change. Throws RejectedError if a node would reject one of them. */
 export async function planParts(parts: readonly ImportPart[], post: Post, terminal: Terminal): Promise<ImportReport> {
   if (parts.length > 1) terminal.err(`${describeSplit(parts)}\n`)
   const reports: ImportReport[] = []
@@ -59,7 +59,7 @@ function describeSplit(parts: readonly ImportPart[]): string {
 
 /** Says what the mesh has after a failure, and how to continue or return. */
 function describeRest(error: unknown, stored: number, total: number): string {
-  const isKnown = error instanceof RefusedError || (error instanceof CommandError && error.exitCode === 3)
+  const isKnown = error instanceof RejectedError || (error instanceof CommandError && error.exitCode === 3)
   const next = 'If the node received the next import, the mesh has it as a whole: see flags-mesh audit.'
   const advice = `Repeat the command to continue.${stored > 0 ? ' To return, undo the imports above, the last one first.' : ''}`
   return [`The mesh has ${stored} of the ${total} flags and segments.`, ...(isKnown ? [] : [next]), advice].join('\n')
@@ -79,12 +79,12 @@ async function checked(part: ImportPart, post: Post): Promise<Imported> {
 
 /** Names the definitions instead of their positions in the part. */
 function named(error: unknown, document: ImportDocument, isPartial = false): unknown {
-  if (!(error instanceof RefusedError)) return error
+  if (!(error instanceof RejectedError)) return error
   const issues = error.faults.map(({ path, message }) => {
     const [, section, index, rest = ''] = /^(flags|segments)\[(\d+)\](.*)$/s.exec(path) ?? []
     const { key } = (document[section as keyof ImportDocument]?.[Number(index)] ?? {}) as { readonly key?: string }
     return { path: key === undefined ? path : `${section}.${key}${rest}`, message }
   })
   const detail = isPartial ? error.detail.replace('Nothing was', 'Nothing else was') : error.detail
-  return new RefusedError(error.status, detail, issues, error.code)
+  return new RejectedError(error.status, detail, issues, error.code)
 }

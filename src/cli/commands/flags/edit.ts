@@ -14,7 +14,7 @@ import {
   toPercent,
 } from '../../../evaluation/model/values/percentage.ts'
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
@@ -114,7 +114,7 @@ function rolloutSteps(flag: FlagDefinition, environment = 'default'): readonly S
 /** Nodes of 0.3.0 and earlier accept only a single percentage, and no time. */
 function explainOldNode(error: unknown): never {
   const isUnknown = ({ path, message }: InputIssue) => /^(at|weights)$/.test(path) && /not a known/.test(message)
-  if (!(error instanceof RefusedError && error.faults.some(isUnknown))) throw error
+  if (!(error instanceof RejectedError && error.faults.some(isUnknown))) throw error
   throw new CommandError('The node accepts neither --at nor several percentages. Update it.')
 }
 
@@ -130,10 +130,10 @@ function sharesOf(parts: readonly string[]): { readonly body: object; text(varia
     const percentage = percentageOf(parts.join(' '))
     return { body: { percentage }, text: (variation) => `${variation} to ${percentage} %` }
   }
-  const refuse = (message: string) => {
+  const reject = (message: string) => {
     throw new UsageError(`${message}.`)
   }
-  const shares = variationsIn(parts, refuse).map(([name, text]) => ({
+  const shares = variationsIn(parts, reject).map(([name, text]) => ({
     variation: name,
     percentage: percentageOf(text),
   }))

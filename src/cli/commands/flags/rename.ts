@@ -3,7 +3,7 @@ import { isObject } from '../../../base/is-object.ts'
 import { assignedAttribute, assignedText } from '../../../evaluation/model/edits/existing-users.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { writeUnlessChanged } from '../access/user.ts'
 import { renamedFrom } from '../changes/history.ts'
@@ -67,7 +67,7 @@ async function alertWarnings({ api, namespace = 'default' }: Session, old: strin
       .filter(isAbout)
       .map(({ name }) => `the alert ${name} still turns off only ${old}. Create a key for ${next} in its place`)
   } catch (error) {
-    if (!(error instanceof RefusedError)) throw error
+    if (!(error instanceof RejectedError)) throw error
     return [`alerts that turn off ${old} do not turn off ${next}. An administrator can create new keys for them`]
   }
 }

@@ -3,7 +3,7 @@ import { findColumnName } from '../../../base/column-name.ts'
 import { parseList } from '../../../base/list-text.ts'
 import { findRoundedId } from '../../../base/rounded-id.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { RefusedError } from '../../command-error.ts'
+import { RejectedError } from '../../command-error.ts'
 import { type ApiClient, pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
@@ -107,7 +107,7 @@ function addSetCommand(command: Command, start: Start): void {
       let isNew = false
       const segment = (await changed.catch((error: unknown) => {
         const isCreating = file !== undefined || add !== undefined
-        if (!(isCreating && error instanceof RefusedError && error.status === 404)) throw error
+        if (!(isCreating && error instanceof RejectedError && error.status === 404)) throw error
         isNew = true
         return api.request({ method: 'POST', path: '/segments', query, body: JSON.stringify({ key, included }) })
       })) as { readonly included?: readonly string[] }
@@ -155,7 +155,7 @@ async function setCondition(
   const { path, query, key, condition } = change
   const body = JSON.stringify({ if: condition })
   return api.request({ method: 'PATCH', path, query, body }).catch((error: unknown) => {
-    if (!(error instanceof RefusedError && error.status === 404)) throw error
+    if (!(error instanceof RejectedError && error.status === 404)) throw error
     return api.request({ method: 'POST', path: '/segments', query, body: JSON.stringify({ key, if: condition }) })
   })
 }

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
-import { CommandError, RefusedError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
@@ -116,7 +116,7 @@ export async function change(
 /** Names the command that lists the versions if the user entered the key of a flag. */
 async function explainKey(error: unknown, { api, namespace }: Session, key: string): Promise<never> {
   const isFlag =
-    error instanceof RefusedError &&
+    error instanceof RejectedError &&
     error.status === 404 &&
     (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } }).then(
       () => true,

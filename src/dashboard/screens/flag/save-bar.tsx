@@ -41,7 +41,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
   // A pending switch would make the draft outdated, so it is written first.
   const isFlipping = [...flipping.value.keys()].some((name) => name.startsWith(`${base.key}|`))
   // The verdict on a correction arrives later. Until then, the node validates the save.
-  const isRefused = verdict.value?.problem !== undefined && verdict.value.draft === draft
+  const isRejected = verdict.value?.problem !== undefined && verdict.value.draft === draft
   const affected = environmentsAffected(base, mine, environments.value)
   const touchesProduction = affected.some(isProduction)
   const needsMerge = problem instanceof Problem && problem.status === 412
@@ -86,7 +86,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
         type="submit"
         aria-keyshortcuts="Control+S"
         class={touchesProduction ? 'btn prod' : 'btn primary'}
-        disabled={isSaving || isFlipping || isRefused}
+        disabled={isSaving || isFlipping || isRejected}
       >
         {touchesProduction && <Icon name="lock" size={14} />}
         {needsApproval(base, mine) ? texts.proposals.propose : saveLabel(draft, affected)} <kbd>Ctrl S</kbd>

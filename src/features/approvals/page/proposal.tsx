@@ -33,9 +33,9 @@ export function ProposalScreen() {
   const moveOn = useMoveOn()
   const path = `/proposals/${encodeURIComponent(id)}`
   const { body: proposal, problem, again } = useResponse<Proposal>(path, {}, mesh.value?.ruleset.root)
-  const [refusal, setRefusal] = useState<Error>()
+  const [rejection, setRejection] = useState<Error>()
   async function send(action: string, options: Options = {}): Promise<void> {
-    setRefusal(undefined)
+    setRejection(undefined)
     try {
       if (action === '') {
         await ask(path, { method: 'DELETE', warnings: 'toast' })
@@ -51,7 +51,7 @@ export function ProposalScreen() {
       if (body.applied) showApplied(body, body.applied)
       again()
     } catch (error) {
-      setRefusal(error as Error)
+      setRejection(error as Error)
     }
   }
   return (
@@ -89,7 +89,7 @@ export function ProposalScreen() {
             key={id}
             proposal={proposal}
             isLate={stepsOf(proposal).some(({ atMs }) => atMs <= now.value)}
-            refusal={refusal}
+            refusal={rejection}
             onSend={(action, comment) =>
               void send(action, comment === undefined ? {} : { body: { comment: comment || undefined } })
             }

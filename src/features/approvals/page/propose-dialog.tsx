@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { ask, type RefusedWrite, refusedWrite } from '../../../dashboard/api/client.ts'
+import { ask, type RejectedWrite, rejectedWrite } from '../../../dashboard/api/client.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { may } from '../../../dashboard/state/scope.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
@@ -8,10 +8,10 @@ import { proposalTexts as t } from './texts.ts'
 
 /** Offers to propose a write that requires approval. In an emergency, administrators can apply it. */
 export function ProposeDialog() {
-  return refusedWrite.value ? <Propose refused={refusedWrite.value} /> : null
+  return rejectedWrite.value ? <Propose refused={rejectedWrite.value} /> : null
 }
 
-function Propose({ refused }: { readonly refused: RefusedWrite }) {
+function Propose({ refused }: { readonly refused: RejectedWrite }) {
   const [isEmergency, setEmergency] = useState(false)
   async function repeat(reason: string): Promise<void> {
     const { path, options } = refused
@@ -34,7 +34,7 @@ function Propose({ refused }: { readonly refused: RefusedWrite }) {
       given={String(refused.options.query?.reason ?? '')}
       needsReason={isEmergency}
       onClose={() => {
-        refusedWrite.value = undefined
+        rejectedWrite.value = undefined
       }}
       onGo={(reason) => void repeat(reason)}
     >

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Guard } from '../../../evaluation/model/model.ts'
 import { fallthroughPatch, mainVariation, percentageServe } from '../../../evaluation/model/values/percentage.ts'
-import { ApiRefusal, flagPath } from '../api.ts'
+import { ApiRejection, flagPath } from '../api.ts'
 import { environment, key, namespace, reason, writingTool } from '../tool.ts'
 import { plannedChange } from './change-flag.ts'
 
@@ -29,7 +29,7 @@ export const startRollout = writingTool({
     const { enabled, targeting } = settingsIn(flag, query.environment ?? 'default')
     const main = variation ?? mainVariation(flag) ?? 'on'
     const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, main)
-    if (typeof serve === 'string' || !('rollout' in serve)) throw new ApiRefusal({ detail: `variation ${serve}.` })
+    if (typeof serve === 'string' || !('rollout' in serve)) throw new ApiRejection({ detail: `variation ${serve}.` })
     const { weights, guards = [] } = serve.rollout
     const against = weights.find((weight) => weight.variation !== main)?.variation ?? ''
     const added: readonly Guard[] = guardEvent === undefined ? [] : [{ event: guardEvent, against, [action]: 'off' }]

@@ -100,7 +100,7 @@ export function keyRoutes(
         tag: 'Keys',
         summary: 'Create an API key',
         example: { name: 'the shop', role: 'evaluate', environments: ['prod'], rateLimit: 60_000 },
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 201: 'madeKey' },
       },
     },
@@ -131,7 +131,7 @@ export function keyRoutes(
     url: '/keys/:id',
     config: {
       access: administering,
-      operation: { tag: 'Keys', summary: 'Revoke an API key', refusals: missing, responses: { 204: null } },
+      operation: { tag: 'Keys', summary: 'Revoke an API key', errorResponses: missing, responses: { 204: null } },
     },
     schema: { params: z.object({ id: z.string() }), querystring: keysQuery },
     async handler(request, reply) {
@@ -172,19 +172,19 @@ function checkBrowser({ browser, role }: NewApiKey): void {
 
 /** Throws INVALID for an alert that could never change its flag. */
 function checkAlert({ role, alert, namespaces, environments }: NewApiKey, ruleset: Catalog['ruleset']): void {
-  const refuse = (path: string, message: string) => {
+  const reject = (path: string, message: string) => {
     throw new FlagsError('INVALID', `${path} ${message}.`, { faults: [{ path, message }] })
   }
-  if ((role === 'alert') !== (alert !== undefined)) refuse('alert', 'and the role alert require each other')
+  if ((role === 'alert') !== (alert !== undefined)) reject('alert', 'and the role alert require each other')
   if (!alert) return
-  if ((namespaces?.length ?? 0) > 1) refuse('namespaces', 'must be the one of the flag')
-  if ((environments?.length ?? 0) > 1) refuse('environments', 'must be one, which the alert changes')
+  if ((namespaces?.length ?? 0) > 1) reject('namespaces', 'must be the one of the flag')
+  if ((environments?.length ?? 0) > 1) reject('environments', 'must be one, which the alert changes')
   const namespace = namespaces?.[0] ?? 'default'
   const flag = ruleset.flag(namespace, alert.flag)
   // Throws for a flag whose variations leave open what the users would get.
   if (flag && alert.action === 'back')
     rolloutPatch(flag, { percentage: 0, environment: environments?.[0] ?? defaultEnvironment }, nodeTime.wallMs())
-  if (!flag) refuse('alert.flag', `must exist, and the namespace ${namespace} has no flag "${alert.flag}"`)
+  if (!flag) reject('alert.flag', `must exist, and the namespace ${namespace} has no flag "${alert.flag}"`)
 }
 
 interface KeyWarning {

@@ -68,7 +68,7 @@ function historyRoutesOf<T extends Resource>(
       operation: {
         tag: 'History',
         summary: `List the versions of a ${kind}`,
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'history' },
       },
     },
@@ -88,7 +88,12 @@ function historyRoutesOf<T extends Resource>(
     url: `${url}/history/:version`,
     config: {
       access: readingShared,
-      operation: { tag: 'History', summary: 'Read a version', refusals: missingVersion, responses: { 200: 'entry' } },
+      operation: {
+        tag: 'History',
+        summary: 'Read a version',
+        errorResponses: missingVersion,
+        responses: { 200: 'entry' },
+      },
     },
     schema: { params: keyParams.extend({ version: z.string() }), querystring: z.strictObject({ namespace }) },
     async handler(request) {
@@ -121,7 +126,7 @@ function historyWritesOf<T extends Resource>(
         summary: 'Add a reason to an earlier change',
         headers: ifMatch,
         example: { reason: 'disk full' },
-        refusals: { ...missingVersion, ...stale },
+        errorResponses: { ...missingVersion, ...stale },
         responses: { 200: kind },
       },
     },
@@ -142,7 +147,7 @@ function historyWritesOf<T extends Resource>(
         tag: 'History',
         summary: 'Restore an earlier version',
         headers: ifMatch,
-        refusals: { ...missingVersion, ...stale, ...invalid },
+        errorResponses: { ...missingVersion, ...stale, ...invalid },
         responses: { 200: kind, 201: kind },
       },
     },

@@ -42,7 +42,7 @@ export function reachRoute(
       operation: {
         tag: 'Flags',
         summary: 'Read where a version of a flag is in effect',
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'reach' },
       },
     },

@@ -50,7 +50,7 @@ export function evaluateByGetRoute(app: App, deps: EvaluateByGetDeps): void {
         tag: 'Evaluation',
         summary: 'Evaluate a flag for the context in the query',
         querystring: contextQuery,
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'evaluationByGet' },
       },
     },

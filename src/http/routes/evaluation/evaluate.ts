@@ -76,7 +76,7 @@ function evaluateRoute(app: App, deps: EvaluateDeps): void {
         tag: 'Evaluation',
         summary: 'Evaluate a flag',
         example: { flagKey: examples.newFlag.key, context: examples.context, default: false },
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'evaluation' },
       },
     },

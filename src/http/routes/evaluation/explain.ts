@@ -33,7 +33,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
         querystring: contextQuery.extend({
           at: instant.optional().describe('Evaluate with the flags and segments of this time'),
         }),
-        refusals: { 404: 'The key does not exist, or its history does not go back that far' },
+        errorResponses: { 404: 'The key does not exist, or its history does not go back that far' },
         responses: { 200: 'explanation' },
       },
     },

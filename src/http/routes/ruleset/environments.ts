@@ -45,7 +45,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         tag: 'Flags',
         summary:
           'Create an environment in which all flags are disabled until they are enabled there. If flags have settings for it, existing flags keep their state',
-        refusals: invalid,
+        errorResponses: invalid,
         responses: { 200: 'environment' },
       },
     },
@@ -82,7 +82,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
       operation: {
         tag: 'Flags',
         summary: 'Delete an environment with the settings of all flags for it. Its programs then get those of default',
-        refusals: { 404: 'There is no such environment' },
+        errorResponses: { 404: 'There is no such environment' },
         responses: { 204: null },
       },
     },

@@ -82,7 +82,7 @@ export function flagRoutes(app: App, { catalog, warner: { ofFlag: warn } }: Flag
         tag: 'Flags',
         summary: 'Read a flag',
         headers: ifNoneMatch,
-        refusals: missing,
+        errorResponses: missing,
         responses: { 200: 'flag', 304: null },
       },
     },

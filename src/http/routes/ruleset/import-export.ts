@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
-import { FlagsError, refusalOfDocument } from '../../../base/errors.ts'
+import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
@@ -73,7 +73,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
           body: importBody,
           example: { flags: [examples.newFlag], segments: [examples.newSegment] },
           headers: ifMatch,
-          refusals: { 412: 'It would not change what the dry run said whose `plan` If-Match names', ...invalid },
+          errorResponses: { 412: 'It would not change what the dry run said whose `plan` If-Match names', ...invalid },
           responses: { 200: 'importReport' },
         },
       },
@@ -139,7 +139,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
 /** Returns a resource as text for the YAML parser, which also reads the documents in it. */
 function jsonBytes(resource: unknown): Buffer {
   const issue = findLongNumber(resource)
-  if (issue) throw refusalOfDocument([issue])
+  if (issue) throw rejectionOfDocument([issue])
   return Buffer.from(JSON.stringify(resource))
 }
 

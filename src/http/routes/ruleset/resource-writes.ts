@@ -41,7 +41,7 @@ export function createAndDeleteRoutes<T extends Resource>(
         summary: `Create a ${kind}`,
         body,
         example,
-        refusals: { ...exists, ...invalid },
+        errorResponses: { ...exists, ...invalid },
         responses: { 201: kind },
       },
     },
@@ -67,7 +67,7 @@ export function createAndDeleteRoutes<T extends Resource>(
         tag,
         summary: `Delete a ${kind}`,
         headers: ifMatch,
-        refusals: {
+        errorResponses: {
           ...missing,
           ...stale,
           422: 'Other flags or segments refer to it, so it was not deleted. `errors` lists them',

@@ -45,11 +45,11 @@ const rolloutShape = z.strictObject({
 })
 
 const rolloutBody = rolloutShape.superRefine(({ percentage, variation, weights, at, keepExisting }, context) => {
-  const refuse = (name: string, message: string) => context.addIssue({ code: 'custom', path: [name], message })
-  if (weights === undefined && percentage === undefined) refuse('percentage', 'is required unless `weights` is set')
-  if (weights !== undefined && percentage !== undefined) refuse('percentage', 'cannot be combined with `weights`')
-  if (weights !== undefined && variation !== undefined) refuse('variation', 'cannot be combined with `weights`')
-  if (at !== undefined && keepExisting !== undefined) refuse('at', 'cannot be combined with `keepExisting`')
+  const reject = (name: string, message: string) => context.addIssue({ code: 'custom', path: [name], message })
+  if (weights === undefined && percentage === undefined) reject('percentage', 'is required unless `weights` is set')
+  if (weights !== undefined && percentage !== undefined) reject('percentage', 'cannot be combined with `weights`')
+  if (weights !== undefined && variation !== undefined) reject('variation', 'cannot be combined with `weights`')
+  if (at !== undefined && keepExisting !== undefined) reject('at', 'cannot be combined with `keepExisting`')
 })
 
 /** Also accepts the name that the percentage has in flag definitions. */
@@ -72,7 +72,7 @@ export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteDe
         headers: ifMatch,
         body: rolloutBody,
         example: { percentage: 50, reason: 'no complaints so far' },
-        refusals: { ...missing, ...stale, ...invalid },
+        errorResponses: { ...missing, ...stale, ...invalid },
         responses: { 200: 'flag' },
       },
     },

@@ -66,7 +66,7 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
         body: patches.describe('A merge patch (RFC 7396) for each flag, by key. null deletes the flag.'),
         headers: ifMatch,
         example: { 'new-checkout': { enabled: false } },
-        refusals: { ...stale, ...invalid },
+        errorResponses: { ...stale, ...invalid },
         responses: { 200: () => report },
       },
     },
@@ -139,10 +139,10 @@ function copier(
   { from = defaultEnvironment, environment = defaultEnvironment }: z.infer<typeof severalQuery>,
   body: z.infer<typeof patches>,
 ) {
-  const refuse = (path: string, message: string) =>
+  const reject = (path: string, message: string) =>
     new FlagsError('MALFORMED', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message }] })
-  if (from === environment) throw refuse('query.from', `must differ from the environment that changes, ${environment}`)
+  if (from === environment) throw reject('query.from', `must differ from the environment that changes, ${environment}`)
   const filled = Object.entries(body).find(([, patch]) => patch === null || Object.keys(patch).length > 0)
-  if (filled) throw refuse(filled[0], 'must be {}, because `from` copies the settings')
+  if (filled) throw reject(filled[0], 'must be {}, because `from` copies the settings')
   return (flag: FlagDefinition, isNew: boolean) => copied(flag, from, environment, isNew)
 }

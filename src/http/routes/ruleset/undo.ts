@@ -36,7 +36,7 @@ export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'ca
         summary: 'Undo a change, or a whole import',
         headers: ifMatch,
         example: { version: '01a29ba4d35e000097fe87cb8bb94cbb', reason: 'wrong file' },
-        refusals: {
+        errorResponses: {
           404: 'The audit log has no such change',
           412: 'Later writes changed the same settings, or the current versions do not match If-Match or If-None-Match',
           ...invalid,

@@ -51,7 +51,7 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): v
         summary: 'Compare the evaluations of a draft and the stored flag',
         body: z.strictObject({ flag: flagDocumentSchema.partial({ key: true }).optional(), ...patched, contexts }),
         example: { flag: examples.newFlag, contexts: [examples.context] },
-        refusals: { ...missing, ...invalid },
+        errorResponses: { ...missing, ...invalid },
         responses: { 200: 'whatIf' },
       },
     },

@@ -42,7 +42,7 @@ const everything = {
   prerequisites: [{ flag: 'new-cart', variations: ['on'] }],
 }
 
-function refusal(parse: () => unknown): { code: string; status: number; paths: string[] } {
+function rejection(parse: () => unknown): { code: string; status: number; paths: string[] } {
   try {
     parse()
   } catch (error) {
@@ -52,7 +52,7 @@ function refusal(parse: () => unknown): { code: string; status: number; paths: s
   throw new Error('it was accepted')
 }
 
-const flagRefusal = (body: unknown) => refusal(() => parseFlag('default', body))
+const flagRejection = (body: unknown) => rejection(() => parseFlag('default', body))
 const ruled = (condition: unknown, more: object = {}) => ({
   key: 'a',
   rules: [{ if: condition, serve: { variation: 'on' } }],
@@ -103,16 +103,16 @@ test('rolloutPercentage is a rollout of on against off, in either spelling, in a
   expect(parseFlag('default', { key: 'a', environments: { qa: { rolloutPercentage: 100 } } }).environments).toEqual({
     qa: { fallthrough: rollout(10_000) },
   })
-  expect(flagRefusal({ key: 'a', rolloutPercentage: 0.005 })).toMatchObject({
+  expect(flagRejection({ key: 'a', rolloutPercentage: 0.005 })).toMatchObject({
     code: 'MALFORMED',
     paths: ['rolloutPercentage'],
   })
-  expect(flagRefusal({ key: 'a', rolloutPercentage: 101 })).toMatchObject({
+  expect(flagRejection({ key: 'a', rolloutPercentage: 101 })).toMatchObject({
     code: 'MALFORMED',
     paths: ['rolloutPercentage'],
   })
   const colors = { red: 1, green: 2 }
-  expect(flagRefusal({ key: 'a', variations: colors, rolloutPercentage: 1 })).toMatchObject({
+  expect(flagRejection({ key: 'a', variations: colors, rolloutPercentage: 1 })).toMatchObject({
     code: 'INVALID',
     paths: ['rolloutPercentage'],
   })
@@ -193,7 +193,7 @@ test('a name is used as the key if it is a valid key', () => {
   expect(parseFlag('default', { name: 'new cart' })).toMatchObject({ key: 'new cart' })
   expect(parseFlag('default', { name: 'new cart' })).not.toHaveProperty('name')
   expect(parseFlag('default', { key: 'a', name: 'new cart' })).toMatchObject({ key: 'a', name: 'new cart' })
-  expect(flagRefusal({ name: ' cart' }).paths).toEqual(['key'])
+  expect(flagRejection({ name: ' cart' }).paths).toEqual(['key'])
 })
 
 test.each<[body: object, fault: string]>([
@@ -223,16 +223,16 @@ test.each<[body: object, fault: string]>([
 })
 
 test.each(malformed)('%s is malformed, and the issue is named by its path', (_name, body, paths) => {
-  expect(flagRefusal(body)).toEqual({ code: 'MALFORMED', status: 400, paths })
+  expect(flagRejection(body)).toEqual({ code: 'MALFORMED', status: 400, paths })
 })
 
 test('extreme nesting is rejected without a stack overflow', () => {
   let deep: unknown = []
   for (let i = 0; i < 100_000; i++) deep = [deep]
-  expect(flagRefusal({ key: 'a', variations: { on: deep } }).code).toBe('MALFORMED')
+  expect(flagRejection({ key: 'a', variations: { on: deep } }).code).toBe('MALFORMED')
   let condition: object = { all: [] }
   for (let i = 0; i < 33; i++) condition = { not: condition }
-  expect(flagRefusal(ruled(condition)).code).toBe('INVALID')
+  expect(flagRejection(ruled(condition)).code).toBe('INVALID')
 })
 
 test('all errors are reported together', () => {
@@ -242,7 +242,7 @@ test('all errors are reported together', () => {
     fallthrough: { variation: 'y' },
     environments: { qa: { offVariation: 'z' } },
   }
-  expect(new Set(flagRefusal(body).paths)).toEqual(
+  expect(new Set(flagRejection(body).paths)).toEqual(
     new Set(['rules[0].if.op', 'offVariation', 'fallthrough.variation', 'environments.qa.offVariation']),
   )
 })
@@ -260,21 +260,23 @@ test('names that objects inherit are ordinary names', () => {
     value: 2,
     reason: 'DISABLED',
   })
-  expect(flagRefusal({ key: 'a', fallthrough: { variation: 'constructor' } }).paths).toEqual(['fallthrough.variation'])
+  expect(flagRejection({ key: 'a', fallthrough: { variation: 'constructor' } }).paths).toEqual([
+    'fallthrough.variation',
+  ])
 })
 
 test('a segment is checked like a flag', () => {
   const condition = { attribute: 'plan', op: 'eq', values: ['pro'] }
   const segment = { key: 's', description: 'd', included: ['a'], excluded: ['b'], if: condition }
   expect(parseSegment('default', segment)).toEqual({ namespace: 'default', ...segment })
-  const segmentRefusal = (body: unknown) => refusal(() => parseSegment('default', body))
-  expect(segmentRefusal({ key: 's', includes: [] })).toEqual({ code: 'MALFORMED', status: 400, paths: ['includes'] })
-  expect(segmentRefusal({ key: 's', if: { attribute: 'a', op: 'matches', values: ['('] } })).toEqual({
+  const segmentRejection = (body: unknown) => rejection(() => parseSegment('default', body))
+  expect(segmentRejection({ key: 's', includes: [] })).toEqual({ code: 'MALFORMED', status: 400, paths: ['includes'] })
+  expect(segmentRejection({ key: 's', if: { attribute: 'a', op: 'matches', values: ['('] } })).toEqual({
     code: 'INVALID',
     status: 422,
     paths: ['if.values[0]'],
   })
-  expect(segmentRefusal({ key: 's', if: { flag: 'f', variations: ['on'] } })).toEqual({
+  expect(segmentRejection({ key: 's', if: { flag: 'f', variations: ['on'] } })).toEqual({
     code: 'INVALID',
     status: 422,
     paths: ['if.flag'],
@@ -286,7 +288,7 @@ test('a segment is checked like a flag', () => {
     'The segment "s" is invalid: if.flag is not allowed in segments, because the result of a flag depends on the environment. Nothing',
   )
   expect(
-    segmentRefusal({ key: 's', included: Array.from({ length: 90_000 }, (_, i) => `user-${i}-abc`) }),
+    segmentRejection({ key: 's', included: Array.from({ length: 90_000 }, (_, i) => `user-${i}-abc`) }),
   ).toMatchObject({ code: 'INVALID', paths: [''] })
   expect(() =>
     parseSegment('default', { key: 's', included: Array.from({ length: 10_000 }, (_, i) => `user-${i}`) }),

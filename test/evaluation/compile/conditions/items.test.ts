@@ -69,7 +69,7 @@ test.each([
   [{ flag: 'g', variations: ['on'] }, 'flag'],
   [{ bucket: { salt: '', below: 5 } }, 'bucket'],
   [{ jsonLogic: true }, 'jsonLogic'],
-])('%j is refused on an item, wherever it stands in the condition', (condition, kind) => {
+])('%j is rejected on an item, wherever it stands in the condition', (condition, kind) => {
   expect(() => parseFlag('default', flagOf({ any: [{ some: 'a', if: { not: condition } }, { all: [] }] }))).toThrow(
     `rules[0].if.any[0].if.not.${kind} cannot be used within a condition on list`,
   )

@@ -182,7 +182,7 @@ const nonsense: [op: Operator, values: Json[], fault: string][] = [
   ['textLt', [3], `.values[0] must be ${text}`],
 ]
 
-test.each(nonsense)('%s refuses the values %j, and says which and why', (op, values, issue) => {
+test.each(nonsense)('%s rejects the values %j, and says which and why', (op, values, issue) => {
   const [within = '', ...message] = issue.split(' ')
   const compile = () => operatorNamed(op)(values, false)
   expect(compile).toThrow(CompileError)

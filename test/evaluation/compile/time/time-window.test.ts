@@ -78,8 +78,8 @@ test.each([
   [{ from: '9:00' }, 'rules[0].if.during.from'],
   [{ days: ['monday'] }, 'rules[0].if.during.days[0]'],
 ])('the window %j is rejected with the path of the issue', (during, path) => {
-  const refused = () => parseFlag('default', { key: 'f', rules: [{ if: { during }, serve: { variation: 'on' } }] })
-  expect(refused).toThrow(expect.objectContaining({ faults: [expect.objectContaining({ path })] }))
+  const rejected = () => parseFlag('default', { key: 'f', rules: [{ if: { during }, serve: { variation: 'on' } }] })
+  expect(rejected).toThrow(expect.objectContaining({ faults: [expect.objectContaining({ path })] }))
 })
 
 test.each([

@@ -40,7 +40,7 @@ test.each<[what: string, expression: Json, fault: string]>([
     '.reduce[1] "merge" is not allowed in a "reduce"',
   ],
   ['what fails for every context', { '/': [1, 0] }, ' fails for every context'],
-])('%s is refused with its path', (_, expression, issue) => {
+])('%s is rejected with its path', (_, expression, issue) => {
   expect(issues(expression)).toEqual(['INVALID', expect.stringContaining(`rules[0].if.jsonLogic${issue}`)])
 })
 

@@ -124,7 +124,7 @@ test.each<[Operator, Json[], string, string]>([
   ['goff:in', [], '.values', 'must be texts or whole numbers'],
   ['flagd:in', [], '.values', 'must name at least one value'],
   ['flagd:ends_with', [], '.values', 'must name at least one value'],
-])('%s refuses %j', (op, values, within, message) => {
+])('%s rejects %j', (op, values, within, message) => {
   const compile = () => operatorNamed(op)(values, false)
   expect(compile).toThrow(CompileError)
   expect(compile).toThrow(expect.objectContaining({ message, within }))

@@ -58,7 +58,7 @@ test.each<[what: string, variations: string[], inForce: Targeting, rest: string]
   expect(percentageServe(12.34, variations, inForce)).toEqual({ rollout: { weights } })
 })
 
-test('a percentage that leaves open who gets what is refused', () => {
+test('a percentage that leaves open who gets what is rejected', () => {
   expect(percentageServe(5, ['on', 'a', 'b'], {})).toBe(noOff)
   expect(percentageServe(5, ['on'], {})).toBe(noOff)
   expect(percentageServe(5, ['on', 'off'], {}, 'new')).toBe(

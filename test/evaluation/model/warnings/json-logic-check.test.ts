@@ -36,7 +36,7 @@ test.each<[expression: Json, path: string, message: string]>([
     '"cat" is not allowed in a "reduce"',
   ],
   [{ reduce: [tags, { merge: [1] }] }, 'at.reduce[1]', '"merge" is not allowed in a "reduce"'],
-])('%j is refused at %s: %s', (expression, path, message) => {
+])('%j is rejected at %s: %s', (expression, path, message) => {
   expect(checkJsonLogic(expression, 'at').faults).toEqual([{ path, message }])
 })
 

@@ -81,7 +81,7 @@ test.each<[string, object, string]>([
   ['a schedule', { schedule: [{ at: '2027-01-01T00:00:00Z', weights }] }, 'fallthrough.rollout.bandit'],
   ['a floor that leaves nothing', { bandit: { event: 'purchase', floor: 0.4 } }, 'fallthrough.rollout.bandit.floor'],
   ['slices of a minute', { bandit: { event: 'purchase', every: '1m' } }, 'fallthrough.rollout.bandit.every'],
-])('a bandit with %s is refused', async (_, more, path) => {
+])('a bandit with %s is rejected', async (_, more, path) => {
   const { send } = await createTestbed()
   const { json } = await send('POST', '/flags', { ...flag, fallthrough: { rollout: { ...rollout, ...more } } })
   expect(json).toMatchObject({ errors: [{ path }] })

@@ -58,7 +58,7 @@ test('a progressive rollout has given its variation to the same subjects at the 
   expect(found.length / count).toBeLessThan(0.002)
 })
 
-function refusal(flag: object): readonly string[] {
+function rejection(flag: object): readonly string[] {
   try {
     vendorToDocument(
       'goff',
@@ -143,8 +143,8 @@ test.each<[what: string, flag: object, fault: string]>([
     { scheduledRollout: Array.from({ length: 101 }, (_, day) => ({ date: `20${day + 100}-01-01T00:00:00Z` })) },
     '["new cart"].scheduledRollout is too long',
   ],
-])('%s is refused by its path', (_what, flag, issue) => {
-  const [first = ''] = refusal(flag)
+])('%s is rejected by its path', (_what, flag, issue) => {
+  const [first = ''] = rejection(flag)
   expect(first.slice(0, issue.length)).toBe(issue)
 })
 
@@ -186,8 +186,8 @@ test('a plain flag stays one that people can edit', () => {
   ])
 })
 
-test('a query with more comparisons than a flag may have is refused before it is read to its end', () => {
-  const long = (count: number) => refusal(withQuery(Array.from({ length: count }, () => 'age gt 5').join(' or ')))
+test('a query with more comparisons than a flag may have is rejected before it is read to its end', () => {
+  const long = (count: number) => rejection(withQuery(Array.from({ length: count }, () => 'age gt 5').join(' or ')))
   expect(long(1_001)).toEqual(['["new cart"].targeting[0].query has more than 1000 comparisons'])
   expect(long(5_000)).toEqual(long(1_001))
   expect(long(100_000)).toEqual([

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
 import { signInsPerMinuteMax } from '../../../src/base/limits.ts'
-import { deviceRefusals, invalidLogoutStatus } from '../../conformance/contracts/openid-connect.ts'
+import { deviceRejections, invalidLogoutStatus } from '../../conformance/contracts/openid-connect.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../../http/access-keys.ts'
 import { signInMeshKeyring } from '../../http/signed-in.ts'
 import { type StandInIssuer, startStandInIssuer } from '../../support/stand-in-issuer.ts'
@@ -40,15 +40,15 @@ function end(node: GuardedTestbed, logoutToken: string) {
 }
 
 test.for([
-  ...deviceRefusals.map(({ status, error, description }) => ({
+  ...deviceRejections.map(({ status, error, description }) => ({
     status,
     body: { error, error_description: description },
     headers: { 'www-authenticate': status === 401 ? 'Basic realm="x"' : '' },
   })),
   { status: 404, body: '<h1>Not found</h1>', headers: {} },
-])('a provider that refuses the device flow with $status $body.error leads to the page', async (refusal) => {
+])('a provider that rejects the device flow with $status $body.error leads to the page', async (rejection) => {
   const provider = await startIssuer()
-  provider.answers.set('/device', refusal)
+  provider.answers.set('/device', rejection)
   const response = await (await createNode(provider.issuer)).send('POST', '/sign-in/device')
   expect(response).toMatchObject({ status: 404, json: { code: 'NOT_FOUND' } })
   expect(response.text).toContain(`Sign in at ${url}, copy a token from the account menu`)
