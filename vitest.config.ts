@@ -46,7 +46,7 @@ const nodes = [
   'test/storage/{freed-memory,sqlite-store}.test.ts',
   'test/{e2e,promises,scripts,simulator}/*.test.ts',
   'test/cases/{starting-and-stopping,unsuitable-directories}.test.ts',
-  'test/conformance/{experiments/documented-clients,launchdarkly/{browser-sdk,sdk},reach,unleash/{failover,sdk}}.test.ts',
+  'test/conformance/{experiments/documented-clients,launchdarkly/{browser-sdk,sdk},receipt,unleash/{failover,sdk}}.test.ts',
   'test/{documented-commands,features/mcp/stdio,cli/login,deploy/in-git,cli/output,features/codegen/cli}.test.ts',
   'test/{node/little-memory,node/loading,features/flagd/prepare-flagd,node/setting-warnings,node/workers}.test.ts',
   'test/{features/sign-in/cli,http/access-limits,mesh/bulk,features/experiments/guards,mesh/claims,mesh/discovery/known-peers}.test.ts',

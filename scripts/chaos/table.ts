@@ -1,7 +1,7 @@
 import { percentile, tenth } from '../../bench/support/report.ts'
 import type { Impact } from './impact.ts'
 
-interface Spread {
+interface Replication {
   readonly p50: number
   readonly max: number
 }
@@ -17,9 +17,9 @@ export interface Row {
   readonly slowestMs: number
   /** The number of nodes that failed or served an outdated ruleset in the worst strike. */
   readonly nodesAffectedMax: number
-  readonly rootsEqualMs: Spread | null
+  readonly rootsEqualMs: Replication | null
   /** The part that processes needed to start, or null without a restart. */
-  readonly startingMs: Spread | null
+  readonly startingMs: Replication | null
   /** The number of strikes after which the nodes did not converge in time. */
   readonly neverEqual: number
   readonly acknowledged: number
@@ -50,7 +50,7 @@ export function rowOf(fault: string, strikes: readonly Impact[]): Row {
   }
 }
 
-function spreadOf(values: readonly number[]): Spread | null {
+function spreadOf(values: readonly number[]): Replication | null {
   return values.length === 0 ? null : { p50: tenth(percentile(values, 50)), max: tenth(Math.max(...values)) }
 }
 
@@ -96,7 +96,7 @@ function cells(row: Row): string[] {
   ]
 }
 
-function spreadText(spread: Spread | null): string {
+function spreadText(spread: Replication | null): string {
   return spread === null ? '' : `${seconds(spread.p50)} / ${seconds(spread.max)}`
 }
 

@@ -5,7 +5,7 @@ import type { Catalog } from '../catalog/ports.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
 import type { FlagDefinition } from '../evaluation/model/model.ts'
-import type { NodeReach } from '../schemas/reach.ts'
+import type { NodeReceipt } from '../schemas/receipt.ts'
 import type { Authenticator } from './access/authenticator.ts'
 import type { Caller, Callers } from './access/callers.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
@@ -23,7 +23,7 @@ import type { ResponseCache } from './server/response-cache.ts'
 import type { ChangeRounds } from './stream/change-rounds.ts'
 import type { ConnectedClients } from './stream/clients.ts'
 import type { Frames } from './stream/frames.ts'
-import type { ReachQuestion } from './stream/reach.ts'
+import type { ReceiptQuestion } from './stream/receipt.ts'
 import type { RecentChanges } from './stream/recent-changes.ts'
 import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
@@ -140,7 +140,7 @@ export interface RouteServices extends NodeApi {
   /** The clients that keep flags in memory. */
   readonly clients: ConnectedClients
   /** Returns whether this node and its clients have a version of a flag. */
-  readonly reachHere: (question: ReachQuestion) => Promise<NodeReach>
+  readonly reachHere: (question: ReceiptQuestion) => Promise<NodeReceipt>
   readonly translations: Translations
   readonly sdkUses: SdkUses
   readonly warner: Warner

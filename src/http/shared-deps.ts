@@ -21,7 +21,7 @@ import { ChangeRounds } from './stream/change-rounds.ts'
 import { ConnectedClients } from './stream/clients.ts'
 import { FlagTimes } from './stream/flag-times.ts'
 import { createFrames } from './stream/frames.ts'
-import { reachHere } from './stream/reach.ts'
+import { receiptHere } from './stream/receipt.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
@@ -86,7 +86,7 @@ export function createSharedDeps(
     callers,
     changes,
     clients: reachParts.clients,
-    reachHere: (question) => reachHere(question, reachParts),
+    reachHere: (question) => receiptHere(question, reachParts),
     documents: createResponseCache(budgets.documents),
     frames: createFrames(catalog, recent),
     freshness: createFreshness({ catalog, recent, requestSync }),

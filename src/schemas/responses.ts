@@ -16,7 +16,7 @@ import { audit, changes, entry, history, verification } from './history.ts'
 import { keys, madeKey, whoAmI } from './keys.ts'
 import { health, mesh } from './node.ts'
 import { importReport, proposal } from './planned-changes.ts'
-import { reach } from './reach.ts'
+import { receipt } from './receipt.ts'
 
 /**
  * Schemas of the responses of the core, keyed by the names that the routes use. They serve only the API document and
@@ -53,7 +53,7 @@ export const responses = {
   changes,
   mesh,
   health,
-  reach,
+  reach: receipt,
 }
 
 /** A JSON response of a node, such as `ApiResponse<'mesh'>`. */

@@ -100,7 +100,7 @@ export class FlagVersions {
         this.#writes.push({ key, version: stamp, registers: written })
         if (this.#writes.length > rememberedMax) this.#writes.shift()
         this.counters.written++
-        return { stamp, spread: nothingWritten }
+        return { stamp, replication: nothingWritten }
       },
       check: () => undefined,
       writeNothing: () => nothingWritten,

@@ -18,7 +18,7 @@ import { type BatchDeps, commit, type Definition, type Planned, planOne } from '
 export function createApplyBatch(deps: BatchDeps): ApplyBatch {
   const { ruleset, writes, locks, pause } = deps
   return async (revisions, options) => {
-    const { spread, ...written } = await locks.run(revisions.map(idOf), async () => {
+    const { replication, ...written } = await locks.run(revisions.map(idOf), async () => {
       if (!options.dryRun) writes.check()
       const checkVersions = () => checkVersionsOf(deps, revisions, options)
       checkVersions()
@@ -34,7 +34,7 @@ export function createApplyBatch(deps: BatchDeps): ApplyBatch {
       }
       return commit(deps, planned, options)
     })
-    return { ...written, ...(await spread) }
+    return { ...written, ...(await replication) }
   }
 }
 

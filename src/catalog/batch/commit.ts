@@ -12,7 +12,7 @@ import type { Definitions } from '../writes/pending-write.ts'
 import { checkWrite, logged } from '../writes/resource-writer.ts'
 import type { BatchOptions } from '../writes/types.ts'
 import type { WriteChecker } from '../writes/write-checker.ts'
-import type { Spread, WriteOptions } from '../writes/write-options.ts'
+import type { Replication, WriteOptions } from '../writes/write-options.ts'
 
 export interface BatchDeps {
   readonly flags: ResourceModel<FlagDefinition, Flag>
@@ -52,7 +52,7 @@ export interface Plan<Report> {
 export interface Committed<Report> {
   readonly value: Report & Pick<BatchReport, 'warnings' | 'approvals'>
   readonly changes: readonly ResourceChange[]
-  readonly spread: Promise<Spread>
+  readonly replication: Promise<Replication>
 }
 
 /**
@@ -78,12 +78,12 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
     const { approvals, warnings: obstacles } = await checker.forecast(restricted, registers, options)
     warnings.push(...obstacles)
     const value = { ...report, ...(warnings.length > 0 && { warnings }), ...(approvals.length > 0 && { approvals }) }
-    return { value, changes, spread: nothingWritten }
+    return { value, changes, replication: nothingWritten }
   }
 
   const value = warnings.length > 0 ? { ...report, warnings } : report
   const { change, also = [] } = options
-  if (changes.length + also.length === 0) return { value, changes, spread: writes.writeNothing() }
+  if (changes.length + also.length === 0) return { value, changes, replication: writes.writeNothing() }
   const admitted = { ...(await checker.admit(restricted, options)), change, resources: changes.length }
   const registers = [
     ...(await loggedRegisters(deps, deps.flags, flags, admitted)),
@@ -93,7 +93,7 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
   // The replica stamps all registers in one turn.
   await pause()
   plan.beforeWrite?.()
-  return { value, changes, spread: (await writes.write(registers, options.ack)).spread }
+  return { value, changes, replication: (await writes.write(registers, options.ack)).replication }
 }
 
 /** Returns undefined for a definition that changes nothing. Throws FORBIDDEN. */

@@ -75,7 +75,7 @@ export function createImporter(deps: ImporterDeps): Importer {
         ...affected(deps.flags, flagDefinitions, namespaces, mode),
         ...affected(deps.segments, segmentDefinitions, namespaces, mode),
       ]
-      const { spread, ...written } = await deps.locks.run(lockKeys, async () => {
+      const { replication, ...written } = await deps.locks.run(lockKeys, async () => {
         if (!options.dryRun) deps.writes.check()
         const isPartial = replaced.size > 0 && faults.skipped.length > 0
         const written = new Set([...idsOf('flag', flagDefinitions), ...idsOf('segment', segmentDefinitions)])
@@ -99,7 +99,7 @@ export function createImporter(deps: ImporterDeps): Importer {
         }
         return commit(deps, { flags, segments, report }, { ...options, change: 'imported' })
       })
-      return { ...written, ...(await spread) }
+      return { ...written, ...(await replication) }
     },
   }
 }

@@ -224,11 +224,11 @@ function writesOf(
         return stored && null
       }
       const revisions = [key, ...keys].map((one): Revision => ({ kind: 'segment', namespace, key: one, revise }))
-      const { value: _, ...spread } = await applyBatch(revisions, {
+      const { value: _, ...replication } = await applyBatch(revisions, {
         ...withoutPreconditions(options),
         change: 'deleted',
       })
-      return { value: { version: spread.stamp ?? '' }, created: false, ...spread }
+      return { value: { version: replication.stamp ?? '' }, created: false, ...replication }
     },
 
     async rollback(namespace, key, version, options) {
@@ -286,10 +286,10 @@ async function writeWhole(
       return { kind: 'segment', namespace, key: body.key, revise }
     })
     try {
-      const { value: report, ...spread } = await applyBatch(revisions, withoutPreconditions(options))
+      const { value: report, ...replication } = await applyBatch(revisions, withoutPreconditions(options))
       const value = get(namespace, key)
       if (!value) throw outdated(key)
-      return { value, created: held === undefined, ignored: report.warnings, ...spread }
+      return { value, created: held === undefined, ignored: report.warnings, ...replication }
     } catch (error) {
       if (!isOutdated) throw error
       if (attempt === attemptsMax) throw outdated(key)

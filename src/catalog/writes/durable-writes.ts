@@ -3,13 +3,13 @@ import type { RegisterChange } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
-import type { AckRequest, Spread } from './write-options.ts'
+import type { AckRequest, Replication } from './write-options.ts'
 
 /** A write that is visible and on the disk of this node. */
 export interface DurableWrite {
   readonly stamp: Stamp
   /** Resolves when the requested number of peers have the write on disk, or after the timeout. */
-  readonly spread: Promise<Spread>
+  readonly replication: Promise<Replication>
 }
 
 /** Converts tickets and events of the replica to promises. */
@@ -28,7 +28,7 @@ export interface DurableWrites {
    * Returns the nodes that have the current state, for a write without changes. Throws STORAGE_UNAVAILABLE while a
    * write is overdue.
    */
-  writeNothing(): Promise<Spread>
+  writeNothing(): Promise<Replication>
   onEvent(event: ReplicaEvent): void
 }
 
@@ -40,7 +40,7 @@ export interface DurableWritesDeps {
 }
 
 /** The progress of a dry run. */
-export const nothingWritten: Promise<Spread> = Promise.resolve({ replicated: { nodes: 1, of: 1 } })
+export const nothingWritten: Promise<Replication> = Promise.resolve({ replicated: { nodes: 1, of: 1 } })
 
 interface Awaited {
   /** Monotonic time of the confirmation, by the address of the peer. */
@@ -86,13 +86,13 @@ export function createDurableWrites({ collection, now, delay }: DurableWritesDep
       const peers = ack ? awaitPeers(ticket.stamp, ack, wanted) : Promise.resolve(new Map<string, number>())
       await stored
       const here = since(now().monotonicMs)
-      const spread = peers.then((by): Spread => {
+      const replication = peers.then((by): Replication => {
         const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
         const replicated = { nodes: 1 + there.length, of: Math.max(alive, 1) }
         if (there.length < wanted) ack?.onTimeout?.(replicated)
         return { stamp: ticket.stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
       })
-      return { stamp: ticket.stamp, spread }
+      return { stamp: ticket.stamp, replication }
     },
 
     onEvent(event) {

@@ -2,7 +2,7 @@ import type { Existing } from '../../evaluation/compile/check/check-references.t
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import { flagDependents, referenceFinder, referencesOf } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { reach } from '../../evaluation/model/references.ts'
+import { reachableFrom } from '../../evaluation/model/references.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { type Finding, type PendingWrite, resultOf } from './pending-write.ts'
 
@@ -56,7 +56,7 @@ function serverFlagsBehind(result: Existing, { namespace, key }: FlagDefinition)
     const flag = result.flag(namespace, name)
     return flag && !isForPages(flag) ? flag : undefined
   }
-  const reached = reach([key], (name) => {
+  const reached = reachableFrom([key], (name) => {
     const flag = serverFlag(name)
     return flag ? referencesOf(flag).flags : []
   })

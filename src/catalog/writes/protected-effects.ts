@@ -1,6 +1,6 @@
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
+import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -89,7 +89,7 @@ export function segmentsUsedBy(
     if (!isOnIn(flag, environment)) return []
     return [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()]
   })
-  return reach(named, (key) => segmentsIn(definitions.segment(namespace, key)))
+  return reachableFrom(named, (key) => segmentsIn(definitions.segment(namespace, key)))
 }
 
 export function segmentsIn(segment: SegmentDefinition | undefined): Iterable<string> {
@@ -117,7 +117,7 @@ export function segmentsBehind(
     const nameOf = (key: string) => `${namespace}|${key}`
     const segmentOf = (key: string) =>
       proposed.has(nameOf(key)) ? proposed.get(nameOf(key)) : definitions.segment(namespace, key)
-    return [...reach(named, (key) => segmentsIn(segmentOf(key)))]
+    return [...reachableFrom(named, (key) => segmentsIn(segmentOf(key)))]
       .filter((key) => !proposed.has(nameOf(key)))
       .map((key) => `${nameOf(key)}|${definitions.segment(namespace, key)?.version ?? ''}`)
   })

@@ -86,8 +86,8 @@ export class RegisterTable<Row, Content extends object> {
       requestId,
     })
     const value = content && encoder.encode(JSON.stringify({ schema: 1, by: actor.name, ...content }))
-    const { stamp, spread } = await writes.write([{ key: registerKey, value }, entry], ack)
-    await spread
+    const { stamp, replication } = await writes.write([{ key: registerKey, value }, entry], ack)
+    await replication
     return originOf(stamp, actor.name)
   }
 

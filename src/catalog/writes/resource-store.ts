@@ -32,8 +32,8 @@ export function createResourceStore<D extends { key: string; namespace: string }
 
   /** Runs one write at a time per key, until it is visible, so that the state that `work` reads stays valid. */
   async function locked<R>(namespace: string, key: string, work: () => Promise<VisibleWrite<R>>): Promise<Written<R>> {
-    const { spread, ...written } = await locks.runSoon(resourceKey(kind, namespace, key), work)
-    return { ...written, ...(await spread) }
+    const { replication, ...written } = await locks.runSoon(resourceKey(kind, namespace, key), work)
+    return { ...written, ...(await replication) }
   }
 
   /** Throws NOT_FOUND and VERSION_MISMATCH. */

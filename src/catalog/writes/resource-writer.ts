@@ -9,7 +9,7 @@ import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
 import type { Deletion, Written } from './types.ts'
 import type { WriteChecker } from './write-checker.ts'
-import type { Spread, WriteOptions } from './write-options.ts'
+import type { Replication, WriteOptions } from './write-options.ts'
 
 /** A write to a resource, for the log. */
 export interface Change<D> {
@@ -28,7 +28,7 @@ export interface Change<D> {
 
 /** A write that is visible on this node, and is being sent to the peers. */
 export interface VisibleWrite<T> extends Pick<Written<T>, 'value' | 'created' | 'former' | 'ignored'> {
-  readonly spread: Promise<Spread>
+  readonly replication: Promise<Replication>
 }
 
 /** Adds the entry of the audit log, which is stored together with the changes. */
@@ -109,8 +109,8 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const entry = { change: 'updated', namespace, key, before: held.version, after, life, explains } as const
     // A reason changes no environment.
     const said = { ...options, approval: undefined }
-    const { spread } = await this.#writes.write(logged(this.#log, this.#model, entry, [], said), options.ack)
-    return { value: held, former: held, created: false, spread }
+    const { replication } = await this.#writes.write(logged(this.#log, this.#model, entry, [], said), options.ack)
+    return { value: held, former: held, created: false, replication }
   }
 
   /** Deletes a resource. Throws INVALID if others refer to it. */
@@ -123,8 +123,8 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const { kind } = this.#model
     const { options: allowed } = this.#checker.one({ kind, namespace, key, before, after: null }, options)
     const registers = logged(this.#log, this.#model, change, tombstones, allowed)
-    const { stamp, spread } = await this.#writes.write(registers, options.ack)
-    return { value: { version: stamp }, created: false, spread }
+    const { stamp, replication } = await this.#writes.write(registers, options.ack)
+    return { value: { version: stamp }, created: false, replication }
   }
 
   async #store(
@@ -150,17 +150,17 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const registers = after === requested ? planned : registersOf(after, authorship)
     if (before && registers.length === 0) return this.#unchanged(before, checked.warnings)
     const entry = { change, namespace, key, before: before?.version ?? null, after, life }
-    const { stamp, spread } = await this.#writes.write(
+    const { stamp, replication } = await this.#writes.write(
       logged(this.#log, model, entry, registers, checked.options),
       options.ack,
     )
     // A newer deletion by a peer can arrive during the write. The write is in the history in any case.
     const value = model.get(namespace, key) ?? model.asStored(after, authorship, stamp)
-    return { value, former: before, created: before === undefined, ignored: checked.warnings, spread }
+    return { value, former: before, created: before === undefined, ignored: checked.warnings, replication }
   }
 
   #unchanged(held: T, ignored: readonly Warning[]): VisibleWrite<T> {
-    return { value: held, former: held, created: false, ignored, spread: this.#writes.writeNothing() }
+    return { value: held, former: held, created: false, ignored, replication: this.#writes.writeNothing() }
   }
 }
 

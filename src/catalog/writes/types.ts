@@ -4,9 +4,9 @@ import type { KeyView } from '../audit-log/key-view.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { BatchReport, ResourceChange, Revision } from '../model/resource-change.ts'
 import type { Preview } from './write-checker.ts'
-import type { Spread, WriteOptions } from './write-options.ts'
+import type { Replication, WriteOptions } from './write-options.ts'
 
-export interface Written<T> extends Spread {
+export interface Written<T> extends Replication {
   /** The resource as this write stored it. For a deletion, only the version. */
   readonly value: T
   readonly created: boolean
@@ -85,7 +85,7 @@ export interface BatchOptions extends WriteOptions {
   readonly also?: readonly RegisterChange[]
 }
 
-export interface BatchWritten<T = BatchReport> extends Spread {
+export interface BatchWritten<T = BatchReport> extends Replication {
   readonly value: T
   readonly changes: readonly ResourceChange[]
 }

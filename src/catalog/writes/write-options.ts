@@ -9,7 +9,7 @@ export interface AckRequest {
   readonly ack: 'one' | 'majority' | 'all'
   readonly timeoutMs: number
   /** Receives the confirmations if they are too few after `timeoutMs`. */
-  readonly onTimeout?: (replicated: Spread['replicated']) => void
+  readonly onTimeout?: (replicated: Replication['replicated']) => void
 }
 
 /** The approvals that allow a write. */
@@ -42,7 +42,7 @@ export interface OnDisk {
 }
 
 /** The progress of a write. */
-export interface Spread {
+export interface Replication {
   /** Identifies the write in the audit log. Absent if the write changed nothing. */
   readonly stamp?: string
   /** Number of nodes with the write on disk, including this one, and number of live nodes. */

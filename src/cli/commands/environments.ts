@@ -9,7 +9,7 @@ import { environmentNames, readEnvironments } from '../connection/read-environme
 import { readPages } from '../connection/read-pages.ts'
 import { reasonOption, type Start, talking } from '../connection/session.ts'
 import { confirmed } from '../input/confirm.ts'
-import { change, copySettings, hasEnvironment } from './flags/several.ts'
+import { change, copySettings, hasEnvironment } from './flags/bulk.ts'
 
 interface Reasoned {
   readonly reason?: string

@@ -15,7 +15,7 @@ interface EvaluateOptions {
   readonly at?: string
 }
 
-interface SeveralOptions extends EvaluateOptions {
+interface BulkOptions extends EvaluateOptions {
   readonly prefix?: string
   readonly tag?: string
 }
@@ -35,12 +35,11 @@ export function addEvaluateCommands(program: Command, start: Start): void {
     .option('--prefix <text>', 'only keys with this prefix')
     .option('--tag <name>', 'only flags with this tag')
     .action(
-      start(async (session, keys: readonly string[], options: SeveralOptions) => {
+      start(async (session, keys: readonly string[], options: BulkOptions) => {
         const { api, namespace, environment, print, warn } = session
         const { at, prefix, tag } = options
         const [key] = keys
-        if (keys.length !== 1 || prefix !== undefined || tag !== undefined)
-          return evaluateSeveral(session, keys, options)
+        if (keys.length !== 1 || prefix !== undefined || tag !== undefined) return evaluateBulk(session, keys, options)
         const context = contextOf(options)
         const body = JSON.stringify({ flagKey: key, context })
         const query = { namespace, environment, at }
@@ -86,10 +85,10 @@ interface BulkResponse {
   }[]
 }
 
-async function evaluateSeveral(
+async function evaluateBulk(
   { api, namespace, environment, print }: Session,
   keys: readonly string[],
-  options: SeveralOptions,
+  options: BulkOptions,
 ): Promise<void> {
   const { at, prefix, tag } = options
   if (at !== undefined) throw new UsageError('--at works with one flag. Name one.')

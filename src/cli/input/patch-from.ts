@@ -22,7 +22,7 @@ export function patchFrom(settings: readonly string[], type: FlagType, warn: War
     const isVariation = names[0] === 'variations' && names.length === 2
     const isRemoved = text === '' || text === 'null'
     const value = isVariation ? () => variationValue(path, text, { type, warn }) : () => valueFor(names, text)
-    if (put(patch, names, isRemoved ? null : value())) warn(severalValues(path))
+    if (put(patch, names, isRemoved ? null : value())) warn(multipleValues(path))
   }
   return patch
 }
@@ -30,7 +30,7 @@ export function patchFrom(settings: readonly string[], type: FlagType, warn: War
 /** Receives warnings about probable mistakes. */
 export type Warn = (message: string) => void
 
-export function severalValues(name: string): string {
+export function multipleValues(name: string): string {
   return `${name} has several values. The last one counts`
 }
 

@@ -1,6 +1,6 @@
 import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
-import { deleteFlags } from '../state/several.ts'
+import { deleteFlags } from '../state/bulk.ts'
 import { showProblem } from '../state/toast.ts'
 import { taskTexts } from '../texts/tasks.ts'
 import { Evaluations } from './audience.tsx'

@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { defaultEnvironment, settingsIn } from './effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from './model.ts'
-import { flagReferences, type References, reach, segmentReferences } from './references.ts'
+import { flagReferences, type References, reachableFrom, segmentReferences } from './references.ts'
 import { joinPath } from './values/well-formed.ts'
 
 /** The flags and segments in which the functions of this file search for references. */
@@ -91,7 +91,7 @@ export function segmentsInUse(source: DefinitionSource, namespace: string): Read
   const segments = new Map(source.segments(namespace).map((segment) => [segment.key, segment]))
   const segmentsIn = (references: readonly References[]) => references.flatMap((one) => [...one.segments.keys()])
   const named = source.flags(namespace).flatMap((flag) => segmentsIn(referencesOfFlag(flag)))
-  return reach(named, (key) => {
+  return reachableFrom(named, (key) => {
     const segment = segments.get(key)
     return segment ? segmentsIn(referencesOfSegment(segment)) : []
   })

@@ -58,7 +58,7 @@ function note(paths: Map<string, string>, key: string, path: string): void {
 }
 
 /** Returns all keys that are reachable from the start keys, which are included. */
-export function reach(start: Iterable<string>, next: (key: string) => Iterable<string>): Set<string> {
+export function reachableFrom(start: Iterable<string>, next: (key: string) => Iterable<string>): Set<string> {
   const reached = new Set(start)
   // Iterating over a set includes elements that are added meanwhile.
   for (const key of reached) for (const named of next(key)) reached.add(named)
@@ -72,14 +72,14 @@ export function leadingTo(
   next: (key: string) => Iterable<string>,
 ): ReadonlySet<string> {
   const namedBy = new Map<string, string[]>()
-  for (const key of reach(start, next)) {
+  for (const key of reachableFrom(start, next)) {
     for (const named of next(key)) {
       const users = namedBy.get(named)
       if (users) users.push(key)
       else namedBy.set(named, [key])
     }
   }
-  return reach([target], (key) => namedBy.get(key) ?? [])
+  return reachableFrom([target], (key) => namedBy.get(key) ?? [])
 }
 
 /** Deeper chains count as endless. */

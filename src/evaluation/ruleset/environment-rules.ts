@@ -3,7 +3,7 @@ import { type CompiledFlag, compileFlag, type FlagSource } from '../compile/comp
 import { type ReferenceSource, stepsWithReferences } from '../compile/conditions/steps.ts'
 import { settingsIn } from '../model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition, Targeting } from '../model/model.ts'
-import { Chains, flagReferences, noReferences, type References, reach } from '../model/references.ts'
+import { Chains, flagReferences, noReferences, type References, reachableFrom } from '../model/references.ts'
 
 /** The flags and segments of one namespace. */
 export interface NamespaceSource {
@@ -104,7 +104,7 @@ export class EnvironmentRules {
   /** A flag also depends on the segments of the flags that it refers to. */
   #noteUses(key: string): void {
     const { flags, segments } = this.#references(key)
-    const reached = reach(flags.keys(), this.#namedFlags)
+    const reached = reachableFrom(flags.keys(), this.#namedFlags)
     const behind = new Set(segments.keys())
     for (const named of reached) {
       noteDependent(this.#flagDependents, named, key)

@@ -174,7 +174,7 @@ class ProposalStore {
   }
 
   async #write(registers: readonly RegisterChange[], { ack }: WriteOptions): Promise<void> {
-    await (await this.#deps.writes.write(registers, ack)).spread
+    await (await this.#deps.writes.write(registers, ack)).replication
   }
 }
 

@@ -10,7 +10,7 @@ import { withPart } from '../../evaluation/model/edits/merge-edits.ts'
 import { pathIn } from '../../evaluation/model/edits/parts.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences, reach } from '../../evaluation/model/references.ts'
+import { flagReferences, reachableFrom } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { ProposalStatus } from './ports.ts'
 
@@ -117,7 +117,7 @@ export class ServedBefore {
   #refersTo(flag: FlagDefinition, namespace: string, segment: string): boolean {
     const names = this.#proposal.environments.map(({ environment }) => environment)
     const named = names.flatMap((name) => [...flagReferences(settingsIn(flag, name).targeting).segments.keys()])
-    return reach(named, (key) => segmentsIn(this.#deps.ruleset.segment(namespace, key))).has(segment)
+    return reachableFrom(named, (key) => segmentsIn(this.#deps.ruleset.segment(namespace, key))).has(segment)
   }
 
   /** Returns a segment before the write `version`, or undefined if the log no longer has it. */

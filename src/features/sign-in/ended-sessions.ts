@@ -37,8 +37,8 @@ export function createEndedSessions({ keys, registers }: Pick<Catalog, 'keys' | 
       const resource = { namespace: '', kind: 'session', key: keyOf(who), registers: ['session'] } as const
       const change = { change: 'deleted', before: null, after: null, actor, reason, requestId } as const
       const changes = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
-      const { spread } = await writes.write(changes, ack)
-      await spread
+      const { replication } = await writes.write(changes, ack)
+      await replication
     },
 
     endedMs: (who) => ended.get(keyOf(who)) ?? 0,

@@ -4,7 +4,7 @@ import { type KeyUses, sdkUse } from '../../counters/key-uses.ts'
 import { scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
 import { namedFlags } from '../../evaluation/model/dependents.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
-import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
+import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { yieldEvery } from '../../http/transport/in-turns.ts'
 import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
@@ -85,9 +85,9 @@ function willChange({ flag, segment }: Ruleset, { namespace, key }: Flag, nowMs:
       ? [definition, ...Object.values(definition.environments ?? {})].map((one) => flagReferences(one))
       : []
   }
-  const flags = reach([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
+  const flags = reachableFrom([key], (name) => referencesOf(name).flatMap((references) => [...references.flags.keys()]))
   const named = [...flags].flatMap((name) => referencesOf(name).flatMap(({ segments }) => [...segments.keys()]))
-  const segments = reach(named, (name) => {
+  const segments = reachableFrom(named, (name) => {
     const definition = segment(namespace, name)
     return definition ? segmentReferences(definition).segments.keys() : []
   })

@@ -13,7 +13,7 @@ export type RequiredRole = 'open' | Role
  * - `all`: the query can name one; otherwise the response covers all that the key sees.
  * - `whole`: the response covers all of them, so the route is for keys that see all.
  */
-export type Reach = 'none' | 'default' | 'header' | 'all' | 'whole'
+export type ScopeSource = 'none' | 'default' | 'header' | 'all' | 'whole'
 
 /** The permission that a route requires, and the data that it returns. */
 export interface Access {
@@ -23,8 +23,8 @@ export interface Access {
    * responses for all others.
    */
   readonly shows: Level
-  readonly namespace: Reach
-  readonly environment: Reach
+  readonly namespace: ScopeSource
+  readonly environment: ScopeSource
   /** Accepts a token in the URL if the request has no key (stream-tokens.ts). */
   readonly takesToken?: true
   /**

@@ -4,7 +4,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Confinement } from '../../catalog/ports.ts'
 import { type Query, scopeHeader, single } from '../query.ts'
 import type { Scope } from '../schemas.ts'
-import type { Access, Reach } from './access.ts'
+import type { Access, ScopeSource } from './access.ts'
 
 interface ScopeSources {
   /** For routes that also read the headers of OpenFeature providers and Unleash SDKs. */
@@ -63,7 +63,7 @@ export function implyScope(request: FastifyRequest, access: Access, key: Confine
 function limit(
   request: FastifyRequest,
   name: 'namespace' | 'environment',
-  reach: Reach,
+  reach: ScopeSource,
   allowed: readonly string[],
 ): void {
   if (reach === 'none') return

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import { murmur32 } from '../../base/hash.ts'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
-import type { NodeReach } from '../../schemas/reach.ts'
+import type { NodeReceipt } from '../../schemas/receipt.ts'
 import {
   type Client,
   type ClientDescription,
@@ -52,7 +52,7 @@ interface Poll {
   readonly startedMs: number
 }
 
-type ClientCounts = Omit<NodeReach, 'hasVersion' | 'servedForMs'>
+type ClientCounts = Omit<NodeReceipt, 'hasVersion' | 'servedForMs'>
 type MissingClient = ClientCounts['missing'][number]
 
 /** Selects clients. Without an environment, those of all environments. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { flagReferences, reach, segmentReferences } from '../../evaluation/model/references.ts'
+import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Scope } from '../schemas.ts'
@@ -52,9 +52,9 @@ export function withReferences(
     const flag = ruleset.flag(namespace, key)
     return flag && flagReferences(settingsIn(flag, environment).targeting)
   }
-  const flags = reach(start.flags, (key) => namedBy(key)?.flags.keys() ?? [])
+  const flags = reachableFrom(start.flags, (key) => namedBy(key)?.flags.keys() ?? [])
   const named = [...flags].flatMap((key) => [...(namedBy(key)?.segments.keys() ?? [])])
-  const segments = reach([...named, ...(start.segments ?? [])], (key) => {
+  const segments = reachableFrom([...named, ...(start.segments ?? [])], (key) => {
     const segment = ruleset.segment(namespace, key)
     return segment ? segmentReferences(segment).segments.keys() : []
   })

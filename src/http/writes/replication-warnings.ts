@@ -1,15 +1,15 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
-import type { Spread } from '../../catalog/writes/write-options.ts'
+import type { Replication } from '../../catalog/writes/write-options.ts'
 import { addWarning, warnAfterWrites } from '../add-warning.ts'
 import { countUnreachable } from '../other-nodes.ts'
 import type { NodeView } from '../ports.ts'
 import type { App } from '../types.ts'
 
 /** The requests that write. Each has its confirmations if they were fewer than `ack` asked for. */
-const writes = new WeakMap<FastifyRequest, Spread['replicated'] | undefined>()
+const writes = new WeakMap<FastifyRequest, Replication['replicated'] | undefined>()
 
 /** Marks a request as a write, also if it changes nothing at this node. Returns the listener for a timeout of `ack`. */
-export function noteWrite(request: FastifyRequest): (replicated: Spread['replicated']) => void {
+export function noteWrite(request: FastifyRequest): (replicated: Replication['replicated']) => void {
   writes.set(request, undefined)
   return (replicated) => writes.set(request, replicated)
 }
@@ -39,7 +39,7 @@ function unreachableWarning(count: number): string | undefined {
   return `this node has lost ${count} of its peers, and lost peers receive its changes when it reaches them again: see flags-mesh members`
 }
 
-function timeoutWarning(replicated: Spread['replicated'] | undefined): string | undefined {
+function timeoutWarning(replicated: Replication['replicated'] | undefined): string | undefined {
   return (
     replicated && `the change is stored, but only ${replicated.nodes} of ${replicated.of} nodes confirmed it in time`
   )

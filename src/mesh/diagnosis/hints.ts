@@ -1,7 +1,7 @@
 import type { Logger } from 'pino'
 import { firstNames } from '../../base/list-text.ts'
 import type { Address, MemberView } from '../../replica/ports.ts'
-import type { Unreachable } from './reach-watch.ts'
+import type { Unreachable } from './reachability-watch.ts'
 
 /** Interval between log messages while the node has no peers. */
 const logEveryMs = 60_000

@@ -94,7 +94,7 @@ test('a write that waits for one peer ends with its acknowledgement, long before
   const written = writes.write([{ key: 'a', value: null }], { ack: 'one', timeoutMs: 60_000 })
   await report({ type: 'written', id: 1, stamp })
   const results: unknown[] = []
-  void written.then(async ({ spread }) => results.push((await spread)?.replicated))
+  void written.then(async ({ replication }) => results.push((await replication)?.replicated))
   await pass(1_000)
   expect(results).toEqual([])
   await report({ type: 'acknowledged', stamp, by: '10.0.0.2:7946' })

@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
 import type { Confinement } from '../../../src/catalog/ports.ts'
-import { type Access, open, type Reach } from '../../../src/http/access/access.ts'
+import { type Access, open, type ScopeSource } from '../../../src/http/access/access.ts'
 import { confine } from '../../../src/http/access/scope.ts'
 
 type Row = readonly [
-  reach: Reach,
+  reach: ScopeSource,
   allowed: readonly string[],
   query: Record<string, string>,
   header: string | undefined,

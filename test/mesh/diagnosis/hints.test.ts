@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { freeUdpPort } from '../../../scripts/cluster/free-ports.ts'
 import { type HintDeps, Hints } from '../../../src/mesh/diagnosis/hints.ts'
 import { HostWatch } from '../../../src/mesh/diagnosis/host-watch.ts'
-import { ReachWatch } from '../../../src/mesh/diagnosis/reach-watch.ts'
+import { ReachabilityWatch } from '../../../src/mesh/diagnosis/reachability-watch.ts'
 import { SilentSenders } from '../../../src/mesh/diagnosis/silent-senders.ts'
 import { parseKeyring } from '../../../src/mesh/transport/keyring.ts'
 import { untilAllSee } from '../../support/cluster/loopback-network.ts'
@@ -58,7 +58,7 @@ test('an isolated node names the lost peers and the command that removes them, a
 
 /** Returns the peers whose requests have failed for `failingMs`. */
 function failing(failingMs: number, failure: string): Pick<HintDeps, 'unreachable'> {
-  const reach = new ReachWatch({ info: vi.fn(), warn: vi.fn(), debug: vi.fn() } as never)
+  const reach = new ReachabilityWatch({ info: vi.fn(), warn: vi.fn(), debug: vi.fn() } as never)
   for (const startedMs of [0, failingMs])
     reach.onDelivery({ to: '10.0.0.2:7946', url: 'http://10.0.0.2:8080', startedMs, endedMs: startedMs, failure })
   return { unreachable: () => reach.list() }

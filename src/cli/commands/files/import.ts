@@ -14,7 +14,7 @@ import { type ImportDocument, type ImportPart, importParts } from '../../input/i
 import { readText, sourceName } from '../../input/text-file.ts'
 import { describeReport, type ImportReport } from '../../output/import-report.ts'
 import { startProgress } from '../../output/progress.ts'
-import { type Imported, planParts, writeParts } from './several-imports.ts'
+import { type Imported, planParts, writeParts } from './bulk-imports.ts'
 
 interface ImportOptions {
   readonly from?: string

@@ -20,7 +20,7 @@ import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
 import { confirmProduction } from '../../input/confirm.ts'
-import { severalValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
+import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
 import { endedSchedule, inheritedText, placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { offText } from './off-text.ts'
@@ -232,7 +232,7 @@ function variationsIn(settings: readonly string[], warn: Warn): readonly [name: 
   })
   const names = found.map(([name]) => name)
   const repeated = names.find((name, index) => names.indexOf(name) < index)
-  if (repeated !== undefined) warn(severalValues(repeated))
+  if (repeated !== undefined) warn(multipleValues(repeated))
   return found
 }
 

@@ -9,7 +9,7 @@ import { reasonOption, type Session, type Start, talking, yamlOf } from '../../c
 import { confirmed } from '../../input/confirm.ts'
 import { ago } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
-import { addSeveralCommands, change, hasEnvironment } from './several.ts'
+import { addBulkCommands, change, hasEnvironment } from './bulk.ts'
 
 interface ListOptions {
   readonly prefix?: string
@@ -78,7 +78,7 @@ export function addFlagCommands(program: Command, start: Start): void {
       await print({ deleted: others.length > 0 ? keys : key }, () => `Deleted ${keys.join(', ')}.\n`)
     }),
   )
-  addSeveralCommands(program, start)
+  addBulkCommands(program, start)
 }
 
 /** Returns what is missing if a list is empty or shows an environment that no flag has, as after a typo. */

@@ -3,7 +3,7 @@ import { parseList } from '../../../base/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { EnvironmentSettings, Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
-import { parseTimeout, printReach } from '../../await-reach.ts'
+import { parseTimeout, printReceipt } from '../../await-receipt.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { flagsNamed, readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
@@ -11,7 +11,7 @@ import { patchFrom } from '../../input/patch-from.ts'
 import { placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
 import { renamedDependents } from '../../output/renamed-dependents.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { change } from './several.ts'
+import { change } from './bulk.ts'
 
 interface WaitOptions {
   readonly wait?: boolean
@@ -116,7 +116,7 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   if (!edit.wait) return session.print(response, () => text)
   const { state = 'changed', timeout: timeoutMs = 0 } = edit
   session.terminal.err(text)
-  await printReach(session, response, { keys: [...patches.keys()], environment, state, sinceMs, timeoutMs })
+  await printReceipt(session, response, { keys: [...patches.keys()], environment, state, sinceMs, timeoutMs })
 }
 
 /** True if a patch contains only properties without values for single environments, such as `owner`. */

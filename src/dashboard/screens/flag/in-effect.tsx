@@ -6,7 +6,7 @@ import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.inEffect
-type Reach = ApiResponse<'reach'>
+type Receipt = ApiResponse<'reach'>
 const askEveryMs = 1_000
 /** Milliseconds after which the page asks rarely. Most SDKs have polled by then. */
 const askOftenMs = 60_000
@@ -15,9 +15,9 @@ const askRarelyMs = 10_000
 /** Shows on how many nodes and in how many clients the last change of this tab is in effect, and who is missing. */
 export function InEffect({ flagKey }: { readonly flagKey: string }) {
   const { key, namespace, version } = lastWrite.value ?? {}
-  const [reach, setReach] = useState<Reach>()
+  const [receipt, setReceipt] = useState<Receipt>()
   useEffect(() => {
-    setReach(undefined)
+    setReceipt(undefined)
     if (key !== flagKey) return
     const oftenUntilMs = performance.now() + askOftenMs
     let timer: ReturnType<typeof setTimeout> | undefined
@@ -25,9 +25,9 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
     async function ask(): Promise<void> {
       let waitMs = performance.now() < oftenUntilMs ? askEveryMs : askRarelyMs
       try {
-        const found = await get<Reach>(`${pathOf('flags', flagKey)}/reach`, { namespace, version })
+        const found = await get<Receipt>(`${pathOf('flags', flagKey)}/reach`, { namespace, version })
         if (!isWanted) return
-        setReach(found)
+        setReceipt(found)
         if (isEverywhere(found)) return
       } catch (error) {
         // Keys with restrictions may not see the clients, and older nodes do not know them.
@@ -43,10 +43,10 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
       clearTimeout(timer)
     }
   }, [key, namespace, version, flagKey])
-  if (!reach) return null
-  const { nodes, clients, waitingFor } = reach
+  if (!receipt) return null
+  const { nodes, clients, waitingFor } = receipt
   const text = t.text([nodes.reached, nodes.total], [clients.confirmed, clients.total])
-  if (isEverywhere(reach)) return <p role="status">{text}</p>
+  if (isEverywhere(receipt)) return <p role="status">{text}</p>
   return (
     <details>
       <summary>
@@ -64,6 +64,6 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
   )
 }
 
-function isEverywhere({ nodes, clients }: Reach): boolean {
+function isEverywhere({ nodes, clients }: Receipt): boolean {
   return nodes.reached === nodes.total && clients.confirmed === clients.total
 }

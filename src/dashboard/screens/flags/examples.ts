@@ -1,7 +1,7 @@
 import { pathOf } from '../../api/client.ts'
 import type { Flag } from '../../api/types.ts'
+import { deleteFlags } from '../../state/bulk.ts'
 import { flags } from '../../state/scope.ts'
-import { deleteFlags } from '../../state/several.ts'
 import { showProblem } from '../../state/toast.ts'
 import { showWritten } from '../../state/undo.ts'
 import { write } from '../../state/writes.ts'

@@ -14,7 +14,7 @@ import {
   leadingTo,
   noReferences,
   type References,
-  reach,
+  reachableFrom,
   segmentReferences,
 } from '../../model/references.ts'
 import {
@@ -184,7 +184,7 @@ function environmentsAround(around: KnownDefinitions, flag: FlagDefinition): Rea
     for (const environment of own) environments.add(environment)
     return definition ? own.flatMap((name) => [...around.referencesOf(definition, name).flags.keys()]) : []
   }
-  reach(visit(flag), (key) => visit(around.flag(key)))
+  reachableFrom(visit(flag), (key) => visit(around.flag(key)))
   return environments
 }
 

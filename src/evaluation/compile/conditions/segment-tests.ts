@@ -1,5 +1,5 @@
 import type { SegmentDefinition } from '../../model/model.ts'
-import { Chains, reach, segmentReferences } from '../../model/references.ts'
+import { Chains, reachableFrom, segmentReferences } from '../../model/references.ts'
 import { type Compilation, newCompilation, type Resolver, type SegmentTest, type Test } from '../compilation.ts'
 import { decideOnce } from '../deciding.ts'
 import { testWhole } from '../explain/whole-trace.ts'
@@ -51,7 +51,7 @@ export class SegmentTests {
 
   /** Returns these segments and all segments that they refer to, directly or indirectly. */
   behind(keys: Iterable<string>): ReadonlySet<string> {
-    return reach(keys, this.#named)
+    return reachableFrom(keys, this.#named)
   }
 
   changed(key: string): void {

@@ -1,6 +1,6 @@
 import { evaluationStepsMax } from '../../../base/limits.ts'
 import type { Condition, Json, Operator, SegmentDefinition, Serve, Targeting } from '../../model/model.ts'
-import { flagReferences, reach, segmentReferences } from '../../model/references.ts'
+import { flagReferences, reachableFrom, segmentReferences } from '../../model/references.ts'
 import { loadedLibrary } from '../libraries.ts'
 
 /**
@@ -100,7 +100,7 @@ export function stepsWithReferences(targeting: Targeting, referenceSource: Refer
   let steps = targetingSteps(targeting)
   if (flags.size === 0 && segments.size === 0) return steps
   const asked = new Set(segments.keys())
-  const reached = reach(flags.keys(), (key) => flagReferences(referenceSource.flag(key) ?? {}).flags.keys())
+  const reached = reachableFrom(flags.keys(), (key) => flagReferences(referenceSource.flag(key) ?? {}).flags.keys())
   for (const key of reached) {
     const other = referenceSource.flag(key)
     if (!other) continue
@@ -117,7 +117,7 @@ export function segmentsSteps(keys: Iterable<string>, { segment }: Pick<Referenc
     return found ? segmentReferences(found).segments.keys() : []
   }
   let steps = 0
-  for (const key of reach(keys, named)) {
+  for (const key of reachableFrom(keys, named)) {
     const found = segment(key)
     if (found) steps += segmentSteps(found)
   }

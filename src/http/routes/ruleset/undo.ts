@@ -5,7 +5,7 @@ import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges, writeOptions } from '../../writes/writing.ts'
-import { severalReport } from './several-flags.ts'
+import { bulkReport } from './bulk-flags.ts'
 
 const undoQuery = z.strictObject({
   namespace: key.optional().describe('Only this one; all of them when left out'),
@@ -41,7 +41,7 @@ export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'ca
           412: 'Later writes changed the same settings, or the current versions do not match If-Match or If-None-Match',
           ...invalid,
         },
-        responses: { 200: () => severalReport },
+        responses: { 200: () => bulkReport },
       },
     },
     schema: { querystring: undoQuery, body: undoBody },

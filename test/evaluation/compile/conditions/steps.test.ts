@@ -14,7 +14,7 @@ import {
 } from '../../../../src/evaluation/compile/conditions/steps.ts'
 import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { Condition } from '../../../../src/evaluation/model/model.ts'
-import { Chains, leadingTo, reach } from '../../../../src/evaluation/model/references.ts'
+import { Chains, leadingTo, reachableFrom } from '../../../../src/evaluation/model/references.ts'
 import { createdSegment, rulesetOf, stamp } from '../../testbed.ts'
 
 const patterns = (count: number) => Array.from({ length: count }, (_, i) => `^part-${i}$`)
@@ -186,7 +186,7 @@ test('what leads to a key is what it can be reached from', () => {
       const next = nextIn(graph)
       const keys = graph.map((_, key) => String(key))
       const leading = leadingTo(String(target), keys, next)
-      for (const key of keys) expect(leading.has(key)).toBe(reach([key], next).has(String(target)))
+      for (const key of keys) expect(leading.has(key)).toBe(reachableFrom([key], next).has(String(target)))
     }),
   )
 })

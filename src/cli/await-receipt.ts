@@ -7,7 +7,7 @@ import { pathOf } from './connection/api-client.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
 
-type Reach = ApiResponse<'reach'>
+type Receipt = ApiResponse<'reach'>
 
 const askEveryMs = 200
 /** Rejected because of too many requests. Higher ones report that the node cannot answer now. */
@@ -34,17 +34,17 @@ export function parseTimeout(text: string): number {
  * Waits until a change of flags is in effect everywhere, and prints where it is. `answer` is that of the change. Throws
  * CommandError after the timeout.
  */
-export async function printReach(
+export async function printReceipt(
   session: Session,
   response: unknown,
   { keys, ...change }: Change & { readonly keys: readonly string[] },
 ): Promise<void> {
   const isOne = keys.length === 1
-  const all: Reach[] = []
+  const all: Receipt[] = []
   let lines = ''
   for (const key of keys) {
     const version = isOne ? (response as { readonly version?: string }).version : undefined
-    const { reach, text } = await awaitReach(session, { ...change, key, version })
+    const { reach, text } = await awaitReceipt(session, { ...change, key, version })
     all.push(reach)
     lines += isOne ? text : `${key}:\n${text}`
   }
@@ -63,7 +63,7 @@ interface Awaited extends Change {
  * Waits until a version is in effect on all nodes and in all clients, or until the timeout, and shows the progress on a
  * terminal. Returns the last state.
  */
-async function awaitReach(session: Session, awaited: Awaited): Promise<{ reach: Reach; text: string }> {
+async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach: Receipt; text: string }> {
   const { terminal } = session
   const { sinceMs, timeoutMs } = awaited
   const times = new Times(sinceMs)
@@ -86,7 +86,7 @@ async function awaitReach(session: Session, awaited: Awaited): Promise<{ reach: 
   }
 }
 
-function isComplete({ nodes, clients }: Reach): boolean {
+function isComplete({ nodes, clients }: Receipt): boolean {
   return nodes.reached === nodes.total && clients.confirmed === clients.total
 }
 
@@ -94,11 +94,11 @@ function isComplete({ nodes, clients }: Reach): boolean {
 async function read(
   { api, namespace }: Session,
   { key, version, environment, sinceMs, timeoutMs }: Awaited,
-): Promise<Reach> {
+): Promise<Receipt> {
   const path = pathOf('flags', key, 'reach')
   for (;;) {
     try {
-      return (await api.request({ method: 'GET', path, query: { namespace, version, environment } })) as Reach
+      return (await api.request({ method: 'GET', path, query: { namespace, version, environment } })) as Receipt
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
       const status = error instanceof RejectedError ? error.status : undefined
@@ -133,7 +133,7 @@ class Times {
 
 const counted = new Intl.NumberFormat('en')
 
-function describe({ nodes, clients, waitingFor }: Reach, state: string, times: Times): string {
+function describe({ nodes, clients, waitingFor }: Receipt, state: string, times: Times): string {
   const [total, reached] = [nodes.total, nodes.reached].map((count) => counted.format(count))
   const [allClients, confirmed] = [clients.total, clients.confirmed].map((count) => counted.format(count))
   const lines = [
@@ -151,7 +151,13 @@ function describe({ nodes, clients, waitingFor }: Reach, state: string, times: T
   return `${rows.join('')}${missing.length > 0 ? `waiting for: ${missing.join(', ')}\n` : ''}`
 }
 
-function clientText({ name, address, kind, lastSeenMs, pollsEveryMs }: Reach['waitingFor']['clients'][number]): string {
+function clientText({
+  name,
+  address,
+  kind,
+  lastSeenMs,
+  pollsEveryMs,
+}: Receipt['waitingFor']['clients'][number]): string {
   const polls = pollsEveryMs === undefined ? '' : `, polls every ${Math.round(pollsEveryMs / 1_000)} s`
   return `${printable(name ?? address)} (${kind}, last seen ${ago(lastSeenMs)}${polls})`
 }

@@ -17,7 +17,7 @@ interface Failing extends Unreachable {
 }
 
 /** Reports peers that answer over UDP but do not accept flags over HTTP. */
-export class ReachWatch {
+export class ReachabilityWatch {
   readonly #logger: MeshLogger
   readonly #failing = new Map<Address, Failing>()
 

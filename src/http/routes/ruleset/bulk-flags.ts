@@ -21,7 +21,7 @@ import { flagWriteQuery } from './flag-writes.ts'
 
 const count = z.int().min(0)
 /** The response of routes that change several flags and segments. */
-export const severalReport = z.object({
+export const bulkReport = z.object({
   created: count,
   updated: count,
   unchanged: count,
@@ -38,14 +38,14 @@ const differing = z.object({ path: z.string(), before: z.unknown().optional(), a
 const changedFlags = z.array(
   z.object({ key: z.string(), differs: z.array(differing), before: definition, after: definition }),
 )
-const report = severalReport.extend({
+const report = bulkReport.extend({
   changes: changedFlags.optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: count.optional().describe('Number of further changes that the answer leaves out'),
 })
 /** Maximum changes in the report of a dry run. */
 const changesShownMax = 1_000
 
-const severalQuery = flagWriteQuery.extend({
+const bulkQuery = flagWriteQuery.extend({
   from: key
     .optional()
     .describe('Copy the settings of this environment to `environment`. The patches must be empty; {} copies all flags'),
@@ -54,7 +54,7 @@ const severalQuery = flagWriteQuery.extend({
 const patches = z.record(z.string(), z.record(z.string(), z.unknown()).nullable())
 
 /** Adds `PATCH /flags`, which changes and deletes several flags in one write. */
-export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServices, 'catalog' | 'warner'>): void {
+export function bulkFlagsRoute(app: App, { catalog, warner }: Pick<RouteServices, 'catalog' | 'warner'>): void {
   app.route({
     method: 'PATCH',
     url: '/flags',
@@ -70,7 +70,7 @@ export function severalFlagsRoute(app: App, { catalog, warner }: Pick<RouteServi
         responses: { 200: () => report },
       },
     },
-    schema: { querystring: severalQuery, body: patches },
+    schema: { querystring: bulkQuery, body: patches },
     async handler(request, reply) {
       const { query, body, view } = request
       const { namespace, environment, from, dryRun } = query
@@ -136,7 +136,7 @@ function noSettings(environment: string): FlagsError {
 
 /** Returns a function that copies the settings of a flag. Throws MALFORMED for a contradictory request. */
 function copier(
-  { from = defaultEnvironment, environment = defaultEnvironment }: z.infer<typeof severalQuery>,
+  { from = defaultEnvironment, environment = defaultEnvironment }: z.infer<typeof bulkQuery>,
   body: z.infer<typeof patches>,
 ) {
   const reject = (path: string, message: string) =>

@@ -16,13 +16,13 @@ afterEach(() => mesh.stop())
 
 async function startClient(url: string): Promise<void> {
   const within = mesh.network.within(mesh.hosts.at(-1)!)
-  const [command = '', ...rest] = [...within, process.execPath, join(import.meta.dirname, 'reach-client.ts'), url]
+  const [command = '', ...rest] = [...within, process.execPath, join(import.meta.dirname, 'receipt-client.ts'), url]
   const client = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] })
   mesh.attach(client)
   await once(client.stdout, 'data')
 }
 
-async function reachOf(node: WireNode): Promise<ApiResponse<'reach'>> {
+async function receiptOf(node: WireNode): Promise<ApiResponse<'reach'>> {
   return (await ask(node, 'GET', '/flags/asked/reach'))?.body as unknown as ApiResponse<'reach'>
 }
 
@@ -43,13 +43,13 @@ test('during a partition, nodes and clients on the other side are never listed a
   await convergence(nodes)
   await startClient(near.url)
   const everywhere = { nodes: { total: 2, reached: 2 }, clients: { total: 1, confirmed: 1 } }
-  await expect.poll(() => reachOf(near)).toMatchObject(everywhere)
+  await expect.poll(() => receiptOf(near)).toMatchObject(everywhere)
 
   mesh.network.partition([near.host], mesh.hosts.slice(1))
   const during = await turnOff(near, '2s')
   expect(during).toMatch(/off on 1 of 2 nodes.*off in 0 of 1 connected clients.*exit code 1$/s)
   const [client] = mesh.hosts.slice(-1)
-  expect(await reachOf(near)).toMatchObject({
+  expect(await receiptOf(near)).toMatchObject({
     nodes: { total: 2, reached: 1 },
     clients: { total: 1, confirmed: 0, unknown: 1 },
     waitingFor: {
@@ -59,7 +59,7 @@ test('during a partition, nodes and clients on the other side are never listed a
   })
   await expect
     .poll(async () => {
-      const { nodes, clients, waitingFor } = await reachOf(near)
+      const { nodes, clients, waitingFor } = await receiptOf(near)
       expect([nodes.reached, clients.confirmed]).toEqual([1, 0])
       return waitingFor.nodes
     })
@@ -67,5 +67,5 @@ test('during a partition, nodes and clients on the other side are never listed a
 
   mesh.network.heal()
   expect(await turnOff(near, '60s')).toMatch(/off on 2 of 2 nodes.*off in 1 of 1 connected clients.*exit code 0$/s)
-  expect(await reachOf(near)).toMatchObject({ ...everywhere, waitingFor: { nodes: [], clients: [] } })
+  expect(await receiptOf(near)).toMatchObject({ ...everywhere, waitingFor: { nodes: [], clients: [] } })
 })

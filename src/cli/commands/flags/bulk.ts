@@ -44,7 +44,7 @@ function addCopyCommand(program: Command, start: Start): void {
 }
 
 /** `copy`, `restore` and `undo`. */
-export function addSeveralCommands(program: Command, start: Start): void {
+export function addBulkCommands(program: Command, start: Start): void {
   addCopyCommand(program, start)
 
   const restore = program

@@ -2,34 +2,34 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import { type NodeReach, nodeReach, type reach } from '../../../schemas/reach.ts'
+import { type NodeReceipt, nodeReceipt, type receipt } from '../../../schemas/receipt.ts'
 import { readingAll } from '../../access/access.ts'
 import { missing } from '../../openapi/operation.ts'
 import { otherNodes } from '../../other-nodes.ts'
 import type { MeshMember } from '../../ports.ts'
 import { environment, keyParams, namespace } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
-import type { ReachQuestion } from '../../stream/reach.ts'
+import type { ReceiptQuestion } from '../../stream/receipt.ts'
 import type { App } from '../../types.ts'
 
-type Reach = z.infer<typeof reach>
+type Receipt = z.infer<typeof receipt>
 /** A node with its response. undefined if it is silent. */
-type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answer: NodeReach | undefined]
+type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answer: NodeReceipt | undefined]
 
-const reachQuery = z.strictObject({
+const receiptQuery = z.strictObject({
   namespace,
   environment: environment.unwrap().optional().describe('Only clients of this environment. Default: all clients'),
   version: z.string().min(1).optional().describe('The ETag of the flag after a change. Default: the current version'),
 })
 
 /** Adds `GET /flags/:key/reach`, which returns the nodes and clients that evaluate with a version of a flag. */
-export function reachRoute(
+export function receiptRoute(
   app: App,
   { catalog, node, askNode, reachHere }: Pick<RouteServices, 'askNode' | 'catalog' | 'node' | 'reachHere'>,
 ): void {
-  async function ask(member: MeshMember, question: ReachQuestion): Promise<Asked> {
+  async function ask(member: MeshMember, question: ReceiptQuestion): Promise<Asked> {
     if (member.state === 'dead') return [member, undefined]
-    const response = nodeReach.safeParse(await askNode?.(member.address, question))
+    const response = nodeReceipt.safeParse(await askNode?.(member.address, question))
     return [member, response.data]
   }
 
@@ -46,8 +46,8 @@ export function reachRoute(
         responses: { 200: 'reach' },
       },
     },
-    schema: { params: keyParams, querystring: reachQuery },
-    async handler({ params: { key }, query: { namespace, environment, version: asked } }): Promise<Reach> {
+    schema: { params: keyParams, querystring: receiptQuery },
+    async handler({ params: { key }, query: { namespace, environment, version: asked } }): Promise<Receipt> {
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
@@ -62,9 +62,9 @@ export function reachRoute(
   })
 }
 
-function summaryOf(all: readonly Asked[]): Pick<Reach, 'nodes' | 'clients' | 'waitingFor'> {
+function summaryOf(all: readonly Asked[]): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
   const responses = all.flatMap(([, response]) => response ?? [])
-  const sum = (count: (one: NodeReach) => number) => responses.reduce((total, one) => total + count(one), 0)
+  const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
   const [confirmed, expected, unknown] = [
     sum((one) => one.confirmed),
     sum((one) => one.expected),

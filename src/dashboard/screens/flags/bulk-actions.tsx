@@ -13,10 +13,10 @@ import { DeleteFlags } from '../../flags/delete-flags.tsx'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../flags/unsaved.tsx'
 import { needsApproval } from '../../state/approvals.ts'
+import { changeFlags } from '../../state/bulk.ts'
 import { valuesOf } from '../../state/flag-filter.ts'
 import { environmentsSwitched } from '../../state/flip.ts'
 import { environment, environments, flags, isProduction } from '../../state/scope.ts'
-import { changeFlags } from '../../state/several.ts'
 import { showProblem } from '../../state/toast.ts'
 import { taskTexts } from '../../texts/tasks.ts'
 
@@ -25,7 +25,7 @@ const t = taskTexts.several
 type Action = 'on' | 'off' | 'addTag' | 'setOwner' | 'copy' | 'delete'
 
 /** The actions for the selected flags. Each is one write, with one Undo. */
-export function SeveralFlags({ selection }: { readonly selection: Selection }) {
+export function BulkActions({ selection }: { readonly selection: Selection }) {
   const [action, setAction] = useState<Action>()
   const { keys } = selection
   const close = () => setAction(undefined)

@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest'
-import { ReachWatch } from '../../../src/mesh/diagnosis/reach-watch.ts'
+import { ReachabilityWatch } from '../../../src/mesh/diagnosis/reachability-watch.ts'
 
 const peer = { to: '10.0.0.1:7946', url: 'http://10.0.0.1:8080' }
 const named = { address: peer.to, url: peer.url }
 
 function watch() {
   const logger = { info: vi.fn(), warn: vi.fn(), debug: vi.fn() }
-  const reach = new ReachWatch(logger as unknown as ConstructorParameters<typeof ReachWatch>[0])
+  const reach = new ReachabilityWatch(logger as unknown as ConstructorParameters<typeof ReachabilityWatch>[0])
   const deliver = (startedMs: number, endedMs: number, failure: string | null) =>
     reach.onDelivery({ ...peer, startedMs, endedMs, failure })
   return { reach, deliver, logger }

@@ -11,7 +11,7 @@ const missingClient = z.object({
 })
 
 /** What one node knows about a version of a flag. Nodes exchange it. */
-export const nodeReach = z.object({
+export const nodeReceipt = z.object({
   hasVersion: z.boolean(),
   servedForMs: count.optional(),
   confirmed: count,
@@ -20,9 +20,9 @@ export const nodeReach = z.object({
   unknown: count,
   missing: z.array(missingClient),
 })
-export type NodeReach = z.infer<typeof nodeReach>
+export type NodeReceipt = z.infer<typeof nodeReceipt>
 
-export const reach = z.object({
+export const receipt = z.object({
   key: z.string(),
   namespace: z.string(),
   version: z.string(),

@@ -10,15 +10,15 @@ import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { connect, type ListeningTestbed, startTestbed } from '../sdk/testbed.ts'
 import { livePeer } from '../support/in-memory/node-view.ts'
 
-type Reach = ApiResponse<'reach'>
+type Receipt = ApiResponse<'reach'>
 
-async function reachOf({ send }: ListeningTestbed, query = ''): Promise<Reach> {
+async function receiptOf({ send }: ListeningTestbed, query = ''): Promise<Receipt> {
   const { status, json } = await send('GET', `/flags/checkout/reach${query}`)
   expect(status).toBe(200)
-  return json as Reach
+  return json as Receipt
 }
 
-const clientsOf = async (...asked: Parameters<typeof reachOf>) => (await reachOf(...asked)).clients
+const clientsOf = async (...asked: Parameters<typeof receiptOf>) => (await receiptOf(...asked)).clients
 
 async function startWithFlag(more: Partial<AppDeps> = {}): Promise<ListeningTestbed> {
   const bed = await startTestbed({}, more)
@@ -39,8 +39,8 @@ test('clients confirm a change after they have applied it', async () => {
   onTestFinished(() => remote.close())
   const version = await turnOff(bed)
   await expect.poll(() => clientsOf(bed)).toEqual({ total: 2, confirmed: 2, expected: 0, unknown: 0 })
-  const reach = await reachOf(bed)
-  expect(reach).toMatchObject({ version, nodes: { total: 1, reached: 1 }, waitingFor: { nodes: [], clients: [] } })
+  const receipt = await receiptOf(bed)
+  expect(receipt).toMatchObject({ version, nodes: { total: 1, reached: 1 }, waitingFor: { nodes: [], clients: [] } })
   expect([flags.isEnabled('checkout', context), remote.isEnabled('checkout')]).toEqual([false, false])
 })
 
@@ -85,7 +85,7 @@ test('a version counts as reached with a later one, and an unknown version is re
   const version = await turnOff(bed)
   await bed.send('PATCH', '/flags/checkout', { enabled: true })
   await expect.poll(() => clientsOf(bed, `?version=${version}`)).toMatchObject({ total: 1, confirmed: 1 })
-  const later = await reachOf(bed, `?version=f${version.slice(1)}`)
+  const later = await receiptOf(bed, `?version=f${version.slice(1)}`)
   expect(later).toMatchObject({ nodes: { reached: 0 }, clients: { confirmed: 0, unknown: 1 } })
   expect(later.waitingFor.nodes).toEqual([{ name: 'test', url: 'http://127.0.0.1:8080', reason: 'earlier version' }])
 })
@@ -110,7 +110,7 @@ test('the response covers the clients of other nodes, and names nodes that do no
   addPeer(bed, { name: 'earlier-release' })
   addPeer(bed, { name: 'crashed', state: 'dead' })
   addPeer(bed, { name: 'stopped', state: 'left' })
-  const { nodes, clients, waitingFor } = await reachOf(bed, `?version=${version}`)
+  const { nodes, clients, waitingFor } = await receiptOf(bed, `?version=${version}`)
   expect({ nodes, clients }).toMatchObject({ nodes: { total: 4, reached: 2 }, clients: { confirmed: 1 } })
   expect(waitingFor.nodes.map(({ name, reason }) => [name, reason])).toEqual([
     ['earlier-release', 'no answer'],
@@ -126,7 +126,7 @@ test('a paused client is unknown until its stream closes, with the time of its l
   const flags = await connect({ urls: [bed.url] })
   await turnOff(bed)
   await expect.poll(() => clientsOf(bed)).toEqual({ total: 2, confirmed: 1, expected: 0, unknown: 1 })
-  const { waitingFor } = await reachOf(bed)
+  const { waitingFor } = await receiptOf(bed)
   const missing = { address: '127.0.0.1', kind: 'FlagsClient', node: 'test', lastSeenMs: expect.any(Number) }
   expect(waitingFor.clients).toEqual([missing])
   paused.abort()
@@ -143,7 +143,7 @@ test('a polling client is expected until its next poll', async () => {
     bed.send('GET', '/api/client/features', undefined, { ...headers, ...(etag ? { 'if-none-match': `${etag}` } : {}) })
   const { headers: first } = await poll()
   await turnOff(bed)
-  const { clients, waitingFor } = await reachOf(bed)
+  const { clients, waitingFor } = await receiptOf(bed)
   expect(clients).toEqual({ total: 1, confirmed: 0, expected: 1, unknown: 0, expectedBy: expect.any(String) })
   expect(waitingFor.clients).toMatchObject([{ name: 'billing-7', kind: 'Unleash SDK', pollsEveryMs: 15_000 }])
   await poll(first.etag)
