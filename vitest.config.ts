@@ -41,7 +41,7 @@ const experiments = 'test/conformance/experiments/experiments.test.ts'
  * of several seconds.
  */
 const nodes = [
-  'test/http/{confined-fuzz,fuzz,late-routes,metrics-list,openapi-fuzz,tls-mesh,tracing,unseen-environment}.test.ts',
+  'test/http/{confined-fuzz,fuzz,lazy-routes,metrics-list,openapi-fuzz,tls-mesh,tracing,unseen-environment}.test.ts',
   'test/{catalog/imports-at-peers,mesh/faults,replica/{bounds,retention},sdk/job-memory}.test.ts',
   'test/storage/{freed-memory,sqlite-store}.test.ts',
   'test/{e2e,promises,scripts,simulator}/*.test.ts',

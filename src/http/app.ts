@@ -11,7 +11,7 @@ import { errorsBeforeRouting } from './evaluation/ofrep-errors.ts'
 import { noticeConfirmations } from './fast-path/confirmations.ts'
 import { addFastHandlers, FastRouter } from './fast-path/fast-router.ts'
 import { allowWorkers } from './fast-path/worker-api.ts'
-import { LateRoutes } from './late-routes.ts'
+import { LazyRoutes } from './lazy-routes.ts'
 import { collectRoutes } from './openapi/route-collector.ts'
 import type { EventSink } from './ports.ts'
 import { createRequestTimes, timeRequests } from './request-times.ts'
@@ -69,16 +69,16 @@ export async function createApp(deps: AppDeps): Promise<App> {
     await app.register((scope: App) => routesOf(scope, { ...shared, routes }))
   }
 
-  const lateRoutes = new LateRoutes(async () => {
+  const lazyRoutes = new LazyRoutes(async () => {
     const complete = createFastify(deps, logError, createServer)
     handleErrors(complete, noteMethods(complete), logError)
     await addRoutes(complete, allRoutes)
     return complete
   })
   const app = createFastify(deps, logError, (handler) =>
-    createListener(deps, cuts, lateRoutes.before(handler), { fastRouter, clients: shared.clients }),
+    createListener(deps, cuts, lazyRoutes.before(handler), { fastRouter, clients: shared.clients }),
   )
-  lateRoutes.follow(app)
+  lazyRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
   respondToNodes(app, shared.reachHere)
   app.decorate('clients', shared.clients)

@@ -10,7 +10,7 @@ import { paths } from '../screens/paths.ts'
 import { environment } from '../state/scope.ts'
 import { useSegments } from '../state/use-response.ts'
 import { texts } from '../texts.ts'
-import { features } from './later-screen.tsx'
+import { features } from './lazy-screen.tsx'
 import { flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
 
 export const isSearching = signal(false)

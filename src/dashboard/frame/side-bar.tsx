@@ -9,7 +9,7 @@ import { arrivalText } from '../state/travel.ts'
 import { lastWrite } from '../state/writes.ts'
 import { texts } from '../texts.ts'
 import { AccountDetails, isMenuOpen, NamespaceChoice, ThemeButton } from './header.tsx'
-import { features } from './later-screen.tsx'
+import { features } from './lazy-screen.tsx'
 
 type Group = keyof typeof texts.groups
 

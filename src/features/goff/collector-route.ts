@@ -10,7 +10,7 @@ import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
-import { forEachInTurns } from '../../http/transport/in-turns.ts'
+import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 
 export type CollectorDeps = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>
@@ -61,7 +61,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
         stepsLeft -= outcomes.stepsOf(outcome)
         if (stepsLeft >= 0) outcomes.track(outcome, nodeTime.wallMs())
       }
-      await forEachInTurns(sent, (event) => {
+      await forEachYielding(sent, (event) => {
         const feature = evaluated.safeParse(event)
         if (feature.success) {
           const { key, variation, userKey } = feature.data
@@ -84,7 +84,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
         const { value, context } = outcome
         events?.tracked({ ...outcome, value, subject: context.targetingKey, nowMs: nodeTime.wallMs() })
       })
-      await forEachInTurns([...counts], ([key, times]) => {
+      await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
         const timesOf = (variations: object) => summed(times, variations)
         countReported(deps, scope, { key, total, timesOf }, request.headers['user-agent'])

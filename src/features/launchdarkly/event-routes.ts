@@ -13,7 +13,7 @@ import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
 import { RecentBatches } from '../../http/metering/repeated-reports.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
-import { forEachInTurns } from '../../http/transport/in-turns.ts'
+import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 import { outcomesIn } from './reported-events.ts'
 import { sdkConfig } from './sdk-config.ts'
@@ -67,7 +67,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
   }
 
   function countSummary(scope: Scope, event: Readonly<Record<string, unknown>>, userAgent?: string): Promise<void> {
-    return forEachInTurns(countersIn(event), ([key, counters]) => {
+    return forEachYielding(countersIn(event), ([key, counters]) => {
       const total = counters.reduce((sum, { count }) => sum + count, 0)
       const timesOf = (variations: Readonly<Record<string, Json>>) => {
         const names = Object.keys(variations)

@@ -10,7 +10,7 @@ import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { Scope } from '../../http/schemas.ts'
-import { forEachInTurns } from '../../http/transport/in-turns.ts'
+import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 import { resultOfVariation } from './model/variant-result.ts'
 
@@ -64,7 +64,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
       // A node has no more flags than one import can contain. Larger reports are truncated, because SDKs discard a
       // rejected one.
       const reported = Object.entries(request.body.bucket?.toggles ?? {}).slice(0, importedAtOnceMax)
-      await forEachInTurns(reported, ([key, counts]) => count(scope, key, counts, request.headers['user-agent']))
+      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, request.headers['user-agent']))
       return accepted(reply)
     },
   })

@@ -6,7 +6,7 @@ import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../../catalog/model/schedule.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { forEachInTurns, yieldEvery } from '../../http/transport/in-turns.ts'
+import { forEachYielding, yieldEvery } from '../../http/transport/yield-every.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
 import { Deliveries } from './deliveries.ts'
@@ -74,7 +74,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
   }
   const logFailure = (error: unknown) => logger.error({ err: error }, 'failed to notify webhooks of a change')
   const stopListening = catalog.onScheduled((changes) => {
-    if (hooks.list().length > 0) forEachInTurns(changes, offerScheduled).catch(logFailure)
+    if (hooks.list().length > 0) forEachYielding(changes, offerScheduled).catch(logFailure)
   })
 
   let settling: NodeJS.Timeout | undefined
@@ -171,8 +171,8 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
     cursor = page.nextCursor
     await nextTurn()
   } while (cursor !== undefined && waiting.length < deliveriesMax)
-  await forEachInTurns(scheduled.reverse(), (entry) => deliveries.offer(entry))
-  await forEachInTurns(waiting.reverse(), (registerKey) => {
+  await forEachYielding(scheduled.reverse(), (entry) => deliveries.offer(entry))
+  await forEachYielding(waiting.reverse(), (registerKey) => {
     const entry = log.entry(registerKey)
     if (entry) deliveries.offer(entry)
   })

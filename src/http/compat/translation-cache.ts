@@ -10,7 +10,7 @@ import type { Flag, FlagDefinition, RolloutAlgorithm, SegmentDefinition } from '
 import type { Scope } from '../schemas.ts'
 import type { ResponseCache } from '../server/response-cache.ts'
 import type { RecentChanges } from '../stream/recent-changes.ts'
-import { forEachInTurns } from '../transport/in-turns.ts'
+import { forEachYielding } from '../transport/yield-every.ts'
 import { weakEtagOf } from '../writes/writing.ts'
 
 /** Dependencies of the routes that return translated flags. */
@@ -160,7 +160,7 @@ export class TranslationCache<Item> {
     const segments = ruleset.segments(namespace).map(({ key, version }) => `${key} ${version}`)
     const inputs = [namespace, environment, ...segments]
     let allText = 0
-    await forEachInTurns(ruleset.flags(namespace), (flag) => {
+    await forEachYielding(ruleset.flags(namespace), (flag) => {
       const { item, text, passed } = allText > translatedTextMax ? tooMuch : this.#itemOf(flag, scope, made)
       inputs.push(`${flag.key} ${flag.version} ${passed}`)
       allText += text

@@ -10,7 +10,7 @@ import type { EventSink } from '../ports.ts'
 import { context, type Scope } from '../schemas.ts'
 import { toFlagsError } from '../server/problem.ts'
 import { parsed } from '../server/zod-validator.ts'
-import { forEachInTurns } from '../transport/in-turns.ts'
+import { forEachYielding } from '../transport/yield-every.ts'
 import { checkContext } from './context.ts'
 import { WorkBudget } from './work-budget.ts'
 
@@ -60,7 +60,7 @@ export function prepareOutcomes(
   for (const outcome of tracked) work.spendSteps(outcomes.stepsOf(outcome))
   return async () => {
     const counts: Record<Tracked, number> = { taken: 0, unknownEvent: 0, notSplit: 0 }
-    await forEachInTurns(tracked, (outcome) => {
+    await forEachYielding(tracked, (outcome) => {
       const nowMs = nodeTime.wallMs()
       counts[track(outcome, nowMs)]++
       events?.tracked({ ...outcome, value: outcome.value, subject: outcome.context.targetingKey, nowMs })

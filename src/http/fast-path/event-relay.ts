@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connectionsTurnMs } from '../../base/limits.ts'
 import { writeChunk } from '../stream/write-chunk.ts'
 import { Queue } from '../transport/event-loop-budget.ts'
-import { forEachInTurns } from '../transport/in-turns.ts'
+import { forEachYielding } from '../transport/yield-every.ts'
 
 /** Bytes of a stream that may wait in this thread. Further ones wait in the main thread, which limits slow readers. */
 const waitingBytesMax = 16 * 1024
@@ -52,7 +52,7 @@ export class EventRelay {
   }
 
   async #writeAll(): Promise<void> {
-    while (this.#writes.length > 0) await forEachInTurns(this.#writes.drain(), (write) => write(), connectionsTurnMs)
+    while (this.#writes.length > 0) await forEachYielding(this.#writes.drain(), (write) => write(), connectionsTurnMs)
     this.#isWriting = false
   }
 }

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { responseStalledMs } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
-import { forEachInTurns } from './in-turns.ts'
+import { forEachYielding } from './yield-every.ts'
 
 export interface RawResponse {
   readonly status: '200 OK' | '304 Not Modified'
@@ -36,7 +36,7 @@ export class HeldResponses {
       write(socket, response, this.#server.keepAliveTimeout)
       return
     }
-    if (this.#sockets.length === 0) setImmediate(() => this.#sendInTurns())
+    if (this.#sockets.length === 0) setImmediate(() => this.#sendYielding())
     socket.flagsAnswer = response
     this.#sockets.push(socket)
   }
@@ -53,8 +53,8 @@ export class HeldResponses {
     for (const socket of this.#sockets.drain()) this.send(socket)
   }
 
-  #sendInTurns(): void {
-    void forEachInTurns(this.#sockets.drain(), (socket) => this.send(socket))
+  #sendYielding(): void {
+    void forEachYielding(this.#sockets.drain(), (socket) => this.send(socket))
   }
 }
 

@@ -4,7 +4,7 @@ import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
-import { yieldEvery } from '../transport/in-turns.ts'
+import { yieldEvery } from '../transport/yield-every.ts'
 
 export interface Period {
   /** Inclusive, wall clock ms. */

@@ -16,7 +16,7 @@ import {
   type Warning,
   warningsOf,
 } from '../../evaluation/model/warnings/warnings.ts'
-import { yieldEvery } from '../transport/in-turns.ts'
+import { yieldEvery } from '../transport/yield-every.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */

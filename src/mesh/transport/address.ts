@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { remembering } from '../../base/remembering.ts'
+import { memoize } from '../../base/memoize.ts'
 import type { Address } from '../../replica/ports.ts'
 
 /** Host and port of an address. The host has no brackets. */
@@ -18,7 +18,7 @@ const pattern = /^(?:([a-z0-9](?:[a-z0-9._-]{0,251}[a-z0-9])?)|\[([0-9a-f:.]{2,4
 
 /** Cached addresses. Each datagram contains one, and a mesh has few. */
 const rememberedMax = 1_000
-const rememberedParts = remembering(rememberedMax, partsOf)
+const rememberedParts = memoize(rememberedMax, partsOf)
 
 /** Parses `host:port` or `[v6]:port`. Returns null for anything else. */
 export function parseAddress(address: string): Endpoint | null {

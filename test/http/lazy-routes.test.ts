@@ -4,7 +4,7 @@ import { startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 
 const start = () => startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
 
-test('the first requests of a node for late routes arrive together, and each is answered with its body', async () => {
+test('the first requests of a node for lazy routes arrive together, and each is answered with its body', async () => {
   const node = await start()
   const writes = Array.from({ length: 20 }, (_, i) =>
     ask(node, 'POST', '/flags', { key: `f-${i}`, owner: 'x'.repeat(60) }),

@@ -1,5 +1,5 @@
 /** Caches the results of `make`, up to `max`, then starts again. `make` must be deterministic. */
-export function remembering<T extends NonNullable<unknown> | null>(
+export function memoize<T extends NonNullable<unknown> | null>(
   max: number,
   make: (text: string) => T,
 ): (text: string) => T {

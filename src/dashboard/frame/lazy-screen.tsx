@@ -36,7 +36,7 @@ export async function loadScreens(): Promise<void> {
 }
 
 /** Returns a component that shows gray rows, or `until`, while it is loading. */
-export function later(screen: keyof Screens | Lazy, until: ComponentChildren = <Skeleton />): ComponentType {
+export function lazyScreen(screen: keyof Screens | Lazy, until: ComponentChildren = <Skeleton />): ComponentType {
   return () => {
     const Screen: ComponentType | undefined =
       typeof screen === 'string' ? coreScreens.value?.[screen] : componentOf(screen)

@@ -7,7 +7,7 @@ import type { App } from './types.ts'
  * then answers all requests. Most nodes of a mesh never need it: they save a third of the processor time of a start and
  * 12 MB (docs/decisions/048).
  */
-export class LateRoutes {
+export class LazyRoutes {
   readonly #create: () => Promise<App>
   #creating: Promise<App> | undefined
   #complete: App | undefined

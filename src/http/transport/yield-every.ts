@@ -9,7 +9,7 @@ const batchSize = 16
  * between. When the function returns its promise, only a few calls have finished. Items that are added in the meantime
  * are included; removed items are not.
  */
-export async function forEachInTurns<Item>(
+export async function forEachYielding<Item>(
   items: Iterable<Item>,
   act: (item: Item) => void,
   turnMs = sliceMs,
