@@ -29,7 +29,7 @@ import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
 import type { HttpSettings } from './transport/limits.ts'
 import type { App } from './types.ts'
-import type { Warn, Warner } from './writes/change-warnings.ts'
+import type { Warn, WarningCollector } from './writes/change-warnings.ts'
 
 /** A Fastify plugin. */
 export type Routes = (app: App, services: RouteServices) => void | Promise<void>
@@ -143,7 +143,7 @@ export interface RouteServices extends NodeApi {
   readonly reachHere: (question: ReceiptQuestion) => Promise<NodeReceipt>
   readonly translations: Translations
   readonly sdkUses: SdkUses
-  readonly warner: Warner
+  readonly warningCollector: WarningCollector
   readonly documents: ResponseCache
   readonly budgets: Budgets
 }

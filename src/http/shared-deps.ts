@@ -27,7 +27,7 @@ import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
 import type { ConnectionCuts } from './transport/http-server.ts'
 import type { HttpSettings } from './transport/limits.ts'
-import { createWarner } from './writes/change-warnings.ts'
+import { createWarningCollector } from './writes/change-warnings.ts'
 
 export interface AppDeps extends NodeApi {
   readonly logger: Logger
@@ -98,7 +98,7 @@ export function createSharedDeps(
     streamToken: (caller) => (caller ? callers?.streamToken(caller, nodeTime.wallMs()) : undefined),
     sdkUses,
     translations,
-    warner: createWarner({
+    warningCollector: createWarningCollector({
       catalog,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
       ofClients: sdkUses.warningsOf,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { sharedSettings } from '../../src/config/shared-settings.ts'
-import { NodeVitals } from '../../src/counters/vitals.ts'
+import { NodeStatsTable } from '../../src/counters/node-stats.ts'
 import { differingSettings } from '../../src/node/status.ts'
 
 const settingsWith = (...options: string[]) => sharedSettings(readConfig(options, {}))
@@ -9,12 +9,12 @@ const settingsWith = (...options: string[]) => sharedSettings(readConfig(options
 /** Returns the hints of a node with default settings about peers that published theirs. */
 function hintsAbout(published: readonly ReturnType<typeof settingsWith>[], state: 'alive' | 'dead' = 'alive') {
   const work = () => ({ cpuMs: 0, memoryBytes: 0, evaluations: 0 })
-  const vitalsOf = (run: string, settings?: ReturnType<typeof settingsWith>) =>
-    new NodeVitals({ run, version: '1.0.0', publicUrl: null, settings, work })
-  const own = vitalsOf('ffffffff00000001', settingsWith())
+  const nodeStatsOf = (run: string, settings?: ReturnType<typeof settingsWith>) =>
+    new NodeStatsTable({ run, version: '1.0.0', publicUrl: null, settings, work })
+  const own = nodeStatsOf('ffffffff00000001', settingsWith())
   const members = published.map((settings, i) => {
     const id = `${i}`.padStart(16, `${i}`)
-    for (const change of vitalsOf(`${id.slice(0, 8)}00000001`, settings).flush({ monotonicMs: 0, wallMs: 0 }))
+    for (const change of nodeStatsOf(`${id.slice(0, 8)}00000001`, settings).flush({ monotonicMs: 0, wallMs: 0 }))
       own.take({ ...change, stamp: '1', seen: '' } as unknown as Parameters<typeof own.take>[0])
     return { id, name: `node-${i}`, address: '', state }
   })

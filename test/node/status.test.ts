@@ -34,7 +34,7 @@ test('the status lists the node first, then its peers with their replication sta
     storageNotice: null,
     outdated: () => [],
     counters: { webhooks: { delivered: 7 }, events: { sent: 8 }, outcomes: { dropped: 9 } },
-    vitals: {
+    nodeStats: {
       own: { version: '0.2.0', load, publicUrl: null, settings: { 'log-days': '90' } },
       of: (id) => (id === peer.options.nodeId ? { version: '0.1.0', load, publicUrl: null, settings } : undefined),
     },

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, randomHex, sample, unit } from '../../src/base/random.ts'
-import { KeyView } from '../../src/catalog/audit-log/key-view.ts'
+import { Permissions } from '../../src/catalog/audit-log/permissions.ts'
 import { type CatalogCore, createCatalog } from '../../src/catalog/catalog.ts'
 import type { ResourceChange } from '../../src/catalog/model/resource-change.ts'
 import type { WriteOptions } from '../../src/catalog/writes/write-options.ts'
@@ -18,7 +18,7 @@ import type { Simulation } from './simulation.ts'
 const namespace = 'default'
 const environment = 'production'
 const people = ['ada', 'bob', 'cyd', 'dee'].map((name) => {
-  return { id: `person:${name}`, name, claims: { groups: ['staff'] }, view: new KeyView({ role: 'write' }) }
+  return { id: `person:${name}`, name, claims: { groups: ['staff'] }, view: new Permissions({ role: 'write' }) }
 })
 const admin = { id: 'admin', name: 'admin', from: '' }
 const keys = ['a', 'b']

@@ -5,7 +5,7 @@ import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 import { placed } from '../model/broken-dependents.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -186,7 +186,7 @@ async function parseAll<D extends Definition, T extends D & Stored>(
     readonly faults: ImportIssues
     /** Receives the warnings for parts that have no effect. */
     readonly ignored: Warning[]
-    readonly view: KeyView | undefined
+    readonly view: Permissions | undefined
     readonly keepsUnset?: boolean
   },
 ): Promise<Placed<D>[]> {
@@ -232,7 +232,7 @@ function parseOver<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   namespace: string,
   body: unknown,
-  view: KeyView | undefined,
+  view: Permissions | undefined,
 ): D {
   const held = isObject(body) && typeof body.key === 'string' ? model.get(namespace, body.key) : undefined
   const complete = (definition: D) => model.settle(view && held ? view.complete(held, definition) : definition)
@@ -249,7 +249,7 @@ function withUnset<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   namespace: string,
   body: unknown,
-  view: KeyView | undefined,
+  view: Permissions | undefined,
 ): unknown {
   if (!isObject(body) || typeof body.key !== 'string') return body
   const held = model.get(namespaceOf(body) ?? namespace, body.key)

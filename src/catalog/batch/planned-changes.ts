@@ -1,5 +1,5 @@
 import { plannedChangesMax } from '../../base/limits.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 import type { ChangeSummary } from '../model/change-summary.ts'
 import { differences } from '../model/document-diff.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -24,7 +24,11 @@ export interface ShownPlan {
 }
 
 /** Returns the changes for the report of a dry run as the key sees them, the deletions first. */
-export async function planShown(changes: ChangeSummary, view: KeyView | undefined, pause: Pause): Promise<ShownPlan> {
+export async function planShown(
+  changes: ChangeSummary,
+  view: Permissions | undefined,
+  pause: Pause,
+): Promise<ShownPlan> {
   const planned: DetailedChange[] = []
   const all = changes.list()
   const isDeletion = ({ after }: ResourceChange) => after === null
@@ -44,7 +48,10 @@ export async function planShown(changes: ChangeSummary, view: KeyView | undefine
  * Returns the changes with their definitions as the key sees them. Beyond the limit, changes have only their
  * differences.
  */
-export function shownChanges(changes: readonly DetailedChange[], view: KeyView | undefined): readonly DetailedChange[] {
+export function shownChanges(
+  changes: readonly DetailedChange[],
+  view: Permissions | undefined,
+): readonly DetailedChange[] {
   let left = definitionCharactersMax
   const seen = (definition: object | undefined) => definition && (view ? view.flag(definition) : definition)
   return changes.map(({ before, after, ...change }) => {

@@ -6,7 +6,7 @@ import { dependentWarnings } from '../../evaluation/model/warnings/renamed-varia
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from './resource-change.ts'
 
-/** Hides what the caller may not see of a flag. `KeyView` implements it. */
+/** Hides what the caller may not see of a flag. `Permissions` implements it. */
 interface FlagView {
   flag<T extends object>(flag: T): T
 }

@@ -42,8 +42,8 @@ export interface ResourceModel<D, T extends D & Stored> {
    */
   parseInput(namespace: string, body: unknown, held?: D): D
   /**
-   * Adds what the namespace decides for a new definition. Call it after `KeyView.complete`, because restricted keys do
-   * not see all environments.
+   * Adds what the namespace decides for a new definition. Call it after `Permissions.complete`, because restricted keys
+   * do not see all environments.
    */
   settle(definition: D): D
   /** Adds the implicit changes of a merge patch of `held`. */

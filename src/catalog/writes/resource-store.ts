@@ -5,7 +5,7 @@ import { resourceKey } from '../../base/register-keys.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 import { applyMergePatch } from '../model/merge-patch.ts'
 import { type ResourceModel, registersOf, type Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
@@ -150,7 +150,7 @@ function draftOf<D extends object, T extends D & Stored>(
   model: ResourceModel<D, T>,
   namespace: string,
   change: DraftedChange,
-  view: KeyView | undefined,
+  view: Permissions | undefined,
 ): Draft<D> {
   const drafted = (body: unknown, held: D | undefined): Draft<D> => {
     const parse = 'patch' in change ? model.parse : model.parseInput
@@ -177,7 +177,7 @@ function warningsAbout<D, T extends D & Stored>(model: ResourceModel<D, T>, body
 }
 
 /** Returns the part of a resource that a key sees, so that no error reveals the rest. */
-function seenBy<T extends object>(view: KeyView | undefined, held: T): T {
+function seenBy<T extends object>(view: Permissions | undefined, held: T): T {
   return view ? view.flag(held) : held
 }
 

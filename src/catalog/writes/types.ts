@@ -1,7 +1,7 @@
 import type { RegisterChange } from '../../base/register.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 import type { BatchReport, ResourceChange, Revision } from '../model/resource-change.ts'
 import type { Preview } from './write-checker.ts'
 import type { Replication, WriteOptions } from './write-options.ts'
@@ -54,7 +54,7 @@ export interface ResourceStore<T, D = unknown> {
   /** Applies a JSON merge patch (RFC 7396). Writes only the changed registers. Also throws NOT_FOUND. */
   patch(namespace: string, key: string, body: unknown, options: WriteOptions): Promise<Written<T>>
   /** Parses the input of `put` or `patch` without storing it. Throws their errors for the definition itself. */
-  draft(namespace: string, change: DraftedChange, view?: KeyView): Draft<D>
+  draft(namespace: string, change: DraftedChange, view?: Permissions): Draft<D>
   /** Runs the checks of a write for the definition of a draft, and returns all that they find. Ignores rights. */
   preview(definition: D, options: WriteOptions): Promise<Preview<D>>
   /**

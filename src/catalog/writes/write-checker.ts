@@ -2,7 +2,7 @@ import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
-import type { KeyView } from '../audit-log/key-view.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 import { placed } from '../model/broken-dependents.ts'
 import type { RequiredApproval, ResourceChange } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
@@ -205,7 +205,7 @@ function warningsIn(findings: readonly Finding[]): readonly Warning[] {
 }
 
 /** Returns the definitions without the environments that the key does not see, whose references could name flags. */
-function seenBy(view: KeyView | undefined, stored: Definitions): Definitions {
+function seenBy(view: Permissions | undefined, stored: Definitions): Definitions {
   if (!view?.environments) return stored
   return {
     flag(namespace, key) {

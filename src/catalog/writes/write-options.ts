@@ -1,8 +1,8 @@
-import type { KeyView } from '../audit-log/key-view.ts'
 import type { Actor, Approval } from '../audit-log/log-entry.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
 
-export type { Confinement } from '../audit-log/key-view.ts'
 export type { Actor } from '../audit-log/log-entry.ts'
+export type { Confinement } from '../audit-log/permissions.ts'
 
 /** Number of peers that must have a write on disk before the response, and the maximum time to wait for them. */
 export interface AckRequest {
@@ -18,7 +18,7 @@ export type WriteApproval = Exclude<Approval, { readonly because: 'unprotected' 
 export interface WriteOptions {
   readonly actor: Actor
   /** The access of the actor. A write outside of it throws FORBIDDEN, and stores nothing. */
-  readonly view?: KeyView
+  readonly view?: Permissions
   /**
    * The version that the client has seen. If the current version differs, the write throws VERSION_MISMATCH. `*`
    * requires that the resource exists.

@@ -1,5 +1,5 @@
-import type { KeyView } from '../../catalog/audit-log/key-view.ts'
 import type { Actor } from '../../catalog/audit-log/log-entry.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import type { Claims } from '../sign-in/grants.ts'
@@ -9,7 +9,7 @@ import type { Protection } from './protections.ts'
 /** A signed-in person. */
 export interface Person extends Pick<Actor, 'id' | 'name'> {
   readonly claims: Claims
-  readonly view: KeyView
+  readonly view: Permissions
 }
 
 export interface ProposalStatus extends Proposal {
@@ -57,7 +57,7 @@ export interface Proposals {
   /** Returns the changes for approvers. See `ServedBefore`. */
   shownChanges(proposal: ProposalStatus): readonly ResourceChange[]
   /** Returns whether a view includes all changes of a proposal. */
-  covers(view: KeyView, proposal: Pick<Proposal, 'changes'>): boolean
+  covers(view: Permissions, proposal: Pick<Proposal, 'changes'>): boolean
 }
 
 export type NewOpinion = Pick<Opinion, 'agrees' | 'comment'>

@@ -2,7 +2,7 @@ import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { roles } from '../../base/roles.ts'
-import { KeyView } from '../../catalog/audit-log/key-view.ts'
+import { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
 import { type ResourceModel, registersOf } from '../../catalog/model/resource-model.ts'
@@ -63,7 +63,7 @@ export class ProposalReview {
   }
 
   /** Returns whether a view includes all changes of a proposal. */
-  covers(view: KeyView, { changes }: Pick<Proposal, 'changes'>): boolean {
+  covers(view: Permissions, { changes }: Pick<Proposal, 'changes'>): boolean {
     if (!view.isRestricted) return true
     try {
       for (const change of changes) {
@@ -124,7 +124,7 @@ export class ProposalReview {
   #counts(proposal: Proposal, { claims }: Opinion): boolean {
     const rights = this.#deps.grants.rightsOf(claims)
     if (!rights || roles.indexOf(rights.role) < roles.indexOf('write')) return false
-    return this.covers(new KeyView(rights), proposal)
+    return this.covers(new Permissions(rights), proposal)
   }
 }
 
@@ -143,7 +143,7 @@ function stepTimesOf(flag: FlagDefinition): readonly number[] {
 function checkChange<D, T extends D & (Flag | Segment)>(
   model: ResourceModel<D, T>,
   { namespace, key, after }: ResourceChange,
-  view: KeyView,
+  view: Permissions,
 ): void {
   const definition = after as D | null
   const changes = registersOf(model, model.get(namespace, key), definition, model.generation(namespace, key))

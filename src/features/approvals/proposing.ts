@@ -12,7 +12,7 @@ import type { Person, ProposalStatus } from './ports.ts'
 import { expiryMsOf } from './proposal-records.ts'
 import { ApprovalRequired } from './write-check.ts'
 
-export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warner'> & Approvals
+export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warningCollector'> & Approvals
 
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
 export function personOf({ caller, view }: FastifyRequest): Person | undefined {
@@ -72,7 +72,7 @@ export async function wholeProposalResponse(
   deps: ProposalResponseDeps,
   status: ProposalStatus,
 ): Promise<object> {
-  const found = await deps.warner.ofChanges(status.changes, request.view)
+  const found = await deps.warningCollector.ofChanges(status.changes, request.view)
   const warnings = shownWarnings([...takeBodyWarnings(request), ...found])
   return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
 }

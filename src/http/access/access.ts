@@ -1,5 +1,5 @@
 import type { Role } from '../../base/roles.ts'
-import type { Level } from '../../catalog/audit-log/key-view.ts'
+import type { Level } from '../../catalog/audit-log/permissions.ts'
 
 /** The role that a route requires. Each role includes those before it; `open` requires no key. */
 export type RequiredRole = 'open' | Role

@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { type Role, roles } from '../../base/roles.ts'
-import { type KeyHolder, KeyView, sees } from '../../catalog/audit-log/key-view.ts'
+import { type KeyHolder, Permissions, sees } from '../../catalog/audit-log/permissions.ts'
 import type { Actor, Catalog } from '../../catalog/ports.ts'
 import { addWarning } from '../add-warning.ts'
 import type { App } from '../types.ts'
@@ -23,7 +23,7 @@ declare module 'fastify' {
     /** Wall clock at which the key, session or token of the caller expires. Infinity on an open node. */
     accessEndsMs: number
     /** The data that the caller may see. Filters all answers. */
-    readonly view: KeyView
+    readonly view: Permissions
   }
 }
 
@@ -84,15 +84,15 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
   }
 }
 
-const wholeView = new KeyView({ role: 'admin' })
-const views = new WeakMap<KeyHolder, KeyView>()
+const wholeView = new Permissions({ role: 'admin' })
+const views = new WeakMap<KeyHolder, Permissions>()
 
 /** Returns the view of a key, which all of its requests share. An open node shows everything. */
-export function viewOf(holder: KeyHolder | null): KeyView {
+export function viewOf(holder: KeyHolder | null): Permissions {
   if (holder === null) return wholeView
   let view = views.get(holder)
   if (!view) {
-    view = new KeyView(holder)
+    view = new Permissions(holder)
     views.set(holder, view)
   }
   return view

@@ -1,4 +1,4 @@
-import type { KeyHolder } from '../../catalog/audit-log/key-view.ts'
+import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'

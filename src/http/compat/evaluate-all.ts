@@ -4,7 +4,7 @@ import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { scopeOfRequest } from '../access/scope.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
-import type { Asking, EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { revalidated } from '../server/cache-control.ts'
 import { knows, sendJson } from '../writes/writing.ts'
@@ -31,7 +31,7 @@ export async function evaluateAll(
   { ruleset, textOf }: EvaluatedFormat,
   meter: Pick<EvaluationMeter, 'enroll'>,
   request: FastifyRequest,
-  asked: Asking & { readonly scope: Scope },
+  asked: EvaluationRequest & { readonly scope: Scope },
 ): Promise<string[]> {
   const { scope, context, nowMs } = asked
   const work = new WorkBudget(request)

@@ -6,7 +6,7 @@ import { subjectWarning } from '../../evaluation/model/intended-names.ts'
 import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { addWarning } from '../add-warning.ts'
-import type { Asking, EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
 import { sendJson } from '../writes/writing.ts'
 import { getResponseJson, userWarning } from './get-response-json.ts'
 import { type NativeRequest, nativeResult, nativeText } from './native-evaluation.ts'
@@ -23,7 +23,7 @@ export interface FlagResponseDeps {
 }
 
 /** The client of a request. A fast handler passes its request, which saves an object. */
-interface Requester extends Pick<Asking, 'trust'> {
+interface Requester extends Pick<EvaluationRequest, 'trust'> {
   readonly headers: IncomingHttpHeaders
 }
 

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
-import type { KeyView } from '../../catalog/audit-log/key-view.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { hasVersion } from '../../catalog/visibility/known-version.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
@@ -30,7 +30,7 @@ export interface Freshness {
    * Resolves to true once this node has every version, or to false after the time limit. `versions` is keyed by flag or
    * segment. What the key does not see never arrives.
    */
-  awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, view: KeyView): Promise<boolean>
+  awaitVersions(namespace: string, versions: ReadonlyMap<string, string>, view: Permissions): Promise<boolean>
 }
 
 export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps): Freshness {
@@ -63,7 +63,7 @@ export function createFreshness({ catalog, recent, requestSync }: FreshnessDeps)
 }
 
 /** Browser keys receive only flags for pages. For them, all others are like flags that do not exist. */
-function isVisible(view: KeyView, flag: Flag | undefined): boolean {
+function isVisible(view: Permissions, flag: Flag | undefined): boolean {
   return view.userIds || (flag !== undefined && isForPages(flag))
 }
 

@@ -21,7 +21,7 @@ export interface CountedEvaluation {
 }
 
 /** Client, context and time of an evaluation. */
-export interface Asking {
+export interface EvaluationRequest {
   readonly context: EvaluationContext
   /** Wall clock. */
   readonly nowMs: number
@@ -36,16 +36,16 @@ export interface Asking {
 /** Counts evaluations by flag, environment, variation and reason, for the metrics and for the mesh. */
 export interface EvaluationMeter {
   /** Returns the client of a request, for `count`. */
-  askerOf(request: FastifyRequest): Pick<Asking, 'userAgent' | 'trust'>
+  askerOf(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'>
   /**
    * Counts an evaluation with one lookup and one addition. Also records an exposure if the variations of the flag are
    * compared. Does both for the flags that it depends on.
    */
-  count(flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void
+  count(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
   /** Does the same without counting, for clients that report which flags they use. */
-  enroll(flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void
+  enroll(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
   /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the results of `counts`. */
-  countAll(counts: ResultCounts, numbers: Int32Array, asking: Asking): void
+  countAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
   /** Adds counts of another thread, for flags that record no exposures. */
   add(
     flag: CountedFlag,
@@ -93,9 +93,9 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     count: counting(add, enroll),
     enroll,
 
-    countAll(counts, numbers, asking) {
-      untold.count(counts, numbers, asking.userAgent)
-      if (events) for (const number of numbers) reportServed(events, counts.answers[number], asking)
+    countAll(counts, numbers, request) {
+      untold.count(counts, numbers, request.userAgent)
+      if (events) for (const number of numbers) reportServed(events, counts.answers[number], request)
     },
 
     countReported(flag, { variation = '', reason }, count, userAgent) {
@@ -136,39 +136,44 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
 }
 
 function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']): EvaluationMeter['count'] {
-  return (flag, evaluation, asking) => {
-    const { context, nowMs, userAgent, isBulk } = asking
+  return (flag, evaluation, request) => {
+    const { context, nowMs, userAgent, isBulk } = request
     add(flag, evaluation, { times: 1, userAgent })
-    enroll(flag, evaluation, asking)
+    enroll(flag, evaluation, request)
     if (!flag.asksFlags || isBulk) return
     for (const asked of flag.askedFlags(context, nowMs)) {
       add(asked.flag, asked.evaluation, { times: 1, userAgent })
-      enroll(asked.flag, asked.evaluation, asking)
+      enroll(asked.flag, asked.evaluation, request)
     }
   }
 }
 
 function enrolling(outcomes: Pick<OutcomeObserver, 'served'>, events?: EventSink): EvaluationMeter['enroll'] {
-  return (flag, evaluation, asking) => {
-    if (flag.recordsExposure && evaluation.reason === 'SPLIT') expose(outcomes, flag, asking)
-    if (events) tellEvaluated(events, flag, evaluation, asking)
+  return (flag, evaluation, request) => {
+    if (flag.recordsExposure && evaluation.reason === 'SPLIT') expose(outcomes, flag, request)
+    if (events) tellEvaluated(events, flag, evaluation, request)
   }
 }
 
-function expose(outcomes: Pick<OutcomeObserver, 'served'>, flag: CompiledFlag, asking: Asking): void {
-  const { context, nowMs, trust } = asking
+function expose(outcomes: Pick<OutcomeObserver, 'served'>, flag: CompiledFlag, request: EvaluationRequest): void {
+  const { context, nowMs, trust } = request
   if (!trust) outcomes.served(flag, context, nowMs)
   else if (trust.counts(flag.environment)) outcomes.served(flag, context, nowMs, { decides: trust.decides(context) })
 }
 
-function reportServed(events: EventSink, result: PossibleResult | undefined, asking: Asking): void {
-  if (result) tellEvaluated(events, result.flag, result.evaluation, asking)
+function reportServed(events: EventSink, result: PossibleResult | undefined, request: EvaluationRequest): void {
+  if (result) tellEvaluated(events, result.flag, result.evaluation, request)
 }
 
-function tellEvaluated(events: EventSink, flag: CompiledFlag, evaluation: CountedEvaluation, asking: Asking): void {
+function tellEvaluated(
+  events: EventSink,
+  flag: CompiledFlag,
+  evaluation: CountedEvaluation,
+  request: EvaluationRequest,
+): void {
   const { namespace, environment, key, version } = flag
   const { variation, reason, errorCode } = evaluation
-  const { context, nowMs } = asking
+  const { context, nowMs } = request
   events.evaluated({
     namespace,
     environment,

@@ -33,7 +33,7 @@ export function acceptJson(app: App, budget: SharedBudget): void {
     const account = () => accountWith(budget, request.caller?.id ?? request.ip)
     readBody(request, payload, account, (error, bytes) => {
       if (error) done(error)
-      else attempt(() => (bytes?.length ? parseJson(bytes, warnerOf(request)) : undefined), done)
+      else attempt(() => (bytes?.length ? parseJson(bytes, warningCollectorOf(request)) : undefined), done)
     })
   })
 }
@@ -45,7 +45,7 @@ type Warn = (warning: string) => void
 const bodyWarnings = new WeakMap<FastifyRequest, string>()
 
 /** Returns a function that notes a warning, or undefined for evaluations, whose bodies are contexts. */
-function warnerOf(request: FastifyRequest): Warn | undefined {
+function warningCollectorOf(request: FastifyRequest): Warn | undefined {
   if (request.routeOptions.config.access?.role === 'evaluate') return undefined
   return (warning) => bodyWarnings.set(request, asciiOf(warning))
 }

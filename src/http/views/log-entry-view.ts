@@ -1,5 +1,5 @@
-import type { KeyView } from '../../catalog/audit-log/key-view.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 
 /** Returns one line of a history. */
@@ -10,7 +10,7 @@ export function summaryOf(entry: LogEntry): object {
 }
 
 /** Returns a change with the definitions before and after it, limited to what the view shows. */
-export function wholeOf(view: KeyView, log: Catalog['log'], entry: LogEntry): object {
+export function wholeOf(view: Permissions, log: Catalog['log'], entry: LogEntry): object {
   const { namespace, kind, key, registers } = entry
   const { before, after, usersLeftOut } = log.definitionsOf(entry)
   const shown = (definition: unknown) => {

@@ -1,6 +1,6 @@
 import { warningsOfCodeMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import type { KeyView } from '../../catalog/audit-log/key-view.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { brokenByAll, placed } from '../../catalog/model/broken-dependents.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -20,32 +20,36 @@ import { yieldEvery } from '../transport/yield-every.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */
-export type Warn<T> = (resource: T, view: KeyView, former?: T) => readonly Warning[]
+export type Warn<T> = (resource: T, view: Permissions, former?: T) => readonly Warning[]
 
 /** Returns warnings about a flag that depend on the clients. `result` has the flags and segments after the write. */
-export type WarnOfClients = (flag: FlagDefinition, view: KeyView, result: Existing) => readonly Warning[]
+export type WarnOfClients = (flag: FlagDefinition, view: Permissions, result: Existing) => readonly Warning[]
 
 /** The warnings of all writes, drafts and proposals. */
-export interface Warner {
+export interface WarningCollector {
   readonly ofFlag: Warn<FlagDefinition>
   /**
    * Returns the warnings that the changed flags and segments did not have. Paths start with the key, as in
    * `flags.KEY.fallthrough`. The changes can be stored already.
    */
-  ofChanges(changes: readonly ResourceChange[], view: KeyView): Promise<readonly Warning[]>
+  ofChanges(changes: readonly ResourceChange[], view: Permissions): Promise<readonly Warning[]>
 }
 
 /** Changes in one write for which the node searches the flags that require a flag. */
 const searchesMax = 100
 
-export interface WarnerDeps {
+export interface WarningCollectorDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly ofFeatures: readonly Warn<FlagDefinition>[]
   readonly ofClients: WarnOfClients
 }
 
-export function createWarner({ catalog: { ruleset }, ofFeatures, ofClients }: WarnerDeps): Warner {
-  const ofOne = (flag: FlagDefinition, view: KeyView, others: Others, result: Existing) => [
+export function createWarningCollector({
+  catalog: { ruleset },
+  ofFeatures,
+  ofClients,
+}: WarningCollectorDeps): WarningCollector {
+  const ofOne = (flag: FlagDefinition, view: Permissions, others: Others, result: Existing) => [
     ...warningsOf(flag, view.others(others)),
     ...scheduleWarnings(flag, nodeTime.wallMs()),
     ...ofClients(flag, view, result),
@@ -59,7 +63,7 @@ export function createWarner({ catalog: { ruleset }, ofFeatures, ofClients }: Wa
   const ofTurnOff: Warn<FlagDefinition> = (flag, view, former) =>
     former ? turnOffWarnings(ruleset, view, { before: former, after: flag }) : []
 
-  function* steps(changes: readonly ResourceChange[], view: KeyView): Generator<undefined, readonly Warning[]> {
+  function* steps(changes: readonly ResourceChange[], view: Permissions): Generator<undefined, readonly Warning[]> {
     const found = [...brokenByAll(ruleset, changes, view)]
     // Each search for dependents reads all flags.
     const ofChange: Warn<FlagDefinition> = (...change) =>

@@ -1,5 +1,5 @@
 import { firstNames } from '../../base/list-text.ts'
-import type { KeyView } from '../../catalog/audit-log/key-view.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { flagsThatName } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -12,7 +12,7 @@ const dependentsNamed = 5
 /** Warns about flags that require a variation which a flag no longer serves, because a change turns it off. */
 export function turnOffWarnings(
   ruleset: Catalog['ruleset'],
-  view: KeyView,
+  view: Permissions,
   { before, after }: { readonly before: FlagDefinition; readonly after: FlagDefinition },
 ): readonly Warning[] {
   const environments = [defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()]

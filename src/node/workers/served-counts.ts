@@ -1,6 +1,6 @@
 import type { Served, ServedEvaluations } from '../../http/fast-path/worker-api.ts'
 import { BufferedCounts, type ResultCounts } from '../../http/metering/buffered-counts.ts'
-import type { Asking, CountedEvaluation, EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
+import type { CountedEvaluation, EvaluationMeter, EvaluationRequest } from '../../http/metering/evaluation-meter.ts'
 import type { CountedFlag } from '../../http/metering/flag-tally.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
 
@@ -18,10 +18,10 @@ export class ServedCounts {
     this.#seconds += seconds
   }
 
-  count = (flag: CountedFlag, evaluation: CountedEvaluation, { userAgent }: Asking): void =>
+  count = (flag: CountedFlag, evaluation: CountedEvaluation, { userAgent }: EvaluationRequest): void =>
     this.#add(flag, evaluation, { times: 1, userAgent })
 
-  countAll = (counts: ResultCounts, numbers: Int32Array, { userAgent }: Asking): void => {
+  countAll = (counts: ResultCounts, numbers: Int32Array, { userAgent }: EvaluationRequest): void => {
     this.#untold.count(counts, numbers, userAgent)
   }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { KeyView } from '../../../src/catalog/audit-log/key-view.ts'
+import { Permissions } from '../../../src/catalog/audit-log/permissions.ts'
 import { shownChanges } from '../../../src/catalog/batch/planned-changes.ts'
 
 const change = { kind: 'flag', namespace: 'default', key: 'a', change: 'created' } as const
 
 test('a preview has no settings of environments that the key does not see', () => {
-  const view = new KeyView({ role: 'write', environments: ['staging'] })
+  const view = new Permissions({ role: 'write', environments: ['staging'] })
   const after = { key: 'a', environments: { staging: { enabled: true }, production: { enabled: true } } }
   expect(shownChanges([{ ...change, after }], view)).toEqual([
     { ...change, after: { key: 'a', environments: { staging: { enabled: true } } } },

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import type { KeyView } from '../../../catalog/audit-log/key-view.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { withScheduled } from '../../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog, ResourceStore } from '../../../catalog/ports.ts'
 import { segmentWarningsOf } from '../../../evaluation/model/warnings/warnings.ts'
@@ -33,7 +33,7 @@ interface Resource {
 /** Adds `…/history` and `…/rollback` for flags and segments. */
 export function historyRoutes(
   app: App,
-  { catalog, warner: { ofFlag: warn } }: Pick<RouteServices, 'catalog' | 'warner'>,
+  { catalog, warningCollector: { ofFlag: warn } }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
 ): void {
   historyRoutesOf(app, 'flag', { resources: catalog.flags, log: catalog.log, warn })
   historyRoutesOf(app, 'segment', { resources: catalog.segments, log: catalog.log, warn: segmentWarningsOf })
@@ -53,7 +53,7 @@ function historyRoutesOf<T extends Resource>(
   const url = `/${kind}s/:key` as const
 
   /** Returns the entries that the view shows, newest first. Throws NOT_FOUND if there is none. */
-  function existing(view: KeyView, namespace: string, key: string, limit?: number): readonly LogEntry[] {
+  function existing(view: Permissions, namespace: string, key: string, limit?: number): readonly LogEntry[] {
     const all = resources.history(namespace, key, view.environments ? undefined : limit)
     const history = all.filter((entry) => view.seesEntry(entry, () => entry.after)).slice(0, limit)
     if (history.length === 0) throw new FlagsError('NOT_FOUND', `The history has no entry of "${key}".`)

@@ -22,7 +22,7 @@ import {
 import { warnOfScope } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import { usualPost } from '../../fast-path/fast-handlers.ts'
-import type { Asking, EvaluationMeter } from '../../metering/evaluation-meter.ts'
+import type { EvaluationMeter, EvaluationRequest } from '../../metering/evaluation-meter.ts'
 import * as examples from '../../openapi/examples.ts'
 import { missing } from '../../openapi/operation.ts'
 import { explainFlag, instant, scopeFields } from '../../schemas.ts'
@@ -140,7 +140,7 @@ function begin({ catalog, meter }: EvaluateDeps, query: z.infer<typeof evaluateQ
   return { scope, explain, isPast, nowMs: at ?? nodeTime.wallMs(), ...meter.askerOf(reply.request) }
 }
 
-interface Options extends NativeOptions, Pick<Asking, 'userAgent' | 'trust'> {
+interface Options extends NativeOptions, Pick<EvaluationRequest, 'userAgent' | 'trust'> {
   /** True to evaluate with the flags of `nowMs`. */
   readonly isPast: boolean
 }

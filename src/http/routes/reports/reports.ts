@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { confinedToMax, reportedChangesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import type { KeyView } from '../../../catalog/audit-log/key-view.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
@@ -132,7 +132,7 @@ function differ(values: readonly unknown[]): boolean {
 /** Returns the newest entries first, at most `reportedChangesMax`, because people read the report. */
 function entriesSince(
   log: Catalog['log'],
-  view: KeyView,
+  view: Permissions,
   { namespace, fromMs }: { readonly namespace: string | undefined; readonly fromMs: number },
 ) {
   const namespaces = view.namespacesAsked(namespace)

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
-import type { KeyView } from '../../../catalog/audit-log/key-view.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
@@ -54,7 +54,10 @@ const bulkQuery = flagWriteQuery.extend({
 const patches = z.record(z.string(), z.record(z.string(), z.unknown()).nullable())
 
 /** Adds `PATCH /flags`, which changes and deletes several flags in one write. */
-export function bulkFlagsRoute(app: App, { catalog, warner }: Pick<RouteServices, 'catalog' | 'warner'>): void {
+export function bulkFlagsRoute(
+  app: App,
+  { catalog, warningCollector }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+): void {
   app.route({
     method: 'PATCH',
     url: '/flags',
@@ -108,13 +111,13 @@ export function bulkFlagsRoute(app: App, { catalog, warner }: Pick<RouteServices
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
       const value = dryRun ? { ...report, ...shownChanges(written.changes, view) } : report
-      return sendChanges(reply, { ...written, value }, warner)
+      return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
 }
 
 /** Returns the changes for the report of a dry run, the deletions first. */
-function shownChanges(changes: readonly ResourceChange[], view: KeyView) {
+function shownChanges(changes: readonly ResourceChange[], view: Permissions) {
   const isDeletion = ({ after }: ResourceChange) => after === null
   const ordered = [...changes.filter(isDeletion), ...changes.filter((one) => !isDeletion(one))]
   const left = changes.length - changesShownMax

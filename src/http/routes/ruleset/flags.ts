@@ -40,10 +40,10 @@ const listQuery = z.strictObject({
 })
 const readQuery = z.strictObject({ namespace, environment: shownAs })
 
-type FlagDeps = Pick<RouteServices, 'catalog' | 'warner'>
+type FlagDeps = Pick<RouteServices, 'catalog' | 'warningCollector'>
 
 /** Adds `/flags`: list, read, create, delete, replace, change and roll out. */
-export function flagRoutes(app: App, { catalog, warner: { ofFlag: warn } }: FlagDeps): void {
+export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn } }: FlagDeps): void {
   app.route({
     method: 'GET',
     url: '/flags',

@@ -49,7 +49,7 @@ const exportQuery = z
 
 /** Adds `POST /import`, which stores everything or nothing, and `GET /export`, which returns a document for import. */
 export function importExportRoutes(app: App, deps: RouteServices): void {
-  const { catalog, documents, budgets, features, warner, node } = deps
+  const { catalog, documents, budgets, features, warningCollector, node } = deps
   const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(deps)
   app.register(importRoute)
 
@@ -87,7 +87,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
         const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, skipInvalid }
         const written = await catalog.importDocument(document, mode, namespace, options)
-        return sendChanges(reply, { ...written, value: { format, ...written.value } }, warner)
+        return sendChanges(reply, { ...written, value: { format, ...written.value } }, warningCollector)
       },
     })
   }

@@ -25,7 +25,10 @@ const undoBody = z.strictObject({
 const undoing: Access = { ...overviewing, role: 'write' }
 
 /** Adds `POST /undo`, which reverts a write and keeps later ones. */
-export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'catalog' | 'warner'>): void {
+export function undoRoute(
+  app: App,
+  { catalog, warningCollector }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+): void {
   app.route({
     method: 'POST',
     url: '/undo',
@@ -54,7 +57,7 @@ export function undoRoute(app: App, { catalog, warner }: Pick<RouteServices, 'ca
         reason ?? request.query.reason,
       )
       const written = await catalog.undo({ ...undone, namespace }, options)
-      return sendChanges(reply, written, warner)
+      return sendChanges(reply, written, warningCollector)
     },
   })
 }

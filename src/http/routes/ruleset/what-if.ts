@@ -35,10 +35,10 @@ const whatIfBody = z
     message: 'must have either flag, or key and patch',
   })
 
-type WhatIfDeps = Pick<RouteServices, 'catalog' | 'meter' | 'warner'>
+type WhatIfDeps = Pick<RouteServices, 'catalog' | 'meter' | 'warningCollector'>
 
 /** Adds `POST /whatif`, which finds the contexts for which a draft changes the result. */
-export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): void {
+export function whatIfRoute(app: App, { catalog, meter, warningCollector }: WhatIfDeps): void {
   const { ruleset } = catalog
 
   app.route({
@@ -99,7 +99,7 @@ export function whatIfRoute(app: App, { catalog, meter, warner }: WhatIfDeps): v
         ...preview.warnings,
         ...(held ? brokenBy(ruleset, held, definition, request.view) : []),
         ...ignored.filter(({ path }) => request.view.seesPath(path)),
-        ...newWarnings(warner.ofFlag(request.view.flag(definition), request.view, held), () => known),
+        ...newWarnings(warningCollector.ofFlag(request.view.flag(definition), request.view, held), () => known),
       ]
       const rest = JSON.stringify({
         key: definition.key,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { NodeVitals, type Work } from '../../src/counters/vitals.ts'
+import { NodeStatsTable, type Work } from '../../src/counters/node-stats.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 
@@ -11,18 +11,18 @@ const runOf = (start: string) => node.slice(0, 8) + start
  */
 function working(run: string, version = '1.0.0') {
   const work = { cpuMs: 0, memoryBytes: 90e6, evaluations: 0 } satisfies Work
-  const vitals = new NodeVitals({ run, version, publicUrl: null, work: () => work })
+  const nodeStats = new NodeStatsTable({ run, version, publicUrl: null, work: () => work })
   let stamps = 0
   const tellAfter = (seconds: number): RegisterRecord[] =>
-    vitals
+    nodeStats
       .flush({ monotonicMs: seconds * 1_000, wallMs: 0 })
       .map((change) => ({ ...change, stamp: `${run.slice(8)}${++stamps}` as Stamp, seen: noStamp }))
-  return { work, vitals, tellAfter }
+  return { work, nodeStats, tellAfter }
 }
 
 test('a node publishes its version immediately, its load soon, and then only relevant changes', () => {
-  const { work, vitals, tellAfter } = working(runOf('00000001'))
-  const other = new NodeVitals({
+  const { work, nodeStats, tellAfter } = working(runOf('00000001'))
+  const other = new NodeStatsTable({
     run: 'ffffffff00000001',
     version: '1.0.0',
     publicUrl: 'https://flags.example.org',
@@ -36,7 +36,7 @@ test('a node publishes its version immediately, its load soon, and then only rel
   for (const record of tellAfter(10)) other.take(record)
   const load = { cpuPercent: 50, memoryMb: 90, evaluationsPerSecond: 200 }
   expect(other.of(node)).toEqual({ version: '1.0.0', load, publicUrl: null })
-  expect(vitals.own.load).toEqual(load)
+  expect(nodeStats.own.load).toEqual(load)
 
   Object.assign(work, { cpuMs: 5_000 + 31_000, evaluations: 2_000 + 12_100 })
   expect(tellAfter(40)).toEqual([])
@@ -62,7 +62,7 @@ test('after a restart, the data of the new process is valid, in any order of arr
   const [before, after] = [working(runOf('00000001'), '1.0.0'), working(runOf('00000002'), '1.1.0')]
   const records = [...before.tellAfter(0), ...after.tellAfter(0)]
   for (const order of [records, records.toReversed()]) {
-    const other = new NodeVitals({
+    const other = new NodeStatsTable({
       run: 'ffffffff00000001',
       version: '1.0.0',
       publicUrl: 'https://flags.example.org',
@@ -74,16 +74,16 @@ test('after a restart, the data of the new process is valid, in any order of arr
 })
 
 test('data of a newer release is read as far as possible', () => {
-  const { vitals } = working('ffffffff00000001')
+  const { nodeStats } = working('ffffffff00000001')
   const take = (value: unknown) =>
-    vitals.take({
+    nodeStats.take({
       key: `vitals|${runOf('00000001')}|`,
       stamp: '1' as Stamp,
       seen: noStamp,
       value: Buffer.from(JSON.stringify(value)),
     })
   for (const senseless of [null, [], 7, { version: 7 }]) take(senseless)
-  expect(vitals.of(node)).toBeUndefined()
+  expect(nodeStats.of(node)).toBeUndefined()
   take({ version: '2.0.0', load: { cpuPercent: '7' } })
-  expect(vitals.of(node)).toEqual({ version: '2.0.0', load: null, publicUrl: null })
+  expect(nodeStats.of(node)).toEqual({ version: '2.0.0', load: null, publicUrl: null })
 })

@@ -61,7 +61,7 @@ export function sees(holder: KeyHolder, level: Level): boolean {
  * The access of an API key. This class makes all access decisions: every response with flags, segments, keys, webhooks
  * or audit log entries passes through the view of the requesting key (`request.view`).
  */
-export class KeyView {
+export class Permissions {
   /** The namespaces that the key sees; undefined for all. */
   readonly namespaces: readonly string[] | undefined
   /** The environments that the key sees; undefined for all. */

@@ -1,17 +1,17 @@
 import manifest from '../../../package.json' with { type: 'json' }
 import type { Config } from '../../config/config.ts'
 import { sharedSettings } from '../../config/shared-settings.ts'
-import { NodeVitals } from '../../counters/vitals.ts'
+import { NodeStatsTable } from '../../counters/node-stats.ts'
 import type { Counting } from '../counting.ts'
 
-export interface VitalsDeps {
+export interface NodeStatsDeps {
   readonly counting: Counting
   readonly config: Config
 }
 
 /** Sends the version, load and some settings of this node to the mesh, and receives those of the others. */
-export function keepVitals({ counting, config }: VitalsDeps): NodeVitals {
-  const vitals = new NodeVitals({
+export function publishNodeStats({ counting, config }: NodeStatsDeps): NodeStatsTable {
+  const nodeStats = new NodeStatsTable({
     run: counting.newRun(),
     version: manifest.version,
     publicUrl: config.publicUrl,
@@ -25,7 +25,7 @@ export function keepVitals({ counting, config }: VitalsDeps): NodeVitals {
       }
     },
   })
-  counting.add(vitals)
-  counting.listen((register) => vitals.take(register))
-  return vitals
+  counting.add(nodeStats)
+  counting.listen((register) => nodeStats.take(register))
+  return nodeStats
 }

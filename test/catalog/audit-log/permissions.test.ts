@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { type KeyHolder, KeyView, type Level } from '../../../src/catalog/audit-log/key-view.ts'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
+import { type KeyHolder, type Level, Permissions } from '../../../src/catalog/audit-log/permissions.ts'
 import type { Confinement } from '../../../src/catalog/ports.ts'
 
-const viewOf = (holder: Partial<KeyHolder> = {}) => new KeyView({ role: 'read', ...holder })
+const viewOf = (holder: Partial<KeyHolder> = {}) => new Permissions({ role: 'read', ...holder })
 
 test.each<[name: string, holder: Partial<KeyHolder>, highest: Level, userIds: boolean]>([
   ['a server key', { role: 'evaluate' }, 'definitions', true],

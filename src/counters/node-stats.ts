@@ -15,7 +15,7 @@ const firstLoadMs = 10_000
 const nextLoadMs = 60_000
 
 /** What a node publishes about itself. */
-export interface Vitals {
+export interface NodeStats {
   /** Version of the program. */
   readonly version: string
   /** Null for some seconds after the start. */
@@ -43,37 +43,37 @@ export interface Work {
   readonly evaluations: number
 }
 
-export interface NodeVitalsDeps {
+export interface NodeStatsTableDeps {
   readonly run: RunId
   readonly version: string
   readonly publicUrl: string | null
-  readonly settings?: Vitals['settings']
+  readonly settings?: NodeStats['settings']
   readonly work: () => Work
 }
 
 /** Version, load and shared settings of all nodes. Each run has one register. */
-export class NodeVitals implements CounterSource {
-  readonly #deps: NodeVitalsDeps
+export class NodeStatsTable implements CounterSource {
+  readonly #deps: NodeStatsTableDeps
   #key: string
   /** By the part of the node's id in the run id. The newest of several runs is valid. */
-  readonly #heard = new Map<string, { readonly stamp: string; readonly vitals: Vitals }>()
-  #own: Vitals
+  readonly #heard = new Map<string, { readonly stamp: string; readonly nodeStats: NodeStats }>()
+  #own: NodeStats
   #before: (Work & { readonly atMs: number }) | undefined
   #dueAfterMs = firstLoadMs
 
-  constructor(deps: NodeVitalsDeps) {
+  constructor(deps: NodeStatsTableDeps) {
     this.#deps = deps
     this.#key = counterKey({ kind, run: deps.run, name: '' })
     this.#own = { version: deps.version, load: null, publicUrl: deps.publicUrl, settings: deps.settings }
   }
 
-  get own(): Vitals {
+  get own(): NodeStats {
     return this.#own
   }
 
   /** Returns undefined for nodes that publish nothing, such as those of earlier versions. */
-  of(nodeId: string): Vitals | undefined {
-    return this.#heard.get(nodeId.slice(0, 8))?.vitals
+  of(nodeId: string): NodeStats | undefined {
+    return this.#heard.get(nodeId.slice(0, 8))?.nodeStats
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
@@ -81,8 +81,8 @@ export class NodeVitals implements CounterSource {
     const register = parseCounterKey(key)
     if (register.kind !== kind) return
     const node = register.run.slice(0, 8)
-    const vitals = readVitals(value)
-    if (vitals && stamp > (this.#heard.get(node)?.stamp ?? '')) this.#heard.set(node, { stamp, vitals })
+    const nodeStats = readNodeStats(value)
+    if (nodeStats && stamp > (this.#heard.get(node)?.stamp ?? '')) this.#heard.set(node, { stamp, nodeStats })
   }
 
   flush({ monotonicMs }: Now): readonly RegisterChange[] {
@@ -137,7 +137,7 @@ function isAlike(published: Load | null, load: Load): boolean {
 }
 
 /** Returns undefined for unknown formats of newer nodes. */
-function readVitals(value: Uint8Array | null): Vitals | undefined {
+function readNodeStats(value: Uint8Array | null): NodeStats | undefined {
   const { version, load, publicUrl, settings } = (readJson(value) ?? {}) as {
     readonly publicUrl?: unknown
     readonly settings?: unknown
@@ -153,6 +153,6 @@ function readVitals(value: Uint8Array | null): Vitals | undefined {
     version,
     load: isWhole ? (load as Load) : null,
     publicUrl: isUrl ? publicUrl : null,
-    settings: isObject(settings) ? (settings as Vitals['settings']) : undefined,
+    settings: isObject(settings) ? (settings as NodeStats['settings']) : undefined,
   }
 }
