@@ -53,15 +53,21 @@ test('CONTRIBUTING.md names each command', () => {
   expect(commands.filter((name) => !new RegExp(`npm run ${name}[ \`]`).test(text))).toEqual([])
 })
 
-test('documents and deployment files name the version of package.json', () => {
+test('documents and deployment files name the version of package.json, and the tag of the last release', () => {
   const files = globSync(['docs/*.md', 'scripts/deploy/**/{Chart,kubernetes}.yaml'], { cwd: root })
-  const named = files.flatMap((file) =>
-    [...read(file).matchAll(/(?:flags-mesh[-_:]|check-flags@v|rev: v|ersion: "?)(\d+\.\d+\.\d+)/g)].map(
-      ([, version]) => [file, version] as const,
-    ),
-  )
-  expect(named.length).toBeGreaterThan(10)
-  expect(named.filter(([, version]) => version !== manifest.version)).toEqual([])
+  const named = (pattern: RegExp) =>
+    files.flatMap((file) => [...read(file).matchAll(pattern)].map(([, version]) => [file, version] as const))
+  const builds = named(/(?:flags-mesh[-_:]|ersion: "?)(\d+\.\d+\.\d+(?:-dev)?)/g)
+  expect(builds.length).toBeGreaterThan(10)
+  expect(builds.filter(([, version]) => version !== manifest.version)).toEqual([])
+  const [, released] = /^## (\d+\.\d+\.\d+)/m.exec(read('CHANGELOG.md')) ?? []
+  const tags = named(/(?:check-flags@v|rev: v)(\S+)/g)
+  expect(tags.length).toBeGreaterThan(1)
+  expect(tags.filter(([, version]) => version !== released)).toEqual([])
+})
+
+test('a build with unreleased changes reports another version than the last release', () => {
+  expect(manifest.version.endsWith('-dev')).toBe(read('CHANGELOG.md').includes('\n## Unreleased\n'))
 })
 
 test('the documented installation from git is the tested one', () => {

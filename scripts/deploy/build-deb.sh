@@ -39,9 +39,10 @@ cp scripts/deploy/debian/settings "$stage/etc/flags-mesh"
 cp scripts/deploy/debian/{postinst,prerm,postrm} "$stage/DEBIAN"
 chmod 755 "$stage/usr/bin/flags-mesh" "$stage"/DEBIAN/p*
 echo /etc/flags-mesh/settings >"$stage/DEBIAN/conffiles"
+# Debian sorts 0.4.0~dev before 0.4.0, and 0.4.0-dev after it.
 cat >"$stage/DEBIAN/control" <<EOF
 Package: flags-mesh
-Version: $version
+Version: $(tr - "~" <<<"$version")
 Architecture: $architecture
 Maintainer: The maintainers of Flags <flags-mesh@localhost>
 Depends: libatomic1, libstdc++6
