@@ -164,8 +164,8 @@ test('a secret or a context in a URL stands in no line of the log, however it wa
   const text = lines.join('')
   for (const hidden of [random, adminKey, 'made-up-token', 'made-up-login', context]) expect(text).not.toContain(hidden)
   expect(text).toContain(`/keys/flags_${id}_***`)
-  expect(text).toContain('limit=1&api_key=***')
-  expect(text).toContain('user_id=u1')
+  expect(text).toContain('limit=***&api_key=***')
+  expect(text).toContain('user_id=***')
 })
 
 test('a key that makes no sense is rejected with the path of each fault', async () => {

@@ -23,8 +23,17 @@ test('where the variables of OpenTelemetry ask for it, a collector gets a trace 
   const headers = { 'x-api-key': env.FLAGS_ADMIN_KEY }
   expect((await fetch(`${node.url}/flags/none`, { headers })).status).toBe(404)
   expect((await fetch(`${node.url}/flags/none/evaluate`, { headers })).status).toBe(404)
-  const secrets = [Buffer.from('{"kind":"user","key":"ann"}').toString('base64url'), 'a-token-in-the-url']
+  const secrets = [
+    Buffer.from('{"kind":"user","key":"ann"}').toString('base64url'),
+    'a-token-in-the-url',
+    'ann%40example.org',
+    'lowIncome',
+  ]
   await fetch(`${node.url}/ld/msdk/evalx/contexts/${secrets[0]}?token=${secrets[1]}`, { headers })
+  await fetch(`${node.url}/flags/none/evaluate?user_id=${secrets[2]}`, { headers })
+  const invalid = { method: 'POST', headers: { ...headers, 'content-type': 'application/json' } }
+  const rejected = await fetch(`${node.url}/evaluate`, { ...invalid, body: `{"a":${secrets[3]}}` })
+  expect(await rejected.text()).toContain(secrets[3])
   expect(await node.end('SIGTERM')).toBe(0)
 
   expect(received.map(({ url }) => url)).toContain('/v1/traces')

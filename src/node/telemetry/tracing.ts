@@ -1,6 +1,7 @@
+import type { SpanProcessor } from '@opentelemetry/sdk-trace-node'
 import type { FastifyInstance } from 'fastify'
 import type { Logger } from 'pino'
-import { withoutSecrets } from '../../http/server/request-log.ts'
+import { loggedUrl } from '../../http/server/logged-url.ts'
 import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
 
 /** Traces of requests on their way to a collector. */
@@ -9,6 +10,20 @@ export interface Tracing {
   instrument(app: FastifyInstance): Promise<void>
   /** Sends the remaining spans. */
   stop(): Promise<void>
+}
+
+/**
+ * Reduces the errors of a span to their code, because a message can quote the request. The log has the stack of
+ * internal errors.
+ */
+const withoutMessages: SpanProcessor = {
+  onStart: () => undefined,
+  onEnd({ status, events }) {
+    delete status.message
+    for (const event of events) event.attributes = { 'exception.type': event.attributes?.['exception.type'] }
+  },
+  forceFlush: async () => undefined,
+  shutdown: async () => undefined,
 }
 
 /**
@@ -23,12 +38,13 @@ export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Prom
     resourceOf(env, logger),
     logDiagnostics(logger),
   ])
-  const spanProcessors = [new sdk.BatchSpanProcessor(new OTLPTraceExporter())]
+  const spanProcessors = [withoutMessages, new sdk.BatchSpanProcessor(new OTLPTraceExporter())]
   const provider = new sdk.NodeTracerProvider({ resource, spanProcessors })
   provider.register()
   const instrumentation = new FastifyOtelInstrumentation({
     instrumentHooks: false,
-    requestHook: (span, { url }) => span.setAttribute('url.path', withoutSecrets(url)),
+    requestHook: (span, { url, routeOptions }) =>
+      span.setAttribute('url.path', loggedUrl({ originalUrl: url, routeOptions })),
   })
   instrumentation.setTracerProvider(provider)
   return {
