@@ -66,6 +66,19 @@ export function readOrigins(text: string): readonly string[] | null {
   return origins.every(isOrigin) ? origins : null
 }
 
+/** Reads addresses and CIDR blocks. Rejects a block with all addresses, which lets every caller choose its own. */
+export function readNetworks(
+  text: string,
+): readonly { readonly address: string; readonly prefixBits: number }[] | null {
+  const networks = partsOf(text).map((part) => {
+    const [, address = '', bits] = /^([^/%]+)(?:\/(\d+))?$/.exec(part) ?? []
+    const bitsMax = isIPv4(address) ? 32 : 128
+    const prefixBits = bits === undefined ? bitsMax : atLeast(1, readWhole(bits, bitsMax))
+    return isIP(address) === 0 || prefixBits === null ? null : { address, prefixBits }
+  })
+  return networks.every((network) => network !== null) ? networks : null
+}
+
 export function readNames(text: string): readonly string[] {
   return partsOf(text)
 }

@@ -16,6 +16,7 @@ import {
   readMulticast,
   readName,
   readNames,
+  readNetworks,
   readOrigins,
   readPort,
   readPublicUrl,
@@ -87,6 +88,12 @@ export const settings = {
     { value: 'URL', help: 'Where clients reach this node, if a proxy or a load balancer is in front of it.' },
     'a URL that begins with https:// or http://, without a query',
     (text) => (text === '' ? { url: null } : readPublicUrl(text)),
+  ),
+  /** None by default, because any caller can send the header. */
+  trustProxy: setting(
+    { value: 'ADDRESS,...', help: 'Addresses and networks of proxies whose X-Forwarded-For names the client.' },
+    'the addresses or networks of your proxies, separated by commas, like 10.0.0.5,10.1.0.0/16',
+    readNetworks,
   ),
   /** At most 64 characters, because each HELLO packet contains the name. */
   cluster: setting(

@@ -16,7 +16,7 @@ import { collectRoutes } from './openapi/route-collector.ts'
 import type { EventSink } from './ports.ts'
 import { createRequestTimes, timeRequests } from './request-times.ts'
 import { preventCaching } from './server/cache-control.ts'
-import { createErrorLog, type ErrorLog } from './server/error-log.ts'
+import { createErrorLog } from './server/error-log.ts'
 import { handleBrokenRequest, handleErrors, problemHandler } from './server/errors.ts'
 import { acceptJson } from './server/json-body.ts'
 import { limitResponses } from './server/large-responses.ts'
@@ -29,7 +29,7 @@ import { noteClients } from './stream/note-clients.ts'
 import { respondToNodes } from './stream/receipt.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
 import { type ConnectionCuts, createHttpServer } from './transport/http-server.ts'
-import { type HttpSettings, pathSegmentCharactersMax } from './transport/limits.ts'
+import { isBehindWorkers, pathSegmentCharactersMax } from './transport/limits.ts'
 import { noJsonSchema } from './transport/no-json-schema.ts'
 import { requestIds } from './transport/request-ids.ts'
 import { createTlsIdentity } from './transport/tls-identity.ts'
@@ -46,7 +46,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
   const logError = createErrorLog(logger)
   const cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   const shared = createSharedDeps(deps, { logError, cuts })
-  const { budgets, callers, freshness, meter } = shared
+  const { addresses, budgets, callers, freshness, meter } = shared
   const times = createRequestTimes(shared.registry)
   const fastRouter = new FastRouter()
   // Traces and the log level `debug` cover every request, so none may use a fast handler.
@@ -60,7 +60,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     if (!callers) rejectCrossOriginPages(app, node, deps.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
-    if (!isWatched) addFastHandlers(app, fastRouter, { callers, isOutdated: node.isolated, times })
+    if (!isWatched) addFastHandlers(app, fastRouter, { addresses, callers, isOutdated: node.isolated, times })
     logRequests(app, logger)
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
@@ -70,13 +70,16 @@ export async function createApp(deps: AppDeps): Promise<App> {
   }
 
   const lazyRoutes = new LazyRoutes(async () => {
-    const complete = createFastify(deps, logError, createServer)
+    const complete = createFastify(shared, createServer)
     handleErrors(complete, noteMethods(complete), logError)
     await addRoutes(complete, allRoutes)
     return complete
   })
-  const app = createFastify(deps, logError, (handler) =>
-    createListener(deps, cuts, lazyRoutes.before(handler), { fastRouter, clients: shared.clients }),
+  const app = createFastify(shared, (handler) =>
+    createListener(deps, cuts, noteProxies(addresses, lazyRoutes.before(handler)), {
+      fastRouter,
+      clients: shared.clients,
+    }),
   )
   lazyRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
@@ -89,6 +92,14 @@ export async function createApp(deps: AppDeps): Promise<App> {
   return app
 }
 
+/** Lets the node notice an unlisted proxy also by requests whose routes do not read the address. */
+function noteProxies(addresses: RouteServices['addresses'], handler: RequestListener): RequestListener {
+  return (request, response) => {
+    if (request.headers['x-forwarded-for'] !== undefined) addresses.ofRequest(request)
+    handler(request, response)
+  }
+}
+
 function withEvents(handler: RequestListener, events: EventSink | undefined): RequestListener {
   if (!events) return handler
   return (request, response) => events.withinRequest(request.headers, () => handler(request, response))
@@ -96,13 +107,10 @@ function withEvents(handler: RequestListener, events: EventSink | undefined): Re
 
 /** Creates an app with our limits, errors and validators, but without routes. */
 function createFastify(
-  { settings }: AppDeps,
-  logError: ErrorLog,
+  { addresses, logError }: Pick<RouteServices, 'addresses' | 'logError'>,
   serverFactory: (handler: RequestListener) => Server,
 ): App {
   const app = fastify({
-    // Workers connect through a socket without an address, and send the address of the client in a header.
-    ...(isBehindWorkers(settings) && { trustProxy: (address) => !address }),
     bodyLimit: bodyBytesMax,
     genReqId: requestIds(),
     serverFactory,
@@ -113,6 +121,11 @@ function createFastify(
     clientErrorHandler: handleBrokenRequest,
     schemaController: noJsonSchema,
   }).withTypeProvider<ZodTypeProvider>()
+  app.decorateRequest('ip', {
+    getter() {
+      return addresses.ofRequest(this.raw)
+    },
+  })
   app.setValidatorCompiler(zodValidator)
   preventCaching(app)
   // Responses need no validation. Their schemas only describe them in the API document.
@@ -132,8 +145,4 @@ function createListener(
   return events
     ? createHttpServer(withEvents(fastRouter.before(handler), events), identity, cuts)
     : createHttpServer(fastRouter.before(handler), identity, cuts, { answer: fastRouter.answerWhole, notice })
-}
-
-function isBehindWorkers({ workers = 1 }: HttpSettings): boolean {
-  return workers > 1
 }

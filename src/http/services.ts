@@ -27,6 +27,7 @@ import type { ReceiptQuestion } from './stream/receipt.ts'
 import type { RecentChanges } from './stream/recent-changes.ts'
 import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
+import type { ClientAddresses } from './transport/client-addresses.ts'
 import type { HttpSettings } from './transport/limits.ts'
 import type { App } from './types.ts'
 import type { Warn, WarningCollector } from './writes/change-warnings.ts'
@@ -110,6 +111,8 @@ export interface RouteServices extends NodeApi {
   readonly routes: readonly CollectedRoute[]
   readonly registry: Registry
 
+  /** The source of `request.ip`. */
+  readonly addresses: ClientAddresses
   /** undefined if the node is open. */
   readonly callers: Callers | undefined
   /** True if requests need a key. */

@@ -25,8 +25,9 @@ import { receiptHere } from './stream/receipt.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
+import { ClientAddresses } from './transport/client-addresses.ts'
 import type { ConnectionCuts } from './transport/http-server.ts'
-import type { HttpSettings } from './transport/limits.ts'
+import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
 import { createWarningCollector } from './writes/change-warnings.ts'
 
 export interface AppDeps extends NodeApi {
@@ -82,6 +83,7 @@ export function createSharedDeps(
     ...deps,
     ...counted,
     outcomes,
+    addresses: new ClientAddresses(settings.trustedProxies ?? [], isBehindWorkers(settings)),
     budgets,
     callers,
     changes,

@@ -1,8 +1,8 @@
-import type { OutgoingHttpHeaders } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { scopeOfRequest } from '../access/scope.ts'
 import type { RouteServices } from '../services.ts'
 import type { EventStream } from '../stream/sse.ts'
+import { startEventStream } from '../stream/start-event-stream.ts'
 import type { StreamClient } from '../stream/stream-client.ts'
 import { networkOf } from '../transport/network-of.ts'
 import type { FrameSince } from './shared-frames.ts'
@@ -74,10 +74,7 @@ export async function followState(
     const { client: kind } = request.routeOptions.config
     const opened = streams.open({
       sink: reply.raw,
-      start: () => {
-        reply.header('content-type', 'text/event-stream').header('cache-control', 'no-store').hijack()
-        reply.raw.writeHead(200, reply.getHeaders() as OutgoingHttpHeaders)
-      },
+      start: () => startEventStream(reply),
       key: request.caller?.id,
       address: networkOf(request.ip),
       isAdmitted: () => isAdmitted(request),

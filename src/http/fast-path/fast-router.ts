@@ -15,6 +15,7 @@ import type { Scope } from '../schemas.ts'
 import { uncached } from '../server/cache-control.ts'
 import { parseJson } from '../server/json-body.ts'
 import { wholeBody } from '../server/read-body.ts'
+import type { ClientAddresses } from '../transport/client-addresses.ts'
 import type { RawHandler } from '../transport/raw-requests.ts'
 import { withoutPrefix } from '../transport/url-prefix.ts'
 import type { App } from '../types.ts'
@@ -73,6 +74,8 @@ interface Target {
 }
 
 interface FastHandlerDeps {
+  /** Worker threads have none, and leave requests that need the address to the main thread. */
+  readonly addresses?: Pick<ClientAddresses, 'of'>
   /** undefined if the node is open. */
   readonly callers: Pick<Callers, 'recall'> | undefined
   /** True if the ruleset may be outdated. Fastify then answers every request and reports it. */
@@ -163,10 +166,10 @@ export class FastRouter {
     { route, key, query }: Target,
     headers: IncomingHttpHeaders,
     bytes: Buffer,
-    address: string | undefined,
+    peer: string | undefined,
   ): FastResponse | undefined {
     const startedMs = performance.now()
-    const { callers, isOutdated } = this.#deps
+    const { addresses, callers, isOutdated } = this.#deps
     if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
     const nowMs = nodeTime.wallMs()
     // Unleash SDKs always send a secret, which an open node ignores. Only Fastify knows the scope of a real key.
@@ -182,6 +185,7 @@ export class FastRouter {
       return undefined
     const response = attempt(() => {
       const body = route.method === 'GET' ? undefined : parseJson(bytes)
+      const address = peer === undefined ? undefined : addresses?.of(peer, headers)
       return route.fastHandler({ key, scope, headers, query, caller: credential?.caller ?? null, body, address })
     })
     if (!response) return undefined

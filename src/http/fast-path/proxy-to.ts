@@ -20,8 +20,9 @@ export interface Onward {
 }
 
 /**
- * Proxies requests to the thread that listens at a local socket. Adds the client address, which that thread trusts
- * because no other program can reach the socket. Calls `onAnswered` for each successful request.
+ * Proxies requests to the thread that listens at a local socket. Appends the address of the connection to
+ * `X-Forwarded-For`, which that thread trusts because no other program can reach the socket. Calls `onAnswered` for
+ * each successful request.
  */
 export function proxyTo(
   socketPath: () => string,
@@ -100,7 +101,8 @@ function headersOf({ method, headers, socket }: IncomingMessage): IncomingHttpHe
   const own = without(headers)
   for (const name of Object.keys(own))
     if (name.startsWith('x-forwarded-') && name !== 'x-forwarded-prefix') delete own[name]
-  own['x-forwarded-for'] = socket.remoteAddress
+  const [sent, peer] = [headers['x-forwarded-for'], socket.remoteAddress ?? '']
+  own['x-forwarded-for'] = sent === undefined ? peer : `${sent}, ${peer}`
   // Node.js infers from the method whether a body follows, so this states it explicitly.
   if (headers['transfer-encoding'] !== undefined) own['transfer-encoding'] = 'chunked'
   else if (headers['content-length'] === undefined && method !== 'GET' && method !== 'HEAD') own['content-length'] = '0'

@@ -31,6 +31,12 @@ export interface TlsFiles {
   readonly lookMs?: number
 }
 
+/** A network in CIDR notation. A single address has all bits. */
+export interface Network {
+  readonly address: string
+  readonly prefixBits: number
+}
+
 /** HTTP settings of the operator. The caller of `app.listen` chooses host and port. */
 export interface HttpSettings {
   /** The API key with all permissions. Without it, the node is open to everyone who can reach it. */
@@ -55,6 +61,8 @@ export interface HttpSettings {
   readonly corsOrigins?: readonly string[]
   /** Where clients reach this node, if a proxy is in front of it. */
   readonly publicUrl?: string | null
+  /** The proxies whose `X-Forwarded-For` counts. Default: none. */
+  readonly trustedProxies?: readonly Network[]
   /** True if other machines may use the node without keys. */
   readonly insecure?: boolean
   /** Encrypts the sessions of people. Default: a key derived from `adminKey`. */
@@ -62,6 +70,11 @@ export interface HttpSettings {
   /** undefined means that people cannot sign in. */
   readonly signIn?: SignInSettings | undefined
   readonly jobTokens?: JobTokenSettings | undefined
+}
+
+/** True if the app listens only to worker threads, which own the port. */
+export function isBehindWorkers({ workers = 1 }: HttpSettings): boolean {
+  return workers > 1
 }
 
 /** Maximum milliseconds without data while a request arrives. */

@@ -10,7 +10,7 @@ import { onInput } from './shared-input.ts'
 import { whileListening } from './while-listening.ts'
 
 /**
- * Returns undefined if it cannot answer. It then has changed nothing. `address` is that of the client, if it is known.
+ * Returns undefined if it cannot answer. It then has changed nothing. `address` is that of the connection.
  */
 export type RawHandler = (request: ReadRequest, address: string | undefined) => RawResponse | undefined
 

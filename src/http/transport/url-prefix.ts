@@ -5,5 +5,7 @@ const prefix = '/api/v1'
  * which took a fifth of the startup time.
  */
 export function withoutPrefix(url: string): string {
-  return url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : url
+  // A request line can have an absolute URL (RFC 9112, section 3.2.2).
+  const path = url.startsWith('/') ? url : url.replace(/^https?:\/\/[^/?#]+(?=\/)/i, '')
+  return path.startsWith(`${prefix}/`) ? path.slice(prefix.length) : path
 }

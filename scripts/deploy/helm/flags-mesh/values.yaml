@@ -16,6 +16,10 @@ keysSecret: ''
 # example FLAGS_WORKERS=1. `auto` would use all cores of the machine.
 settings: {}
 
+# Addresses and networks of the ingress controller or load balancer, such as [10.42.0.0/16]. The nodes read the address
+# of the client from its X-Forwarded-For, see docs/proxies.md.
+trustProxy: []
+
 # Secret with `tls.crt` and `tls.key`, for HTTPS.
 tlsSecret: ''
 

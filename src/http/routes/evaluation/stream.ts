@@ -1,4 +1,3 @@
-import type { OutgoingHttpHeaders } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { evaluating, streaming, streamingOfrep } from '../../access/access.ts'
@@ -8,6 +7,7 @@ import { privately, scopeFields, scopeQuery, trueOrFalse } from '../../schemas.t
 import type { RouteServices } from '../../services.ts'
 import type { ClientKind } from '../../stream/client.ts'
 import type { Reader } from '../../stream/frames.ts'
+import { startEventStream } from '../../stream/start-event-stream.ts'
 import { networkOf } from '../../transport/network-of.ts'
 import type { App } from '../../types.ts'
 import { schemaIn } from '../../views/older-clients.ts'
@@ -162,14 +162,8 @@ function kindOf({ headers }: FastifyRequest, { dialect }: Reader): ClientKind | 
   return headers.accept?.startsWith('text/event-stream') ? 'FlagsClient' : undefined
 }
 
-/** Bypasses Fastify from here on, because it would keep a second buffer for each stream. */
 function writeHead(reply: FastifyReply, root: string, nodes: string | undefined): void {
-  reply
-    .header('content-type', 'text/event-stream')
-    .header('cache-control', 'no-store')
-    .header('x-accel-buffering', 'no')
-    .header('flags-version', root)
-    .hijack()
+  reply.header('flags-version', root)
   if (nodes !== undefined) reply.header('flags-nodes', nodes)
-  reply.raw.writeHead(200, reply.getHeaders() as OutgoingHttpHeaders)
+  startEventStream(reply)
 }

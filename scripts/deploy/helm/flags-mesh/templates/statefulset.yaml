@@ -4,6 +4,9 @@
 {{- $_ := set $env "FLAGS_HAND_OVER_MS" (mul .Values.handOverSeconds 1000) }}
 {{- $_ := set $env "FLAGS_MESH_KEY_FILE" "/keys/mesh-key" }}
 {{- $_ := set $env "FLAGS_ADMIN_KEY_FILE" "/keys/admin-key" }}
+{{- with .Values.trustProxy }}
+{{- $_ := set $env "FLAGS_TRUST_PROXY" (join "," .) }}
+{{- end }}
 {{- if .Values.tlsSecret }}
 {{- $_ := set $env "FLAGS_TLS_CERT" "/tls/tls.crt" }}
 {{- $_ := set $env "FLAGS_TLS_KEY" "/tls/tls.key" }}

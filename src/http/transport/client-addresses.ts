@@ -1,0 +1,104 @@
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
+import { firstNames } from '../../base/list-text.ts'
+import type { Network } from './limits.ts'
+
+/** Maximum proxies that one request passes. Limits the work for a long header. */
+const hopsMax = 16
+/** Maximum addresses that the node remembers for the hint, and the time for which it names each. */
+const [unlistedMax, hintMs] = [16, 600_000]
+
+/**
+ * Determines the address of the client for rules, limits, guards, receipts and the audit log. Invariants:
+ * 1. An entry of `X-Forwarded-For` counts only if a listed proxy has added it, so no caller chooses its own address.
+ * 2. An address has one form: IPv4 in decimal, also on an IPv6 socket, and IPv6 as in RFC 5952.
+ */
+export class ClientAddresses {
+  readonly #trusted: BlockList | undefined
+  readonly #isBehindWorkers: boolean
+  /** Maps addresses whose header the node ignored to the last time, by the monotonic clock. */
+  readonly #unlisted = new Map<string, number>()
+
+  constructor(trusted: readonly Network[], isBehindWorkers: boolean) {
+    this.#isBehindWorkers = isBehindWorkers
+    if (trusted.length === 0) return
+    this.#trusted = new BlockList()
+    for (const { address, prefixBits } of trusted) this.#trusted.addSubnet(address, prefixBits, familyOf(address))
+  }
+
+  /** Returns the client of a request, or '' if its connection is already closed. */
+  ofRequest({ socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>): string {
+    const peer = socket.remoteAddress
+    if (peer !== undefined) return this.of(peer, headers)
+    if (!this.#isBehindWorkers) return ''
+    // A worker connects through a socket without an address, and appends the address of its connection.
+    const hops = hopsIn(headers)
+    return this.#behind(withoutMapping(hops.pop() ?? ''), hops)
+  }
+
+  /** Returns the client of a request from the connection with the address `peer`. Runs on the fast path. */
+  of(peer: string, headers: IncomingHttpHeaders): string {
+    const address = withoutMapping(peer)
+    return headers['x-forwarded-for'] === undefined ? address : this.#behind(address, hopsIn(headers))
+  }
+
+  /** Returns a hint if the node has recently ignored the header. */
+  hints(nowMs = performance.now()): string[] {
+    const recent = [...this.#unlisted].filter(([, seenMs]) => nowMs - seenMs < hintMs).map(([address]) => address)
+    if (recent.length === 0) return []
+    return [
+      `this node ignores X-Forwarded-For from ${firstNames(recent, 3)}, so all callers behind it share one address in rules, guards, limits and the audit log: if it is your proxy, add it to --trust-proxy`,
+    ]
+  }
+
+  /** Follows the entries from the last to the first, until an address is not that of a listed proxy. */
+  #behind(peer: string, hops: readonly string[]): string {
+    let client = peer
+    for (let i = hops.length - 1; i >= 0; i--) {
+      if (!this.#trusted?.check(client, familyOf(client))) {
+        if (i === hops.length - 1) this.#noteUnlisted(peer)
+        break
+      }
+      const sender = addressIn(hops[i] as string)
+      if (sender === undefined) break
+      client = sender
+    }
+    return client
+  }
+
+  #noteUnlisted(address: string): void {
+    if (address === '') return
+    if (this.#unlisted.size >= unlistedMax && !this.#unlisted.has(address)) this.#unlisted.clear()
+    this.#unlisted.set(address, performance.now())
+  }
+}
+
+/** Returns the last entries of the header. Node.js joins repeated headers with commas. */
+function hopsIn(headers: IncomingHttpHeaders): string[] {
+  const header = headers['x-forwarded-for']
+  if (typeof header !== 'string') return []
+  return header
+    .split(',')
+    .slice(-hopsMax)
+    .map((hop) => hop.trim())
+}
+
+/** Returns undefined for an entry such as `unknown`. Some load balancers add the port: `[2001:db8::1]:4711`. */
+function addressIn(hop: string): string | undefined {
+  if (isIPv4(hop)) return hop
+  const [, inBrackets, beforePort] = /^\[([^\]]+)\](?::\d+)?$|^([\d.]+):\d+$/.exec(hop) ?? []
+  const address = inBrackets ?? beforePort ?? hop
+  if (isIPv4(address)) return address
+  if (!isIPv6(address)) return undefined
+  const [withoutZone] = address.split('%')
+  return withoutMapping(new SocketAddress({ address: withoutZone, family: 'ipv6' }).address)
+}
+
+/** A socket for both families reports an IPv4 client as `::ffff:10.0.0.1`. */
+function withoutMapping(address: string): string {
+  return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return address.includes(':') ? 'ipv6' : 'ipv4'
+}
