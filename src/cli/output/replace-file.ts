@@ -1,4 +1,5 @@
-import { copyFile, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { createReadStream, type Stats } from 'node:fs'
+import { type FileHandle, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { CommandError } from '../command-error.ts'
 
 type Content = string | AsyncIterable<Uint8Array>
@@ -30,18 +31,32 @@ async function replace(file: string, content: Content): Promise<void> {
   if (newFile === undefined) return writeFile(path, content)
   try {
     try {
-      if (earlier && process.getuid?.() === 0) await newFile.chown(earlier.uid, earlier.gid)
+      if (earlier) await keepAccess(newFile, earlier)
       await newFile.writeFile(content)
       await newFile.sync()
     } finally {
       await newFile.close()
     }
+    // Other hard links would keep the former content.
+    if (earlier && earlier.nlink > 1) return await overwrite(path, newPath)
     await rename(newPath, path).catch((error: NodeJS.ErrnoException) => {
       // A container can have the file as a volume, which cannot be replaced.
       if (error.code !== 'EBUSY') throw error
-      return copyFile(newPath, path)
+      return overwrite(path, newPath)
     })
   } finally {
     await rm(newPath, { force: true })
   }
+}
+
+/** Gives the new file the owner, group and mode of the earlier one, as far as the user and the file system allow. */
+async function keepAccess(file: FileHandle, { uid, gid, mode }: Stats): Promise<void> {
+  const sameOwner = -1
+  await file.chown(process.getuid?.() === 0 ? uid : sameOwner, gid).catch(() => undefined)
+  // `open` has applied the umask.
+  await file.chmod(mode).catch(() => undefined)
+}
+
+function overwrite(path: string, completePath: string): Promise<void> {
+  return writeFile(path, createReadStream(completePath), { flush: true })
 }
