@@ -6,7 +6,7 @@ import { UsageError } from '../../../config/option-parser.ts'
 import { RejectedError } from '../../command-error.ts'
 import { type ApiClient, pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { type FoundUsers, usersIn } from '../../input/users-in.ts'
 import { conditionOf } from '../../output/condition-text.ts'
@@ -41,24 +41,47 @@ export function addSegmentCommands(program: Command, start: Start): void {
     .argument('[key]', 'show this segment with all properties')
     .description('list the segments')
   talking(list, 'namespace').action(
-    start(async ({ api, namespace, print }, key: string | undefined) => {
-      if (key !== undefined) {
-        const path = pathOf('segments', key)
-        const segment = await api.request({ method: 'GET', path, query: { namespace } })
-        const yaml = await yamlOf(segment)
-        return print(segment, () => yaml)
-      }
-      const found = await readPages<Segment>(api, 'segments', { namespace })
-      await print({ segments: found }, () => segmentTable(found))
+    start(async (session, key: string | undefined) => {
+      if (key !== undefined) return show(session, await readSegment(session, key))
+      if (segments.args[0] === 'list' && (await showNamesake(session, 'list'))) return
+      const found = await readPages<Segment>(session.api, 'segments', { namespace: session.namespace })
+      await session.print({ segments: found }, () => segmentTable(found))
     }),
   )
-  addSetCommand(segments.command('set'), start)
-  addSetCommand(program.command('segment'), start)
+  const keyText = 'key of the segment; a new one is created'
+  addSetCommand(segments.command('set').usage('[options] <key>').argument('[key]', keyText), start)
+  addSetCommand(program.command('segment').argument('<key>', keyText), start)
+  const help = segments.command('help').argument('[command]').description('display help for command')
+  talking(help, 'namespace').action(
+    start(async (session, name: string | undefined) => {
+      if (name === undefined && (await showNamesake(session, 'help'))) return
+      session.terminal.out((segments.commands.find((command) => command.name() === name) ?? segments).helpInformation())
+    }),
+  )
+  // `segments` alone has the options of `segments list`.
+  segments.configureHelp({ ...segments.configureHelp(), visibleOptions: () => list.createHelp().visibleOptions(list) })
+}
+
+function readSegment({ api, namespace }: Session, key: string): Promise<unknown> {
+  return api.request({ method: 'GET', path: pathOf('segments', key), query: { namespace } })
+}
+
+async function show({ print }: Session, segment: unknown): Promise<void> {
+  const yaml = await yamlOf(segment)
+  await print(segment, () => yaml)
+}
+
+/** Shows the segment whose key is the name of a subcommand, as `segments KEY` does. Returns false without one. */
+async function showNamesake(session: Session, key: string): Promise<boolean> {
+  const segment = await readSegment(session, key).catch(() => undefined)
+  if (segment === undefined) return false
+  await show(session, segment)
+  session.warn(`${key} is also the name of a command. To show this segment, run flags-mesh segments list ${key}`)
+  return true
 }
 
 function addSetCommand(command: Command, start: Start): void {
   command
-    .argument('<key>', 'key of the segment; a new one is created')
     .description('set the users that a segment includes, by id or by condition, or delete it')
     .option('--users <file>', 'replace all of them by those in a file, one per line; - is standard input')
     .option('--column <name>', 'with --users: the column of a table, such as user_id')
@@ -69,8 +92,14 @@ function addSetCommand(command: Command, start: Start): void {
     .option('--delete', 'delete the segment; undo brings it back')
     .addOption(reasonOption())
   talking(command, 'namespace').action(
-    start(async ({ api, namespace, print, warn }, key: string, options: SegmentOptions) => {
+    start(async (session, key: string | undefined, options: SegmentOptions) => {
+      const { api, namespace, print, warn } = session
       const { users: file, add, remove, by, reason, column } = options
+      if (key === undefined) {
+        const isChange = (file ?? add ?? remove ?? options.delete ?? options.if) !== undefined
+        if (!isChange && (await showNamesake(session, 'set'))) return
+        throw new UsageError("Missing required argument 'key'.")
+      }
       if ((by ?? column) !== undefined && file === undefined)
         throw new UsageError(`--${by === undefined ? 'column' : 'by'} needs --users FILE.`)
       if ([file, add ?? remove, options.delete, options.if].filter((given) => given !== undefined).length !== 1)
