@@ -1,19 +1,17 @@
-import { once } from 'node:events'
-import { createInterface } from 'node:readline/promises'
-import { Writable } from 'node:stream'
-import { text } from 'node:stream/consumers'
 import type { Command } from 'commander'
-import { CommandError } from '../../command-error.ts'
+import { CommandError, RejectedError } from '../../command-error.ts'
 import { createApiClient } from '../../connection/api-client.ts'
 import { noProfile, type Profile, profilesFile, readProfiles, writeProfiles } from '../../connection/profiles.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { openBrowser, providerOf, signIn } from '../../connection/sign-in.ts'
+import { loginKey } from '../../input/login-key.ts'
 import { formatTable } from '../../output/table.ts'
 import type { Terminal } from '../../output/terminal.ts'
 
 interface LoginOptions {
   readonly name: string
   readonly signIn?: boolean
+  readonly readKey?: boolean
   readonly use?: boolean
   readonly namespace?: string
   readonly environment?: string
@@ -27,19 +25,28 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
     .description('sign in, or store the API key of a mesh, for later commands')
     .option('--sign-in', 'sign in with a browser instead of an API key')
     .option('--name <name>', 'name of the profile', 'default')
-    .option('--no-use', 'keep the current profile for later commands, for example for the key of an agent')
+    .option('--read-key', 'read the API key from the terminal or standard input, also if FLAGS_API_KEY is set')
+    .option('--no-use', 'keep the current profile for later commands, for example for an agent; implies --read-key')
     .option('-n, --namespace <name>', 'default for later commands')
     .option('-e, --environment <name>', 'default for later commands')
     .addHelpText(
       'after',
-      `\nReads the API key from the terminal or standard input, and without one from FLAGS_API_KEY. Without a key, people sign in with a browser. Stores URLs and key in ${profilesFile(env)}.`,
+      `\nReads the API key from FLAGS_API_KEY, the terminal or standard input. Without a key, people sign in with a browser. Stores URLs and key in ${profilesFile(env)}.`,
     )
-    .action(async (url: string, { name, signIn: isSignIn, use, namespace, environment }: LoginOptions) => {
+    .action(async (url: string, { name, signIn: isSignIn, readKey, use, namespace, environment }: LoginOptions) => {
       const api = createApiClient({ urls: url })
       const issuer = env.FLAGS_API_KEY || isSignIn ? null : await providerOf(api)
+      const whoami = (apiKey: string | undefined) =>
+        createApiClient({ urls: url, apiKey }).request({ method: 'GET', path: '/whoami' })
       const given = isSignIn
         ? ''
-        : (await statedKey(issuer, { variable: env.FLAGS_API_KEY, name })) || (env.FLAGS_API_KEY ?? '')
+        : await loginKey({
+            variable: env.FLAGS_API_KEY,
+            request: readKey ? 'stated' : use === false ? 'implied' : undefined,
+            issuer,
+            accepts: (key) => whoami(key).then(() => true, falseIfRejected),
+            warn: (message) => terminal.err(`warning: ${message}\n`),
+          })
       const isPerson = isSignIn || (given === '' && issuer !== null)
       const { apiKey, session } = isPerson ? await signIn(api, terminal) : { apiKey: given }
       const profile: Profile = {
@@ -49,8 +56,7 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
         ...(namespace && { namespace }),
         ...(environment && { environment }),
       }
-      const answer = await createApiClient({ urls: url, apiKey }).request({ method: 'GET', path: '/whoami' })
-      const { name: caller, role } = answer as { readonly name: string; readonly role: string }
+      const { name: caller, role } = (await whoami(apiKey)) as { readonly name: string; readonly role: string }
       const { current, profiles } = readProfiles(env)
       const kept = use === false ? current : name
       writeProfiles({ ...(kept !== undefined && { current: kept }), profiles: { ...profiles, [name]: profile } }, env)
@@ -68,6 +74,11 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
       terminal.out(`${api.url}\n`)
     }),
   )
+}
+
+function falseIfRejected(error: unknown): false {
+  if (error instanceof RejectedError && error.status === 401) return false
+  throw error
 }
 
 /** `logout` and `profiles`. */
@@ -106,61 +117,4 @@ function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: 
       ])
       terminal.out(formatTable([['', 'NAME', 'URL'], ...rows]))
     })
-}
-
-/**
- * Returns the key that the user states for this command, or ''. It wins over the variable, because an administrator has
- * one in the shell, and also logs in with the keys of others.
- */
-async function statedKey(
-  issuer: string | null,
-  { variable, name }: { readonly variable: string | undefined; readonly name: string },
-): Promise<string> {
-  if (!process.stdin.isTTY) return readInput(variable ? inputMs : undefined)
-  const otherwise = issuer ? `to sign in with ${issuer}` : 'for a node without keys'
-  if (!variable) return askSecret(otherwise)
-  const typed = await askSecret('for the one in FLAGS_API_KEY', askedMs)
-  // A named profile often belongs to another program, which must not get the key of the user by default.
-  if (typed === undefined && name !== 'default')
-    throw new CommandError('No key was entered. Nothing was stored. To use FLAGS_API_KEY, add </dev/null.')
-  return typed ?? ''
-}
-
-/** Milliseconds to wait for the first character. A job can have an input that stays open and empty. */
-const inputMs = 2_000
-
-/** Reads a secret from standard input. Returns '' if it is empty, or if nothing arrives in time. */
-async function readInput(timeoutMs?: number): Promise<string> {
-  const { stdin } = process
-  const silence = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs)
-  const given = text(stdin)
-  const started = new Promise((resolve) => stdin.once('data', resolve))
-  const isSilent = silence && (await Promise.race([once(silence, 'abort').then(() => true), started, given])) === true
-  if (isSilent) stdin.destroy()
-  return isSilent ? given.catch(() => '') : (await given).trim()
-}
-
-/** Milliseconds to wait for the first character in a terminal. A script can run in a terminal without a person. */
-const askedMs = 20_000
-
-/** Asks for a secret in the terminal, without echo. Returns undefined if the user types nothing in time. */
-async function askSecret(otherwise: string): Promise<string>
-async function askSecret(otherwise: string, timeoutMs: number): Promise<string | undefined>
-async function askSecret(otherwise: string, timeoutMs?: number): Promise<string | undefined> {
-  process.stderr.write(`API key (empty ${otherwise}): `)
-  const silence = new AbortController()
-  const timer = timeoutMs === undefined ? undefined : setTimeout(() => silence.abort(), timeoutMs)
-  process.stdin.once('data', () => clearTimeout(timer))
-  const unseen = new Writable({ write: (_chunk, _encoding, done) => done() })
-  const asking = createInterface({ input: process.stdin, output: unseen, terminal: true })
-  try {
-    return (await asking.question('', { signal: silence.signal })).trim()
-  } catch (error) {
-    if (silence.signal.aborted) return undefined
-    throw error
-  } finally {
-    clearTimeout(timer)
-    asking.close()
-    process.stderr.write('\n')
-  }
 }
