@@ -37,7 +37,7 @@ test('a restored flag names a schedule that has turned it on in the meantime', a
 test('a new environment starts with all flags off or like another one, and settings can be copied', async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'a', '--on')
-  expect((await run('environment', 'staging')).out).toBe('Created staging. All flags are off there.\n')
+  expect((await run('environment', 'staging')).out).toBe('Created staging.\n')
   expect((await run('environment', 'qa', '--from', 'default')).out).toBe('Created qa like default.\n')
   expect(await run('environment', 'qa')).toMatchObject({ code: 1, err: expect.stringContaining('already exists') })
   await run('set', 'a', 'environments.live.enabled=true')

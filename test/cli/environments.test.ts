@@ -13,13 +13,15 @@ test('flags are off in a created environment, also later ones', async () => {
   expect(await run('environments', 'create', 'staging')).toMatchObject({ code: 1 })
 })
 
-test('on names the environments that inherit, and production needs a confirmation', async () => {
+test('on names the environments that inherit, and warns of production without a question', async () => {
   const { run: runScript, env } = await createMeshToAsk()
   const questions: string[] = []
+  const warnings: string[] = []
   const confirm = async (question: string) => questions.push(question) > 0
   const run = async (...argv: string[]) => {
     const { terminal, output } = recordingTerminal()
     await runCli(argv, env, async () => undefined, { ...terminal, confirm })
+    if (output.err !== '') warnings.push(output.err)
     return output
   }
   await runScript('create', 'other', '--reason', 'x')
@@ -35,11 +37,14 @@ test('on names the environments that inherit, and production needs a confirmatio
   await run('off', 'f')
   expect((await run('on', 'f', '-e', 'staging')).out).toBe('f is on in staging.\n')
   expect((await run('on', 'other')).out).toMatch(/^other is on\. Still off in production and staging/)
-  expect(questions).toEqual([
-    'Also turn made on in production, which inherits from default?',
-    'Also turn f on in production, which inherits from default?',
-    'Also turn f on in production, which inherits from default?',
-  ])
+  await run('on', 'f', '--yes')
+  expect(questions).toEqual([])
+  expect(warnings).toEqual(
+    ['made', 'f', 'f'].map(
+      (key) =>
+        `warning: this also turns ${key} on in production, which inherits from default. To revert: flags-mesh off ${key} -e production\n`,
+    ),
+  )
 })
 
 test('a change of default names the environments that keep settings of their own', async () => {

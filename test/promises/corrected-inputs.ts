@@ -1,7 +1,9 @@
 /** A wrong result of earlier releases. `input` is a part of its scenario, and `field` a part of the differing path. */
 export interface CorrectedInput {
+  /** The only release with the wrong result. Default: all. */
+  readonly release?: string
   readonly input: string
-  readonly field: string
+  readonly field: string | RegExp
   readonly reason: string
 }
 
@@ -42,5 +44,12 @@ export const correctedInputs: readonly CorrectedInput[] = [
     input: 'FLAGS_DATA_DIR=~/data',
     field: '',
     reason: 'The data was in a directory with the name "~". The error names it if it exists.',
+  },
+  {
+    release: '8042f97',
+    input: '',
+    field:
+      /environments(\.qa|\.stage)?(\.enabled)? was (false|(\{|"(qa|stage)":|"enabled":false|[},])+) and is undefined$/,
+    reason: '`environment NAME` turned off all later flags, also those of later scenarios, unlike in earlier releases.',
   },
 ]

@@ -18,6 +18,6 @@ test('input of earlier releases is accepted with the same result', async () => {
   for (const release of releases) {
     const recorded = JSON.parse(readRecorded(release, 'inputs.json.gz'))
     expect(Object.keys(recorded).length).toBeGreaterThan(100)
-    expect(brokenInputs(recorded, current), `${release}: ${promise}`).toEqual([])
+    expect(brokenInputs(release, recorded, current), `${release}: ${promise}`).toEqual([])
   }
 })

@@ -151,7 +151,7 @@ function stable(value: unknown): unknown {
  * Describes accepted input that is now rejected or has another result, except for corrections. What was rejected can be
  * accepted. The rest of its scenario is then not compared, because it has other data.
  */
-export function brokenInputs(recorded: Responses, current: Responses): string[] {
+export function brokenInputs(release: string, recorded: Responses, current: Responses): string[] {
   return Object.entries(recorded).flatMap(([name, response]) => {
     const [was, is] = [bodyOf(response), bodyOf(current[name])]
     const rejected = (index: number) => was.outcomes[index]?.accepted === false
@@ -160,9 +160,11 @@ export function brokenInputs(recorded: Responses, current: Responses): string[] 
     const stored = end === -1 ? was.stored : undefined
     const promised = { status: 200, body: { outcomes, ...(stored !== undefined && { stored }) } }
     const now = { status: 200, body: { ...is, outcomes: is.outcomes.slice(0, outcomes.length) } }
-    const corrected = correctedInputs.filter(({ input }) => name.includes(input))
+    const corrected = correctedInputs.filter((one) => name.includes(one.input) && (one.release ?? release) === release)
     const changes = changedResponses({ [name]: promised }, { [name]: now })
-    return changes.filter((change) => !corrected.some(({ field }) => change.slice(name.length).includes(field)))
+    const isCorrected = (difference: string) =>
+      corrected.some(({ field }) => (typeof field === 'string' ? difference.includes(field) : field.test(difference)))
+    return changes.filter((change) => !isCorrected(change.slice(name.length)))
   })
 }
 

@@ -7,7 +7,7 @@ import { CommandError } from '../command-error.ts'
 import { pathOf } from '../connection/api-client.ts'
 import { environmentNames, readEnvironments } from '../connection/read-environments.ts'
 import { readPages } from '../connection/read-pages.ts'
-import { reasonOption, type Start, talking } from '../connection/session.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../connection/session.ts'
 import { confirmed } from '../input/confirm.ts'
 import { change, copySettings, hasEnvironment } from './flags/bulk.ts'
 
@@ -19,7 +19,7 @@ interface CreateOptions extends Reasoned {
   readonly from?: string
 }
 
-/** `environments`, and `environment`, the former name of `environments create`. */
+/** `environments` and `environment`. */
 export function addEnvironmentCommands(program: Command, start: Start): void {
   const environments = program.command('environments').description('list, create, copy and delete environments')
   talking(environments.command('list', { isDefault: true }).description('list the environments'), 'namespace').action(
@@ -29,7 +29,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
     }),
   )
   addCreateCommand(environments.command('create'), start)
-  addCreateCommand(program.command('environment'), start)
+  addInheritingCommand(program.command('environment'), start)
 
   const copy = environments
     .command('copy')
@@ -88,15 +88,13 @@ function addCreateCommand(command: Command, start: Start): void {
     start(async (session, name: string, { from, reason }: CreateOptions) => {
       const { api, namespace, print } = session
       const flags = from === undefined ? [] : await readPages<Flag>(api, 'flags', { namespace })
-      if (from !== undefined && !hasEnvironment(flags, from))
-        throw new CommandError(`No flag has the environment ${from}. Nothing was changed.`)
+      checkSource(flags, from)
       const existing = (await readEnvironments(session)).find((one) => one.name === name)
       if (existing && (existing.startsOff || name === defaultEnvironment || from !== undefined))
         throw new CommandError(`The environment ${name} already exists.`)
       const path = pathOf('environments', name)
       const created = await api.request({ method: 'PUT', path, query: { namespace, reason } })
-      const patches = Object.fromEntries(flags.map((flag) => [flag.key, firstSettings(flag, from)]))
-      if (flags.length > 0) await change(session, patches, { environment: name, reason })
+      await writeFirstSettings(session, flags, { name, from, reason })
       const state = from === undefined ? '. All flags are off there' : ` like ${from}`
       const text = existing
         ? `New flags are now off in ${name}. Existing ones keep their state.`
@@ -104,4 +102,49 @@ function addCreateCommand(command: Command, start: Start): void {
       await print(created, () => `${text}\n`)
     }),
   )
+}
+
+/** Adds an environment to the settings of the existing flags. Later flags inherit from `default` there. */
+function addInheritingCommand(command: Command, start: Start): void {
+  command
+    .argument('<name>', 'name of the new environment')
+    .description('add an environment to the existing flags, which are off there; later flags inherit from default')
+    .option('--from <environment>', 'start with the settings of this environment')
+    .addOption(reasonOption())
+  talking(command, 'namespace').action(
+    start(async (session, name: string, { from, reason }: CreateOptions) => {
+      const { api, namespace, print, warn } = session
+      const flags = await readPages<Flag>(api, 'flags', { namespace })
+      const isKnown =
+        flags.length === 0 ? (await environmentNames(session)).includes(name) : hasEnvironment(flags, name)
+      if (isKnown) throw new CommandError(`The environment ${name} already exists.`)
+      checkSource(flags, from)
+      const report = await writeFirstSettings(session, flags, { name, from, reason })
+      const created = `Created ${name}${from === undefined ? '' : ` like ${from}`}.\n`
+      const text = flags.length > 0 ? created : `There are no flags yet, so nothing was stored for ${name}.\n`
+      await print({ ...report, name, startsOff: false }, () => text)
+      const better = `flags-mesh environments create ${name}${scopeOptions({ namespace })}`
+      warn(`later flags inherit from default in ${name}. To let them start off there, run ${better}`)
+    }),
+  )
+}
+
+/** Throws CommandError if `--from` names an unknown environment. */
+function checkSource(flags: readonly Flag[], from: string | undefined): void {
+  if (from !== undefined && !hasEnvironment(flags, from))
+    throw new CommandError(`No flag has the environment ${from}. Nothing was changed.`)
+}
+
+async function writeFirstSettings(
+  session: Session,
+  flags: readonly Flag[],
+  {
+    name,
+    from,
+    reason,
+  }: { readonly name: string; readonly from: string | undefined; readonly reason: string | undefined },
+): Promise<object> {
+  if (flags.length === 0) return { created: 0, updated: 0, unchanged: 0, deleted: 0 }
+  const patches = Object.fromEntries(flags.map((flag) => [flag.key, firstSettings(flag, from)]))
+  return change(session, patches, { environment: name, reason })
 }

@@ -38,7 +38,8 @@ export interface Session {
 const precedence = `
 Uses the node at --url, that of --profile, FLAGS_URL, the profile of flags-mesh login, or http://127.0.0.1:8080.
 You can separate several URLs with commas: if a node is down, the command uses the next one.
-The API key is that of --profile, FLAGS_API_KEY, or that of the profile of flags-mesh login.`
+The API key is that of --profile, FLAGS_API_KEY, or that of the profile of flags-mesh login.
+FLAGS_NAMESPACE and FLAGS_ENVIRONMENT take precedence over all profiles.`
 
 /** Adds the common options. `scope` selects those that identify flags. */
 export function talking(
@@ -89,15 +90,16 @@ export async function openSession(
   const isStated = options.profile !== undefined
   const variables = isStated ? { ...env, FLAGS_API_KEY: undefined } : env
   const profile = await readFreshProfile(options.profile ?? env.FLAGS_PROFILE, variables)
-  // Administrators have their own key in a variable, and the profile of an agent must not get its rights.
-  const select = (variable: string | undefined, stored: string | undefined) =>
-    isStated ? (stored ?? variable) : (variable ?? stored)
   const warned = new Set<string>()
   const warn = (message: string) => {
     // Each request of a command can return the same warning.
     if (!warned.has(message)) terminal.err(`warning: ${message}\n`)
     warned.add(message)
   }
+  // Administrators have their own key in a variable, and the profile of an agent must not get its rights. The key of a
+  // profile is valid only for its mesh, so the URL follows the key.
+  const select = (variable: string | undefined, stored: string | undefined) =>
+    isStated ? (stored ?? variable) : (variable ?? stored)
   const access = {
     urls: options.url ?? select(env.FLAGS_URL, profile?.url) ?? localNode(env),
     apiKey: select(env.FLAGS_API_KEY, profile?.apiKey),
@@ -105,14 +107,22 @@ export async function openSession(
   }
   if (env.FLAGS_API_KEY && access.apiKey !== env.FLAGS_API_KEY)
     warn(`used the key of the profile ${options.profile}, not FLAGS_API_KEY`)
+  if (env.FLAGS_URL && options.url === undefined && access.urls !== env.FLAGS_URL)
+    warn(`used the URL of the profile ${options.profile}, not FLAGS_URL. --url overrides both`)
+  const scopeOf = (name: 'namespace' | 'environment', variable: string) => {
+    const [given, stored] = [env[variable], profile?.[name]]
+    if (isStated && options[name] === undefined && given && stored && given !== stored)
+      warn(`used the ${name} ${given} of ${variable}, not ${stored} of the profile. --${name} overrides both`)
+    return options[name] ?? given ?? stored
+  }
   const output = options.json ? 'json' : options.output
 
   return {
     api: createApiClient(access),
     terminal,
     warn,
-    namespace: options.namespace ?? select(env.FLAGS_NAMESPACE, profile?.namespace),
-    environment: options.environment ?? select(env.FLAGS_ENVIRONMENT, profile?.environment),
+    namespace: scopeOf('namespace', 'FLAGS_NAMESPACE'),
+    environment: scopeOf('environment', 'FLAGS_ENVIRONMENT'),
     credentials: credentialsOf(access),
     at: (url) => createApiClient({ ...access, urls: url }),
     async print(response, text) {

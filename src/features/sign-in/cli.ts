@@ -4,7 +4,6 @@ import { CommandError, RejectedError } from '../../cli/command-error.ts'
 import { roleText } from '../../cli/commands/access/keys.ts'
 import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
-import { confirmed } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { GrantList, ListedGrant } from './grant-schemas.ts'
@@ -55,14 +54,16 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .command('remove')
     .description('take rights back; ends the sessions that need them')
     .argument('<id>', 'as people list shows it')
-    .option('--yes', 'skip the confirmation for your own access')
+    .option('--yes', 'do not warn if you lose your own access')
   talking(remove).action(
-    start(async ({ api, print, terminal }, id: string, { yes }: { readonly yes?: boolean }) => {
+    start(async ({ api, print, warn }, id: string, { yes }: { readonly yes?: boolean }) => {
       const { grants } = (await api.request({ method: 'GET', path: '/grants' })) as GrantList
-      if (grants.some((grant) => grant.id === id && grant.own))
-        await confirmed('You are no administrator without these rights. Remove them?', terminal, yes)
       await api.request({ method: 'DELETE', path: pathOf('grants', id) })
       await print({ removed: id }, () => `Removed ${id}.\n`)
+      if (!yes && grants.some((grant) => grant.id === id && grant.own))
+        warn(
+          'you are no administrator without these rights. To get them back, run flags-mesh people allow with an admin key',
+        )
     }),
   )
 

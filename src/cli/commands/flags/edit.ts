@@ -19,9 +19,9 @@ import { pathOf } from '../../connection/api-client.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
-import { confirmProduction } from '../../input/confirm.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
 import { endedSchedule, inheritedText, placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
+import { warnOfProduction } from '../../output/production-warning.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { offText } from './off-text.ts'
 
@@ -169,22 +169,13 @@ function addCreateCommand(program: Command, start: Start): void {
     .option('--tag <names...>')
     .option('--server-only', 'hide the flag from web pages')
     .option('--on', 'enable the flag')
-    .option('--yes', 'skip the confirmation')
+    .option('--yes', 'do not warn if production inherits --on')
     .addOption(reasonOption())
   talking(create, 'namespace').action(
     start(async (session, key: string, { on, yes, reason, tag, variation, ...rest }: CreateOptions) => {
       const { api, namespace, print, warn } = session
       const named = variation && [...new Map(variationsIn(variation, warn))]
-      const {
-        type = named &&
-          typeOf(
-            named.map(([, text]) => text),
-            warn,
-          ),
-        description,
-        owner,
-        serverOnly,
-      } = rest
+      const { type = named && typeOf(named, warn), description, owner, serverOnly } = rest
       const variations = named
         ? Object.fromEntries(
             named.map(([name, text]) => [name, variationValue(name, text, { type: type ?? 'boolean', warn })]),
@@ -213,12 +204,12 @@ function addCreateCommand(program: Command, start: Start): void {
         body: JSON.stringify(body),
       } as const
       const inherited = on ? await inheriting({ ...session, environment: undefined }, [{}]) : []
-      await confirmProduction(session, [{ key, enabled: !on }], { inherited, yes })
       if (key.includes(' '))
         warn(`the key has spaces, which URLs and code escape. ${key.toLowerCase().replaceAll(' ', '-')} has none`)
       const flag = await api.request(request)
       const state = on ? ` and switched it on${inheritedText(inherited)}` : ''
       await print(flag, () => `Created ${key}${state}.\n${warningsOf(flag)}`)
+      if (!yes) warnOfProduction(session, [{ key, enabled: false }], inherited)
     }),
   )
 }
@@ -237,7 +228,10 @@ function variationsIn(settings: readonly string[], warn: Warn): readonly [name: 
 }
 
 /** Returns the type of the variations with these values. Warns of texts that can be meant to have another type. */
-function typeOf(texts: readonly string[], warn: Warn): FlagType {
+function typeOf(variations: readonly [name: string, text: string][], warn: Warn): FlagType {
+  // Python and PowerShell write True and False. As texts, they would give "True" to the users of a flag that is off.
+  if (variations.every(([name, text]) => /^(?:on|off)$/.test(name) && /^(?:true|false)$/i.test(text))) return 'boolean'
+  const texts = variations.map(([, text]) => text)
   const type = typeOfValues(texts)
   if (type !== 'string') return type
   // A shell removes the quotes of {"a":1} outside of single quotes.

@@ -7,8 +7,8 @@ import { pathOf } from '../../connection/api-client.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
-import { confirmProduction } from '../../input/confirm.ts'
 import { endedSchedule, inheritedText } from '../../output/change-text.ts'
+import { warnOfProduction } from '../../output/production-warning.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {
@@ -25,7 +25,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
       `turn flags ${name}${enabled ? '' : ', so that all users get their off variation'}`,
     )
       .argument('<keys...>', 'keys of the flags')
-      .option('--yes', 'skip the confirmation')
+      .option('--yes', 'do not warn if production inherits the change')
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z`, parseLater)
     talking(command, 'namespace', 'environment').action(
       start(async (session, keys: readonly string[], { at, yes, ...options }: SwitchOptions) => {
@@ -35,7 +35,6 @@ export function addSwitchCommands(program: Command, start: Start): void {
           patches.set(key, at === undefined ? { enabled } : await withStep(session, key, { at, enabled }))
         const flags = await flagsNamed(session, keys)
         const inherited = await inheriting(session, flags)
-        if (enabled) await confirmProduction(session, flags, { inherited, yes })
         const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${name}${at === undefined ? inheritedText(inherited) : ''}`
         const still = stillText(flags, { environment, enabled })
         const ended = at === undefined ? endedSchedules(flags, environment) : includedText(inherited)
@@ -43,6 +42,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
         // Without this, `--wait` would report the clients of other environments as off.
         const state = still === '' ? name : 'changed'
         await patch(session, patches, { ...options, environment, at, message, details, state })
+        if (enabled && !yes) warnOfProduction(session, flags, inherited)
       }),
     )
   }
