@@ -5,7 +5,7 @@
  * - `{{version:NAMESPACE:KIND:KEY:AGE}}`: a version of a flag or segment. The age 0 is the newest.
  * - `{{write:NAMESPACE:AGE}}`: the version of a write to flags or segments.
  * - `{{proposal:AGE}}`: the id of an open proposal.
- * - `{{key}}`, `{{hook}}`, `{{grant}}`: the id of one that a step has created.
+ * - `{{key}}`, `{{hook}}`, `{{grant}}`: the id of a key, webhook or grant of an earlier step.
  * - `{{secret}}`: the secret of the key that the step before has created.
  * - `{{folder}}`: the folder with the files of a command.
  * - `{{many-ids}}`: as an item of a list, enough ids for a segment in two parts.
