@@ -1,4 +1,5 @@
 import type { Now } from '../base/clock.ts'
+import { featureLevel } from '../base/feature-level.ts'
 import { isObject } from '../base/is-object.ts'
 import type { RegisterChange } from '../base/register.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
@@ -18,6 +19,8 @@ const nextLoadMs = 60_000
 export interface NodeStats {
   /** Version of the program. */
   readonly version: string
+  /** See `leveledFeatures`. */
+  readonly featureLevel: number
   /** Null for some seconds after the start. */
   readonly load: Load | null
   /** The address for clients, if it differs from that for peers. */
@@ -64,7 +67,7 @@ export class NodeStatsTable implements CounterSource {
   constructor(deps: NodeStatsTableDeps) {
     this.#deps = deps
     this.#key = counterKey({ kind, run: deps.run, name: '' })
-    this.#own = { version: deps.version, load: null, publicUrl: deps.publicUrl, settings: deps.settings }
+    this.#own = { version: deps.version, featureLevel, load: null, publicUrl: deps.publicUrl, settings: deps.settings }
   }
 
   get own(): NodeStats {
@@ -106,8 +109,11 @@ export class NodeStatsTable implements CounterSource {
 
   #publish(load: Load | null): RegisterChange {
     const { version, publicUrl, settings } = this.#deps
-    this.#own = { version, load, publicUrl, settings }
-    return { key: this.#key, value: writeJson(publicUrl === null ? { version, load, settings } : this.#own) }
+    this.#own = { version, featureLevel, load, publicUrl, settings }
+    return {
+      key: this.#key,
+      value: writeJson(publicUrl === null ? { version, featureLevel, load, settings } : this.#own),
+    }
   }
 }
 
@@ -138,7 +144,14 @@ function isAlike(published: Load | null, load: Load): boolean {
 
 /** Returns undefined for unknown formats of newer nodes. */
 function readNodeStats(value: Uint8Array | null): NodeStats | undefined {
-  const { version, load, publicUrl, settings } = (readJson(value) ?? {}) as {
+  const {
+    version,
+    featureLevel: level,
+    load,
+    publicUrl,
+    settings,
+  } = (readJson(value) ?? {}) as {
+    readonly featureLevel?: unknown
     readonly publicUrl?: unknown
     readonly settings?: unknown
     readonly version?: unknown
@@ -151,6 +164,8 @@ function readNodeStats(value: Uint8Array | null): NodeStats | undefined {
   const isUrl = typeof publicUrl === 'string' && /^https?:\/\/[^\s,]+$/.test(publicUrl)
   return {
     version,
+    // Builds of level 1 do not report it. They are the first that publish their settings.
+    featureLevel: typeof level === 'number' ? level : isObject(settings) ? 1 : 0,
     load: isWhole ? (load as Load) : null,
     publicUrl: isUrl ? publicUrl : null,
     settings: isObject(settings) ? (settings as NodeStats['settings']) : undefined,

@@ -6,6 +6,7 @@ import { createServer } from '../base/node-http.ts'
 import { rejectCrossOriginPages } from './access/cross-origin-pages.ts'
 import { guard } from './access/guard.ts'
 import { allRoutes, firstRoutes } from './all-routes.ts'
+import { warnOfEarlierMembers } from './earlier-members.ts'
 import { honourMinVersion, tellIsolation } from './evaluation/freshness.ts'
 import { errorsBeforeRouting } from './evaluation/ofrep-errors.ts'
 import { noticeConfirmations } from './fast-path/confirmations.ts'
@@ -65,6 +66,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
     warnOfReplication(app, node)
+    warnOfEarlierMembers(app, node)
     noteClients(app, shared.clients)
     await app.register((scope: App) => routesOf(scope, { ...shared, routes }))
   }

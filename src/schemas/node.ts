@@ -44,6 +44,7 @@ export const mesh = z.object({
         .nullable()
         .describe('Average of at least a minute. cpuPercent is relative to one core'),
       publicUrl: z.string().nullable().optional().describe('The setting --public-url'),
+      featureLevel: z.int().nullable().optional().describe('Grows with each feature that all nodes must have'),
     }),
   ),
   ruleset: z.object({ root, flags: z.int(), segments: z.int(), faults: z.int(), tombstones: z.int() }),

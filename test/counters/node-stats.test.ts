@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { featureLevel } from '../../src/base/feature-level.ts'
 import { NodeStatsTable, type Work } from '../../src/counters/node-stats.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
@@ -29,13 +30,13 @@ test('a node publishes its version immediately, its load soon, and then only rel
     work: () => work,
   })
   for (const record of tellAfter(0)) other.take(record)
-  expect(other.of(node)).toEqual({ version: '1.0.0', load: null, publicUrl: null })
+  expect(other.of(node)).toEqual({ version: '1.0.0', featureLevel, load: null, publicUrl: null })
   expect(tellAfter(5)).toEqual([])
 
   Object.assign(work, { cpuMs: 5_000, evaluations: 2_000 })
   for (const record of tellAfter(10)) other.take(record)
   const load = { cpuPercent: 50, memoryMb: 90, evaluationsPerSecond: 200 }
-  expect(other.of(node)).toEqual({ version: '1.0.0', load, publicUrl: null })
+  expect(other.of(node)).toEqual({ version: '1.0.0', featureLevel, load, publicUrl: null })
   expect(nodeStats.own.load).toEqual(load)
 
   Object.assign(work, { cpuMs: 5_000 + 31_000, evaluations: 2_000 + 12_100 })
@@ -85,5 +86,5 @@ test('data of a newer release is read as far as possible', () => {
   for (const senseless of [null, [], 7, { version: 7 }]) take(senseless)
   expect(nodeStats.of(node)).toBeUndefined()
   take({ version: '2.0.0', load: { cpuPercent: '7' } })
-  expect(nodeStats.of(node)).toEqual({ version: '2.0.0', load: null, publicUrl: null })
+  expect(nodeStats.of(node)).toEqual({ version: '2.0.0', featureLevel: 0, load: null, publicUrl: null })
 })

@@ -17,9 +17,10 @@ test('flags are disabled in a created environment, also new ones, until they are
   const { headers, json } = await send('GET', '/flags/old')
   const old = json as Flag
   expect(old.environments).toEqual({ production: { enabled: false } })
-  // The environment did not change the flag.
-  expect([old.version, old.updatedAt]).toEqual([before.version, before.updatedAt])
-  expect((await send('GET', '/flags/old/history')).json).toMatchObject({ versions: [{ version: before.version }] })
+  // The switch is stored, because nodes of earlier releases read nothing else.
+  expect((await send('GET', '/flags/old/history')).json).toMatchObject({
+    versions: [{ version: old.version }, { version: before.version }],
+  })
 
   await send('POST', '/flags', { key: 'new', enabled: true })
   await send('POST', '/import', { flags: [{ key: 'imported', enabled: true }] })
@@ -33,6 +34,14 @@ test('flags are disabled in a created environment, also new ones, until they are
   // Files do not name the environment, and change nothing there.
   const plan = await send('POST', '/import?dryRun=true', { flags: [{ key: 'new', enabled: true }] })
   expect(plan.json).toMatchObject({ flags: { updated: 0, unchanged: 1 } })
+})
+
+test('the preconditions of a new environment do not apply to its flags', async () => {
+  const { send } = await createTestbed()
+  await send('POST', '/flags', { key: 'a', enabled: true })
+  expect((await send('PUT', '/environments/qa', undefined, { 'if-match': '*' })).status).toBe(412)
+  expect((await send('GET', '/flags/a')).json).not.toHaveProperty('environments')
+  expect((await send('PUT', '/environments/qa', undefined, { 'if-none-match': '*' })).status).toBe(200)
 })
 
 test('an entity tag changes with the environments, and writes accept it', async () => {

@@ -35,8 +35,9 @@ test('the status lists the node first, then its peers with their replication sta
     outdated: () => [],
     counters: { webhooks: { delivered: 7 }, events: { sent: 8 }, outcomes: { dropped: 9 } },
     nodeStats: {
-      own: { version: '0.2.0', load, publicUrl: null, settings: { 'log-days': '90' } },
-      of: (id) => (id === peer.options.nodeId ? { version: '0.1.0', load, publicUrl: null, settings } : undefined),
+      own: { version: '0.2.0', featureLevel: 2, load, publicUrl: null, settings: { 'log-days': '90' } },
+      of: (id) =>
+        id === peer.options.nodeId ? { version: '0.1.0', featureLevel: 0, load, publicUrl: null, settings } : undefined,
     },
   })
 

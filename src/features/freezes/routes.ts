@@ -7,6 +7,7 @@ import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, instant, key, namespace, reason } from '../../http/schemas.ts'
@@ -78,6 +79,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       const place = { namespace: request.query.namespace, environment }
       const before = freezes.list().find((one) => one.namespace === place.namespace && one.environment === environment)
       const freeze = await freezes.set({ ...place, ...period }, authorOptions(request, request.query))
+      noteFeature(request, 'freezes')
       const warnings = [
         ...replacedPeriod(before, freeze, nowMs),
         ...plannedSteps(ruleset.flags(place.namespace), freeze),

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
+import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
@@ -60,6 +61,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
     async handler(request, reply) {
       const { params, body, query } = request
       const set = await keyPatterns.set(params.namespace, body.pattern, authorOptions(request, query))
+      noteFeature(request, 'keyPatterns')
       const warnings = patternWarnings(set, ruleset.namespaces())
       addWarning(reply, ...warnings)
       return set

@@ -40,6 +40,11 @@ export function bodyFor(url: string, body: string, pageUrl: string | null): stri
 
 type Format = (text: string, link: string | undefined) => object
 
+/** True for the URLs of Slack and Teams. */
+export function isChatUrl(url: string): boolean {
+  return formatOf(new URL(url).hostname) !== undefined
+}
+
 function formatOf(host: string): Format | undefined {
   if (/^hooks\.slack(?:-gov)?\.com$/.test(host)) return forSlack
   // Workflows of Power Automate, and the connectors before them.

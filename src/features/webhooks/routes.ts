@@ -3,10 +3,12 @@ import { FlagsError } from '../../base/errors.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
 import { administeringAll } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
+import { noteFeature } from '../../http/earlier-members.ts'
 import { missing } from '../../http/openapi/operation.ts'
 import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
+import { isChatUrl } from './chat.ts'
 import type { deliverWebhooks } from './dispatcher.ts'
 import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
 import type { Webhooks } from './webhooks.ts'
@@ -60,6 +62,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
     schema: { querystring: webhooksQuery, body: newWebhookBody },
     async handler(request, reply) {
       const { hook, secret } = await webhooks.create(request.body, authorOptions(request, request.query))
+      if (isChatUrl(request.body.url)) noteFeature(request, 'chatMessages')
       addWarning(reply, ...duplicateWarnings(hook, webhooks.list()))
       return reply
         .code(201)

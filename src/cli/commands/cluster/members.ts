@@ -37,17 +37,30 @@ export function addMemberCommands(program: Command, start: Start): void {
 function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
   const others = members.filter(({ id }) => id !== self.id)
   return formatTable([
-    ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK'],
-    [self.id, self.name ?? '', self.address, self.url, 'self', root, '', ''],
-    ...others.map(({ id, name = '', address, url, state = '', root: theirs = '', lastSeenMs, clockOffsetMs }) => [
-      id,
-      name,
-      address,
-      url,
-      state,
-      theirs === root ? 'the same' : theirs || 'not yet known',
-      lastSeenMs == null ? 'never' : ago(lastSeenMs),
-      clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
-    ]),
+    ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'VERSION'],
+    [
+      self.id,
+      self.name ?? '',
+      self.address,
+      self.url,
+      'self',
+      root,
+      '',
+      '',
+      members.find(({ id }) => id === self.id)?.version ?? '',
+    ],
+    ...others.map(
+      ({ id, name = '', address, url, state = '', root: theirs = '', lastSeenMs, clockOffsetMs, version }) => [
+        id,
+        name,
+        address,
+        url,
+        state,
+        theirs === root ? 'the same' : theirs || 'not yet known',
+        lastSeenMs == null ? 'never' : ago(lastSeenMs),
+        clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
+        version ?? '',
+      ],
+    ),
   ])
 }

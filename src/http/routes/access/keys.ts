@@ -15,6 +15,7 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import { administering } from '../../access/access.ts'
 import type { Caller } from '../../access/callers.ts'
 import { ignoresKeys } from '../../access/guard.ts'
+import { noteFeature } from '../../earlier-members.ts'
 import { invalid, missing } from '../../openapi/operation.ts'
 import { ackFields, key, line } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -113,6 +114,7 @@ export function keyRoutes(
       checkAlert(request.body, ruleset)
       checkNoMoreThan(request.caller, request.body, rateLimitPerMinute)
       const { key, secret } = await keys.create(request.body, authorOptions(request, request.query))
+      if (key.alert) noteFeature(request, 'alerts')
       const warnings = [
         ...withoutEffect(request),
         ...pageKeyWarnings(key),

@@ -4,6 +4,8 @@ import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { type NodeReceipt, nodeReceipt, type receipt } from '../../../schemas/receipt.ts'
 import { readingAll } from '../../access/access.ts'
+import { addWarning } from '../../add-warning.ts'
+import { earlierMembersWarning } from '../../earlier-members.ts'
 import { missing } from '../../openapi/operation.ts'
 import { otherNodes } from '../../other-nodes.ts'
 import type { MeshMember } from '../../ports.ts'
@@ -47,7 +49,8 @@ export function receiptRoute(
       },
     },
     schema: { params: keyParams, querystring: receiptQuery },
-    async handler({ params: { key }, query: { namespace, environment, version: asked } }): Promise<Receipt> {
+    async handler({ params: { key }, query: { namespace, environment, version: asked } }, reply): Promise<Receipt> {
+      addWarning(reply, earlierMembersWarning(node, 'receipts'))
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
       if (version === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)

@@ -6,6 +6,7 @@ import { firstSettings } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { type Access, reading, writing } from '../../access/access.ts'
+import { noteFeature } from '../../earlier-members.ts'
 import { invalid } from '../../openapi/operation.ts'
 import { key, namespace, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
@@ -55,20 +56,25 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
       const name = request.params.environment
       const options = writeOptions(request, request.query)
       const isNamed = ruleset.environment(namespace, name) === name && name !== defaultEnvironment
-      if (isNamed && !ruleset.startingOff(namespace).includes(name)) {
+      // With If-Match, `create` rejects a new environment.
+      const isNew = name !== defaultEnvironment && !ruleset.startingOff(namespace).includes(name)
+      if (isNew && options.ifMatch === undefined) {
         environments.check({ namespace, name })
-        // Such as after the import of a backup. Flags that inherit the switch of `default` would turn off.
+        // Each flag gets a switch of its own, because nodes of earlier releases read nothing else. If flags already
+        // name the environment, such as after the import of a backup, they keep their state.
         const inheriting = ruleset.flags(namespace).filter((flag) => !environmentsWith(flag, 'enabled').includes(name))
         const revisions = inheriting.map(
           ({ key }): Revision => ({
             kind: 'flag',
             namespace,
             key,
-            revise: (held) => held && withSwitch(held as Flag, name),
+            revise: (held) => held && withSwitch(held as Flag, name, isNamed ? name : undefined),
           }),
         )
-        await catalog.applyBatch(revisions, { ...options, change: 'updated' })
+        const { ifNoneMatch: _, ...unconditional } = options
+        await catalog.applyBatch(revisions, { ...unconditional, change: 'updated' })
       }
+      noteFeature(request, 'environments')
       await environments.create({ namespace, name }, options)
       return { name, startsOff: true }
     },
@@ -113,9 +119,9 @@ function hasSettings({ environments = {} }: Pick<Flag, 'environments'>, name: st
   return Object.hasOwn(environments, name)
 }
 
-/** Gives the flag a switch of its own in an environment, in its current state. */
-function withSwitch(flag: Flag, name: string): object {
-  return { ...flag, environments: { ...flag.environments, [name]: firstSettings(flag, name) } }
+/** Gives the flag a switch of its own in an environment: off, or as in `from`. */
+function withSwitch(flag: Flag, name: string, from: string | undefined): object {
+  return { ...flag, environments: { ...flag.environments, [name]: firstSettings(flag, from) } }
 }
 
 function withoutEnvironment({ environments = {}, ...flag }: Flag, name: string): object {

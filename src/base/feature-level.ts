@@ -1,0 +1,20 @@
+/**
+ * The level that this build reports to its peers. Raise it with each feature that only works if all nodes have it.
+ * Versions cannot serve this purpose, because all builds between two releases report the same one.
+ */
+export const featureLevel = 2
+
+/**
+ * Features that nodes below `level` ignore or misread, with the effect at such a node. A write that uses one calls
+ * `noteFeature`. New properties of flags have their own mechanism, `schemaVersion`.
+ */
+export const leveledFeatures = {
+  environments: { level: 1, effect: 'flags that are created there do not start off in created environments' },
+  freezes: { level: 1, effect: 'freezes reject no changes' },
+  keyPatterns: { level: 1, effect: 'key patterns reject no keys' },
+  alerts: { level: 1, effect: 'the URLs of alerts return 404' },
+  chatMessages: { level: 1, effect: 'webhooks send messages that Slack and Teams cannot read' },
+  receipts: { level: 1, effect: 'clients are not counted, so that --wait fails' },
+} as const satisfies Record<string, { readonly level: number; readonly effect: string }>
+
+export type LeveledFeature = keyof typeof leveledFeatures

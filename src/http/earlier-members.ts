@@ -1,0 +1,56 @@
+import type { FastifyRequest, onSendHookHandler } from 'fastify'
+import { type LeveledFeature, leveledFeatures } from '../base/feature-level.ts'
+import { firstNames } from '../base/list-text.ts'
+import { addWarning, warnAfterWrites } from './add-warning.ts'
+import { otherNodes } from './other-nodes.ts'
+import type { MeshMember, NodeView } from './ports.ts'
+import type { App } from './types.ts'
+
+type Mesh = Pick<NodeView, 'id' | 'members'>
+
+/** Members that a warning names. */
+const namedMax = 5
+
+const usedFeatures = new WeakMap<FastifyRequest, readonly LeveledFeature[]>()
+
+/** Notes that a write relies on a feature. Its response then names the members without it. */
+export function noteFeature(request: FastifyRequest, feature: LeveledFeature): void {
+  usedFeatures.set(request, [...(usedFeatures.get(request) ?? []), feature])
+}
+
+/** Warns after successful writes that members of earlier releases ignore. Covers all later routes. */
+export function warnOfEarlierMembers(app: App, node: Mesh): void {
+  const warn: onSendHookHandler = (request, reply, payload, done) => {
+    if (reply.statusCode < 300)
+      for (const feature of usedFeatures.get(request) ?? []) addWarning(reply, earlierMembersWarning(node, feature))
+    done(null, payload)
+  }
+  warnAfterWrites(app, warn)
+}
+
+/** Returns undefined if all members have the feature. */
+export function earlierMembersWarning(node: Mesh, feature: LeveledFeature): string | undefined {
+  const { level, effect } = leveledFeatures[feature]
+  const earlier = otherNodes(node).filter((member) => (member.featureLevel ?? level) < level)
+  return earlier.length === 0 ? undefined : sentenceOf(earlier, [effect])
+}
+
+/** Returns a hint for each level of earlier members, with everything that they lack. */
+export function earlierMembersHints(node: Mesh): readonly string[] {
+  return [...Map.groupBy(otherNodes(node), ({ featureLevel }) => featureLevel)].flatMap(([own, members]) => {
+    const missing = Object.values(leveledFeatures).filter(({ level }) => (own ?? level) < level)
+    return missing.length === 0
+      ? []
+      : sentenceOf(
+          members,
+          missing.map(({ effect }) => effect),
+        )
+  })
+}
+
+function sentenceOf(members: readonly MeshMember[], effects: readonly string[]): string {
+  const names = members.map(({ name, address, version }) => `${name || address}${version ? ` (${version})` : ''}`)
+  const [verb, pronoun] = members.length === 1 ? ['runs', 'it'] : ['run', 'them']
+  const lacks = new Intl.ListFormat('en').format(effects)
+  return `${firstNames(names, namedMax)} ${verb} an earlier release, where ${lacks}: upgrade ${pronoun}`
+}

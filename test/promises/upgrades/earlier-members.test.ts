@@ -1,0 +1,56 @@
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import manifest from '../../../package.json' with { type: 'json' }
+import { runCli } from '../../../src/cli/cli.ts'
+import { recordingTerminal } from '../../cli/recording-terminal.ts'
+import { convergence } from '../../support/cluster/api.ts'
+import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
+import { unpack } from '../releases.ts'
+
+/** Starts a node of this checkout and one of a release. Both have the flag `a`, which is on. */
+async function startMixedMesh(release: string) {
+  const cluster = uniqueCluster()
+  const env = { FLAGS_MESH_KEY: randomBytes(32).toString('base64') }
+  const program = join(unpack(release, 'node.tar.gz'), 'lib/main.js')
+  const [old, current] = await Promise.all([
+    startNode({ dataDir: makeDirectory(), cluster, env: { ...env, FLAGS_NAME: 'old' }, program }),
+    startNode({ dataDir: makeDirectory(), cluster, env }),
+  ])
+  const variables = { FLAGS_URL: current.url, XDG_CONFIG_HOME: makeDirectory() }
+  async function run(...words: string[]) {
+    const { terminal, output } = recordingTerminal()
+    await runCli(words, variables, async () => undefined, terminal)
+    return output
+  }
+  await convergence([old, current])
+  await expect.poll(async () => (await run('members')).out).toMatch(/ old .* 0\.3\.0\n/)
+  await run('create', 'a', '--on')
+  return { old, current, run }
+}
+
+test('a node of 1b8a737 serves the flags of a new environment as off, and writes name what it ignores', async () => {
+  const { old, current, run } = await startMixedMesh('1b8a737')
+  const warning = (effect: string) => new RegExp(`old \\(0.3.0\\) runs an earlier release, where .*${effect}`)
+  expect((await run('environments', 'create', 'qa')).err).toMatch(warning('do not start off'))
+  await run('create', 'later', '--on')
+  await convergence([old, current])
+  for (const key of ['a', 'later'])
+    expect(JSON.parse((await run('eval', key, '-u', 'ann', '-e', 'qa', '--url', old.url, '--json')).out).value).toBe(
+      false,
+    )
+
+  expect((await run('freeze', 'qa', '--until', '2099-01-01T00:00:00Z')).err).toMatch(warning('freezes'))
+  expect((await run('key-pattern', '^[a-z]+$')).err).toMatch(warning('key patterns'))
+  expect((await run('keys', 'create', 'pager', '--role', 'alert', '--flag', 'a')).err).toMatch(warning('alerts'))
+  expect((await run('off', 'a', '--wait', '--timeout', '1ms')).err).toMatch(warning('--wait'))
+  const { out } = await run('members')
+  expect(out).toMatch(warning('freezes.*key patterns'))
+  expect(out).toContain(manifest.version)
+})
+
+test('a node of 8042f97 has these features, although it reports the same version', async () => {
+  const { run } = await startMixedMesh('8042f97')
+  expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
+  expect((await run('members')).out).not.toContain('freezes')
+})
