@@ -16,6 +16,8 @@ export interface TrackedOutcome {
   readonly environment: string
   readonly event: string
   readonly context: EvaluationContext
+  /** True if the client has omitted attributes with which it evaluated, so that rules can give another result here. */
+  readonly isPartial?: boolean
   /** The value for events of the kind `value`. Finite. */
   readonly value?: number
   /** The result of a client that evaluates flags locally. Also records the evaluation. */

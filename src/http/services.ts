@@ -8,6 +8,7 @@ import type { FlagDefinition } from '../evaluation/model/model.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
 import type { Authenticator } from './access/authenticator.ts'
 import type { Caller, Callers } from './access/callers.ts'
+import type { AnonymousRequests } from './compat/anonymous-requests.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
 import type { SdkFormat, Translations } from './compat/translation-cache.ts'
 import type { Freshness } from './evaluation/freshness.ts'
@@ -146,6 +147,7 @@ export interface RouteServices extends NodeApi {
   readonly reachHere: (question: ReceiptQuestion) => Promise<NodeReceipt>
   readonly translations: Translations
   readonly sdkUses: SdkUses
+  readonly anonymous: AnonymousRequests
   readonly warningCollector: WarningCollector
   readonly documents: ResponseCache
   readonly budgets: Budgets

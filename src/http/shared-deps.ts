@@ -6,6 +6,7 @@ import type { EvaluationCounter } from '../counters/evaluations/evaluation-count
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
 import { type Callers, createCallers, type RateLimitOf } from './access/callers.ts'
 import { createLogins } from './access/logins.ts'
+import { AnonymousRequests } from './compat/anonymous-requests.ts'
 import { SdkUses } from './compat/sdk-uses.ts'
 import { createTranslations } from './compat/translations.ts'
 import { createFreshness } from './evaluation/freshness.ts'
@@ -78,6 +79,7 @@ export function createSharedDeps(
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
   const translations = createTranslations(catalog, recent.current, formats)
   const sdkUses = new SdkUses(deps.keyUses, translations)
+  const anonymous = new AnonymousRequests()
   const stopReviewing = catalog.keys.onChange(() => streams.review())
   return {
     ...deps,
@@ -99,11 +101,15 @@ export function createSharedDeps(
     streams,
     streamToken: (caller) => (caller ? callers?.streamToken(caller, nodeTime.wallMs()) : undefined),
     sdkUses,
+    anonymous,
     translations,
     warningCollector: createWarningCollector({
       catalog,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
-      ofClients: sdkUses.warningsOf,
+      ofClients: (flag, view, result) => [
+        ...sdkUses.warningsOf(flag, view, result),
+        ...anonymous.warningsOf(flag, view),
+      ],
     }),
     version,
     isAdmitted: admission(callers),

@@ -96,6 +96,8 @@ const launchDarklyClients = {
   'REPORT /ld/msdk/evalx/user': none,
   'REPORT /ld/sdk/evalx/:id/context': none,
   'REPORT /ld/sdk/evalx/:id/user': none,
+  'REPORT /ld/sdk/poll/eval': none,
+  'REPORT /ld/sdk/stream/eval': none,
 }
 
 export const rights: readonly Right[] = [

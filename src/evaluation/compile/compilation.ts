@@ -99,7 +99,9 @@ export interface Compilation {
   /** True if it depends on other flags. */
   asksFlags: boolean
   /** The rollouts whose exposures are recorded. See `split.ts`. */
-  readonly exposing: Pick<Buckets, 'subject' | 'changesAnytime'>[]
+  readonly exposing: (Pick<Buckets, 'subject' | 'changesAnytime'> & {
+    readonly serve: (context: EvaluationContext, nowMs: number, trace: undefined) => Evaluation | undefined
+  })[]
   /** Maximum steps of the JsonLogic expressions compiled so far. */
   jsonLogicSteps: number
 }

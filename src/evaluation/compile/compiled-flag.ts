@@ -48,6 +48,8 @@ export interface CompiledFlag {
   readonly recordsExposure: boolean
   /** Identifies the subjects of these rollouts, which can split by any attribute. */
   exposedSubject(context: EvaluationContext, nowMs: number): string
+  /** These rollouts. They assign a subject regardless of the rules that lead to them. */
+  readonly exposing: Compilation['exposing']
   /** The flag as data, or undefined if it has no such form. See `bulk-table.ts`. */
   readonly decisionTable: DecisionTable | undefined
   /** Maximum steps of an evaluation, including references. See `steps.ts`. */
@@ -119,7 +121,7 @@ class DecidedFlag implements CompiledFlag {
   readonly isForPages: boolean
   readonly fault: string
   readonly #decision: Decision
-  readonly #exposing: Compilation['exposing']
+  readonly exposing: Compilation['exposing']
   /** True if it refers to other flags or segments. */
   readonly #asks: boolean
   /** The cached answer to other flags, with the number of its evaluation. */
@@ -142,7 +144,7 @@ class DecidedFlag implements CompiledFlag {
     this.changesOnSchedule = changesOnSchedule
     this.changesAnytime = changesAnytime
     this.recordsExposure = exposing.length > 0
-    this.#exposing = exposing
+    this.exposing = exposing
     this.asksFlags = asksFlags
     this.decisionTable = decision.decisionTable
     this.steps = Math.min(steps, evaluationStepsMax)
@@ -184,7 +186,7 @@ class DecidedFlag implements CompiledFlag {
 
   exposedSubject(context: EvaluationContext, nowMs: number): string {
     return JSON.stringify(
-      this.#exposing.map(({ subject, changesAnytime }) => (changesAnytime ? null : subject(context, nowMs))),
+      this.exposing.map(({ subject, changesAnytime }) => (changesAnytime ? null : subject(context, nowMs))),
     )
   }
 

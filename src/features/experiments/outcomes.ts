@@ -2,6 +2,7 @@ import { secrets } from '../../node/crypto.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
 import { ComparisonsInForce, type InForce } from './model/comparisons-in-force.ts'
+import { LeftOutSubjects } from './model/left-out-subjects.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
 import { Samples } from './model/samples.ts'
 
@@ -27,8 +28,9 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
   const comparisons = new ComparisonsInForce(ruleset, sha256)
   const inForce = () => comparisons.at(catalog.root())
   const arrived = new ArrivedEvents(counting.newRun())
-  const tracker = new OutcomeTracker(ruleset, samples, sha256, arrived)
-  for (const source of [samples, arrived]) {
+  const leftOut = new LeftOutSubjects(counting.newRun())
+  const tracker = new OutcomeTracker(ruleset, samples, sha256, arrived, leftOut)
+  for (const source of [samples, arrived, leftOut]) {
     counting.add(source)
     counting.listen(({ key, value }) => source.take(key, value))
   }

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import type { FastifyRequest } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
@@ -9,8 +9,12 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { parseExactly } from '../../evaluation/model/values/whole-numbers.ts'
 import { evaluatingByKeyId } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import type { CountDeps } from '../../http/compat/count-reported.ts'
-import { type EvaluatedFormat, evaluateAll, sendEvaluated } from '../../http/compat/evaluate-all.ts'
+import {
+  type EvaluateAllDeps,
+  type EvaluatedFormat,
+  evaluateAll,
+  sendEvaluated,
+} from '../../http/compat/evaluate-all.ts'
 import { followState, type Update } from '../../http/compat/follow-state.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
@@ -28,7 +32,7 @@ import { framesOf, intentOf, type TransferEvent, transferParts, transferred } fr
 /** What the routes for SDKs in browsers and apps share. */
 export type ClientDeps = Pick<
   RouteServices,
-  'catalog' | 'changes' | 'clients' | 'isAdmitted' | 'meter' | 'recent' | 'streams'
+  'anonymous' | 'catalog' | 'changes' | 'clients' | 'isAdmitted' | 'meter' | 'recent' | 'streams'
 >
 
 /** `basis` is the state that an SDK with the newer protocol (FDv2) has. */
@@ -39,6 +43,13 @@ const querystring = vendorQuery.extend({
 export const clientRoute = {
   config: sdkConfig(evaluatingByKeyId),
   schema: { querystring },
+  onRequest: readBodyAsJson,
+}
+
+/** Ignores the media type of a context, because the SDK for iOS sends none. Such a request changes nothing. */
+function readBodyAsJson({ method, headers }: FastifyRequest, _reply: FastifyReply, done: () => void): void {
+  if (method === 'POST' || method === 'REPORT') headers['content-type'] = 'application/json'
+  done()
 }
 
 function askedBy(request: FastifyRequest, { ruleset }: Pick<Catalog, 'ruleset'>): EvaluatedDeps {
@@ -66,10 +77,10 @@ function evaluateFor(
   request: FastifyRequest,
   context: EvaluationContext,
   format: EvaluatedFormat,
-  { meter }: CountDeps,
+  deps: EvaluateAllDeps,
 ): Promise<string[]> {
-  const asked = { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...meter.askerOf(request) }
-  return evaluateAll(format, meter, request, asked)
+  const asked = { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...deps.meter.askerOf(request) }
+  return evaluateAll(format, deps, request, asked)
 }
 
 /**
@@ -175,6 +186,8 @@ export function clientTransferRoutes(app: App, deps: ClientDeps): void {
   for (const [method, url] of [
     ['GET', '/*'],
     ['POST', ''],
+    // The SDK for Android.
+    ['REPORT', ''],
   ] as const) {
     app.route({
       ...clientRoute,

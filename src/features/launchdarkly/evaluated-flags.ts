@@ -1,8 +1,10 @@
+import type { Trace } from '../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { Evaluation } from '../../evaluation/model/model.ts'
+import type { Evaluation, Rule } from '../../evaluation/model/model.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import type { EvaluatedDocument, EvaluatedFormat } from '../../http/compat/evaluate-all.ts'
+import type { EvaluationRequest } from '../../http/metering/evaluation-meter.ts'
 import type { Scope } from '../../http/schemas.ts'
 
 /** SDKs compare versions only for changes of single flags, which the node does not send. */
@@ -34,18 +36,19 @@ function formatWith(
   write: (key: string, flag: string) => string,
 ): EvaluatedFormat {
   const ruleset = rulesetFor(all, { browser: true })
-  function textOf({ key }: CompiledFlag, evaluation: Evaluation): string {
+  function textOf(compiled: CompiledFlag, evaluation: Evaluation, asked: EvaluationRequest): string {
+    const { key } = compiled
     const { value = null, variation = '' } = evaluation
     const definition = ruleset.flag(scope.namespace, key)
     const index = Object.keys(definition?.variations ?? {}).indexOf(variation)
     const isAsking = definition !== undefined && evaluation.reason !== 'DISABLED'
-    const { prerequisites = [] } = isAsking ? settingsIn(definition, scope.environment).targeting : {}
+    const { prerequisites = [], rules = [] } = isAsking ? settingsIn(definition, scope.environment).targeting : {}
     const flag = {
       value,
       variation: index < 0 ? null : index,
       version: evaluatedVersion,
       trackEvents: false,
-      ...(withReasons && { reason: reasonOf(evaluation) }),
+      ...(withReasons && { reason: reasonOf(compiled, evaluation, rules, asked) }),
       // SDKs report that their programs also use these flags.
       ...(prerequisites.length > 0 && { prerequisites: prerequisites.map(({ flag }) => flag) }),
     }
@@ -54,10 +57,24 @@ function formatWith(
   return { ruleset, textOf }
 }
 
-/** Returns the reason in the terms of LaunchDarkly. */
-function reasonOf({ reason, ruleId }: Evaluation): object {
+/** Returns the reason in the terms of LaunchDarkly. Its SDK for Flutter discards all flags if a field is missing. */
+function reasonOf(
+  flag: CompiledFlag,
+  { reason, ruleId }: Evaluation,
+  rules: readonly Rule[],
+  asked: EvaluationRequest,
+): object {
   if (reason === 'ERROR') return { kind: 'ERROR', errorKind: 'MALFORMED_FLAG' }
-  if (reason === 'DISABLED') return { kind: 'OFF' }
-  if (reason === 'TARGETING_MATCH' || ruleId !== undefined) return { kind: 'RULE_MATCH', ruleId }
-  return { kind: 'FALLTHROUGH' }
+  if (reason === 'DISABLED') {
+    const prerequisiteKey = flag.isOn(asked.nowMs) ? unmetPrerequisite(flag, asked) : undefined
+    return prerequisiteKey === undefined ? { kind: 'OFF' } : { kind: 'PREREQUISITE_FAILED', prerequisiteKey }
+  }
+  if (ruleId !== undefined) return { kind: 'RULE_MATCH', ruleIndex: rules.findIndex(({ id }) => id === ruleId), ruleId }
+  return { kind: reason === 'TARGETING_MATCH' ? 'TARGET_MATCH' : 'FALLTHROUGH' }
+}
+
+function unmetPrerequisite(flag: CompiledFlag, { context, nowMs }: EvaluationRequest): string | undefined {
+  const trace: Trace = []
+  flag.evaluate(context, nowMs, undefined, trace)
+  return trace.findLast(({ kind }) => kind === 'prerequisite')?.subject
 }

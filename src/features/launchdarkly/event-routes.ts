@@ -8,7 +8,7 @@ import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { prepareOutcomes, type TrackedEvent } from '../../http/evaluation/tracked-events.ts'
+import { prepareOutcomes, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
 import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
 import { RecentBatches } from '../../http/metering/repeated-reports.ts'
 import type { Scope } from '../../http/schemas.ts'
@@ -39,6 +39,19 @@ function* countersIn({ features }: Readonly<Record<string, unknown>>): Generator
   }
 }
 
+/** Returns the counters by flag of single `feature` events. */
+function summaryOf(events: readonly Readonly<Record<string, unknown>>[]): Map<string, Counter[]> {
+  const flags = new Map<string, Counter[]>()
+  for (const { kind, key, variation } of events) {
+    const counter = { variation, count: 1 }
+    if (kind !== 'feature' || typeof key !== 'string' || !isCounter(counter)) continue
+    const counters = flags.get(key) ?? []
+    flags.set(key, counters)
+    counters.push(counter)
+  }
+  return flags
+}
+
 /** A UUID, which is the same if an SDK sends a batch again. */
 const idCharactersMax = 64
 
@@ -53,7 +66,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
   const batches = new RecentBatches<void>()
 
   /** Omits the last events of a batch that takes too much work, because SDKs do not send smaller ones. */
-  function affordable(outcomes: readonly TrackedEvent[], scope: Scope): readonly TrackedEvent[] {
+  function affordable(outcomes: readonly SentOutcome[], scope: Scope): readonly SentOutcome[] {
     let steps = 0
     let end = 0
     for (const outcome of outcomes) {
@@ -66,8 +79,12 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
     return outcomes.slice(0, end)
   }
 
-  function countSummary(scope: Scope, event: Readonly<Record<string, unknown>>, userAgent?: string): Promise<void> {
-    return forEachYielding(countersIn(event), ([key, counters]) => {
+  function countSummary(
+    scope: Scope,
+    summary: Iterable<readonly [string, Counter[]]>,
+    userAgent?: string,
+  ): Promise<void> {
+    return forEachYielding(summary, ([key, counters]) => {
       const total = counters.reduce((sum, { count }) => sum + count, 0)
       const timesOf = (variations: Readonly<Record<string, Json>>) => {
         const names = Object.keys(variations)
@@ -89,11 +106,14 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
         const scope = scopeOfRequest(request)
         const events = [request.body].flat().filter(isObject)
         const variationsOf = (key: string) => deps.catalog.ruleset.flag(scope.namespace, key)?.variations ?? {}
+        // The SDK for PHP sends each evaluation as an event, and no summary.
+        const isUnsummarized = request.headers['x-launchdarkly-unsummarized'] !== undefined
         const count = async () => {
-          const outcomes = affordable(outcomesIn(events, variationsOf), scope)
+          const outcomes = affordable(outcomesIn(events, variationsOf, isUnsummarized), scope)
           await prepareOutcomes(deps, request, scope, outcomes)()
-          for (const event of events)
-            if (event.kind === 'summary') await countSummary(scope, event, request.headers['user-agent'])
+          const summaries = events.filter(({ kind }) => kind === 'summary').map(countersIn)
+          for (const summary of isUnsummarized && summaries.length === 0 ? [summaryOf(events)] : summaries)
+            await countSummary(scope, summary, request.headers['user-agent'])
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers
         const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])

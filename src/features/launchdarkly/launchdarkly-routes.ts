@@ -26,6 +26,7 @@ export async function launchDarklyRoutes(
   app: App,
   deps: Pick<
     RouteServices,
+    | 'anonymous'
     | 'catalog'
     | 'changes'
     | 'claim'

@@ -14,7 +14,7 @@ import type { App } from '../../http/types.ts'
 import { notesOf } from './model/feature-tags.ts'
 import { resultOfEvaluation } from './model/variant-result.ts'
 
-export type UnleashFrontendDeps = Pick<RouteServices, 'catalog' | 'meter'>
+export type UnleashFrontendDeps = Pick<RouteServices, 'anonymous' | 'catalog' | 'meter'>
 
 /** SDKs send the fields in a member `context`. Other clients send them directly, as in a URL. */
 const body = z.looseObject({ context: z.looseObject({}).optional() }).optional()
@@ -33,7 +33,8 @@ export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyR
  * Adds the routes for Unleash's SDKs for browsers and apps, for which the node evaluates all flags. `GET` and `POST
  * /api/frontend` return the flags that are on, `/api/frontend/all` returns all.
  */
-export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFrontendDeps): void {
+export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void {
+  const { anonymous, catalog, meter } = deps
   const config = { access: evaluatingOfrep, client: 'Unleash SDK', undocumented: 'for the SDKs of Unleash' } as const
 
   function formatFor(request: FastifyRequest): EvaluatedDocument {
@@ -55,7 +56,7 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
   function sendAll(request: FastifyRequest, reply: FastifyReply, sent: object = {}): Promise<FastifyReply> {
     const fields = { remoteAddress: request.ip, ...fromQuery(request.query as object), ...sent }
     const context = checkContext(contextOf(fields))
-    return sendEvaluated(formatFor(request), { catalog, meter }, request, reply, context)
+    return sendEvaluated(formatFor(request), deps, request, reply, context)
   }
 
   /** Returns a single feature, which the SDK for PHP requests behind a proxy. */
@@ -75,6 +76,7 @@ export function unleashFrontendRoutes(app: App, { catalog, meter }: UnleashFront
       }
       const fields = { remoteAddress: request.ip, ...fromQuery(request.query as object) }
       const [context, nowMs] = [checkContext(contextOf(fields)), nodeTime.wallMs()]
+      anonymous.note(scope, context, nowMs)
       const evaluation = flag.evaluate(context, nowMs)
       meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(request) })
       const { impressionData } = notesOf(ruleset.flag(scope.namespace, name)?.tags)

@@ -26,16 +26,18 @@ interface Counts {
 }
 
 const isTimes = (value: unknown) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= reportedTimesMax
+/** PHP writes an object as a list if it is empty, or if its names are 0, 1 and so on. */
+const isMap = (value: unknown): value is object => typeof value === 'object' && value !== null
 function isCounts(value: unknown): value is Counts {
   if (!isObject(value)) return false
   const { yes = 0, no = 0, variants = {} } = value
-  return isTimes(yes) && isTimes(no) && isObject(variants) && Object.values(variants).every(isTimes)
+  return isTimes(yes) && isTimes(no) && isMap(variants) && Object.values(variants).every(isTimes)
 }
 /**
  * Validated by hand, because a schema for each of thousands of entries would block the node for a third of a second.
  */
 const toggles = z.custom<Readonly<Record<string, Counts>>>(
-  (value) => isObject(value) && Object.values(value).every(isCounts),
+  (value) => isMap(value) && Object.values(value).every(isCounts),
   'must give each feature whole numbers: {"yes": 1, "no": 0, "variants": {"blue": 1}}',
 )
 /** An SDK sends no bucket when it only registers or reports its own metrics, which are ignored. */

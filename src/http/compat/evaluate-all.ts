@@ -4,18 +4,20 @@ import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { scopeOfRequest } from '../access/scope.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
-import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
+import type { EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { revalidated } from '../server/cache-control.ts'
+import type { RouteServices } from '../services.ts'
 import { knows, sendJson } from '../writes/writing.ts'
-import type { CountDeps } from './count-reported.ts'
+
+export type EvaluateAllDeps = Pick<RouteServices, 'anonymous' | 'catalog' | 'meter'>
 
 /** The format in which the SDKs of another server receive evaluated flags. */
 export interface EvaluatedFormat {
   /** The flags that the client may receive. */
   readonly ruleset: Ruleset
   /** Returns JSON, or undefined to omit the flag. */
-  textOf(flag: CompiledFlag, evaluation: Evaluation): string | undefined
+  textOf(flag: CompiledFlag, evaluation: Evaluation, asked: EvaluationRequest): string | undefined
 }
 
 export interface EvaluatedDocument extends EvaluatedFormat {
@@ -29,18 +31,19 @@ export interface EvaluatedDocument extends EvaluatedFormat {
  */
 export async function evaluateAll(
   { ruleset, textOf }: EvaluatedFormat,
-  meter: Pick<EvaluationMeter, 'enroll'>,
+  { anonymous, meter }: EvaluateAllDeps,
   request: FastifyRequest,
   asked: EvaluationRequest & { readonly scope: Scope },
 ): Promise<string[]> {
   const { scope, context, nowMs } = asked
+  anonymous.note(scope, context, nowMs)
   const work = new WorkBudget(request)
   const texts: string[] = []
   for (const flag of ruleset.all(scope.namespace, scope.environment)) {
     work.spendSteps(flag.steps)
     const evaluation = flag.evaluate(context, nowMs)
     meter.enroll(flag, evaluation, asked)
-    const text = textOf(flag, evaluation)
+    const text = textOf(flag, evaluation, asked)
     if (text !== undefined) {
       work.spendBytes(text.length)
       texts.push(text)
@@ -54,15 +57,16 @@ export async function evaluateAll(
 /** Responds with all flags for a context, or with 304 if nothing has changed. */
 export async function sendEvaluated(
   format: EvaluatedDocument,
-  { catalog, meter }: CountDeps,
+  deps: EvaluateAllDeps,
   request: FastifyRequest,
   reply: FastifyReply,
   context: EvaluationContext,
 ): Promise<FastifyReply> {
+  const { catalog, meter } = deps
   const { caller, headers } = request
   const asked = { scope: scopeOfRequest(request), context, caller, headers, ...meter.askerOf(request), stale: false }
   const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, asked)
   reply.header('etag', etag).header('cache-control', revalidated)
   if (knows(request, etag)) return reply.code(304).send()
-  return sendJson(reply, format.join(await evaluateAll(format, meter, request, bulk)))
+  return sendJson(reply, format.join(await evaluateAll(format, deps, request, bulk)))
 }

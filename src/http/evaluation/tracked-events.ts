@@ -32,6 +32,9 @@ export const trackedEvent = z.strictObject({
 })
 export type TrackedEvent = z.infer<typeof trackedEvent>
 
+/** An outcome without the scope, which the request names. */
+export type SentOutcome = Omit<TrackedOutcome, 'namespace' | 'environment'>
+
 export interface OutcomeDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly events?: EventSink | undefined
@@ -47,7 +50,7 @@ export function prepareOutcomes(
   { catalog, outcomes, events, meter }: OutcomeDeps,
   request: FastifyRequest,
   { namespace, environment }: Scope,
-  sent: readonly Pick<TrackedEvent, 'event' | 'context' | 'value' | 'exposure'>[],
+  sent: readonly SentOutcome[],
 ): () => Promise<Record<Tracked, number>> {
   const tracked = sent.map((event) => ({ ...event, namespace, environment }))
   const { trust } = meter.askerOf(request)

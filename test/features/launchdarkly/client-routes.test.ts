@@ -46,7 +46,7 @@ test('reasons are in the terms of LaunchDarkly', async () => {
     const { json } = await send('GET', `/ld/sdk/evalx/any/contexts/${inUrl(context)}?withReasons=true`)
     return Object.values(json as Record<string, { reason: object }>).map(({ reason }) => reason)
   }
-  expect(await reasonsFor(ann)).toEqual([{ kind: 'OFF' }, { kind: 'RULE_MATCH', ruleId: 'pro' }])
+  expect(await reasonsFor(ann)).toEqual([{ kind: 'OFF' }, { kind: 'RULE_MATCH', ruleIndex: 0, ruleId: 'pro' }])
   expect(await reasonsFor({ kind: 'user', key: 'bob' })).toEqual([{ kind: 'OFF' }, { kind: 'FALLTHROUGH' }])
 })
 

@@ -181,11 +181,12 @@ function compileRollout(rollout: Rollout, frame: ServeFrame, flag: FlagDeps, com
   const { buckets, allocations } = parts
   noteClock(compilation, buckets)
   if (allocations.length > 1) compilation.changesOnSchedule = true
+  const serve = servingShares(rollout, at, buckets, allocations)
   if (isCompared(rollout, flag.experiment)) {
-    compilation.exposing.push(buckets)
+    compilation.exposing.push({ ...buckets, serve })
     loadedLibrary('splits')?.noteSplits(rollout, flag.key, buckets, allocations)
   }
-  return { serve: servingShares(rollout, at, buckets, allocations), data: plainSplit(rollout, flag.key, allocations) }
+  return { serve, data: plainSplit(rollout, flag.key, allocations) }
 }
 
 /** For explanations. */

@@ -62,6 +62,8 @@ export type WarningCode =
   | 'STARTS_OFF'
   /** SDKs of another server fetch flags, but not this one. */
   | 'SDK_UNSUPPORTED'
+  /** A percentage by user, while most requests of pages and apps have no user. */
+  | 'SUBJECT_MISSING'
   /** An imported document that is one page of a longer list. */
   | 'DOCUMENT_INCOMPLETE'
   /** An imported experiment, which has no events here. */

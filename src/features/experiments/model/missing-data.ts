@@ -51,8 +51,8 @@ export function* findMissingData(
   for (const { flag, environment } of compared) {
     const { namespace, key } = flag
     const used = evaluated.get(nameOf(namespace, environment, key)) ?? { evaluations: 0, clients: new Set() }
-    for (const received of outcomes.received(flag, environment)) {
-      const found = causeOf(received, used, hasPercentage(flag, environment))
+    for (const received of outcomes.received(flag, environment, now.wallMs)) {
+      const found = leftOutOf(received) ?? causeOf(received, used, hasPercentage(flag, environment))
       if (found) missing.push({ namespace, key, environment, kind: received.kind, ...found })
     }
     yield
@@ -66,6 +66,18 @@ type Cause = Pick<MissingData, 'missing' | 'message'>
 function hasPercentage(flag: Flag, environment: string): boolean {
   const { fallthrough, rules = [] } = settingsIn(flag, environment).targeting
   return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'rollout' in serve)
+}
+
+/** Returns why a comparison leaves out many users. A few are normal, because some addresses have many visitors. */
+function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefined {
+  const [byAddress, byAttributes] = [leftOut('address'), leftOut('attributes')]
+  if (byAddress >= Math.max(evaluationsMin, subjects)) {
+    const message = `${subjects} users count, and at least ${byAddress} do not, because only a few users of a browser key count per address and hour. Behind a proxy, start the nodes with --trust-proxy.`
+    return { missing: 'exposures', message }
+  }
+  if (byAttributes < evaluationsMin) return undefined
+  const message = `The reports of at least ${byAttributes} users do not count, because the SDK omits attributes of anonymous users and private attributes. Compare only one percentage of this flag, and split it by the key of the context.`
+  return { missing: 'events', message }
 }
 
 function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSplit: boolean): Cause | undefined {

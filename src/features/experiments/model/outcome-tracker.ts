@@ -1,7 +1,7 @@
 import { sampledVariationsMax } from '../../../base/limits.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../../counters/outcome-observer.ts'
 import { type Split, splitOf } from '../../../evaluation/compile/serve/split.ts'
-import type { EvaluationContext, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
+import type { Evaluation, EvaluationContext, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { ArrivedEvents } from './arrived-events.ts'
@@ -10,6 +10,7 @@ import { banditIn, type Comparison, comparisonsOf, experimentIn, guardedIn, type
 import { ComparisonSample } from './comparison-sample.ts'
 import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
+import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
 import { type Received, receivedBy } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
 import type { Samples, ServedSubject } from './samples.ts'
@@ -17,27 +18,40 @@ import type { Outcomes } from './statistics/difference.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
+interface Result {
+  readonly context: EvaluationContext
+  readonly evaluation: Evaluation
+}
+
 /** Connects evaluations with later events of the same subjects. */
 export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
   readonly #samples: Samples
   readonly #sha256: Sha256
   readonly #arrived: ArrivedEvents
+  readonly #leftOut: LeftOutSubjects
   /** Cached by compiled flag, which is replaced with each change. */
   readonly #comparisons = new WeakMap<CompiledFlag, readonly Comparison[]>()
   readonly #watchers = new WeakMap<readonly CompiledFlag[], ReadonlyMap<string, readonly CompiledFlag[]>>()
   readonly #strata = new WeakMap<Split, Stratum>()
 
-  constructor(ruleset: Ruleset, samples: Samples, sha256: Sha256, arrived = new ArrivedEvents('')) {
+  constructor(
+    ruleset: Ruleset,
+    samples: Samples,
+    sha256: Sha256,
+    arrived = new ArrivedEvents(''),
+    leftOut = new LeftOutSubjects(''),
+  ) {
     this.#ruleset = ruleset
     this.#samples = samples
     this.#sha256 = sha256
     this.#arrived = arrived
+    this.#leftOut = leftOut
   }
 
   /** Records that a rollout served this flag. Call it only for flags with `recordsExposure`. */
   served(flag: CompiledFlag, context: EvaluationContext, nowMs: number, trust: Trust = {}): void {
-    for (const served of this.#servedBy(flag, context, nowMs, trust)) this.#samples.expose(served, nowMs)
+    this.#expose(flag, { context, evaluation: flag.evaluate(context, nowMs) }, nowMs, trust)
   }
 
   /**
@@ -49,14 +63,15 @@ export class OutcomeTracker implements OutcomeObserver {
     const { namespace, environment, event, context, value, exposure } = outcome
     if (event !== exposureEvent) this.#arrived.note(namespace, environment, event, nowMs)
     const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
-    const evaluation = seen?.evaluate(context, nowMs)
+    const evaluation = seen && this.#evaluationOf(seen, outcome, exposure?.variation, nowMs)
     const isExposed = evaluation?.reason === 'SPLIT' && evaluation.variation === exposure?.variation
-    if (seen && isExposed) this.served(seen, context, nowMs, trust)
+    if (seen && isExposed) this.#expose(seen, { context, evaluation }, nowMs, trust)
     const flags = this.#watchersOf(namespace, environment).get(event) ?? []
     if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
     let isSplit = isExposed
     for (const flag of flags) {
-      const served = this.#servedBy(flag, context, nowMs, trust)
+      const evaluation = this.#evaluationOf(flag, outcome, undefined, nowMs)
+      const served = this.#servedBy(flag, { context, evaluation }, nowMs, trust)
       for (const one of served) this.#trackServed(one, event, value, nowMs)
       isSplit ||= served.length > 0
     }
@@ -106,10 +121,11 @@ export class OutcomeTracker implements OutcomeObserver {
   }
 
   /** Returns the data of each comparison of a flag. */
-  received(flag: Flag, environment: string): Received[] {
-    return comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 }).map((comparison) =>
-      receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
-    )
+  received(flag: Flag, environment: string, nowMs: number): Received[] {
+    return comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 }).map((comparison) => ({
+      ...receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
+      leftOut: (cause: LeftOutCause) => this.#leftOut.of(comparison.id, cause, nowMs),
+    }))
   }
 
   /** Returns the number of subjects that no longer count after a change, because it restarts the experiment. */
@@ -131,9 +147,46 @@ export class OutcomeTracker implements OutcomeObserver {
     }
   }
 
-  /** Returns the comparisons that count the subject, and the assignment by the rollout. */
-  #servedBy(flag: CompiledFlag, context: EvaluationContext, nowMs: number, { decides = true }: Trust): ServedSubject[] {
+  /**
+   * Returns the result that the subject of an outcome had at its client. If attributes are missing, rules cannot be
+   * evaluated again, but a rollout needs only the subject. An event then still counts only for a subject with an
+   * exposure, and clients mark the exposures of rollouts.
+   */
+  #evaluationOf(flag: CompiledFlag, outcome: TrackedOutcome, variation: string | undefined, nowMs: number): Evaluation {
+    const { context, isPartial } = outcome
+    const isSplit = (result: Evaluation | undefined) => result?.reason === 'SPLIT'
+    const isReported = (result: Evaluation | undefined) => variation === undefined || result?.variation === variation
     const evaluation = flag.evaluate(context, nowMs)
+    if (!isPartial || (isSplit(evaluation) && isReported(evaluation))) return evaluation
+    if (!flag.isOn(nowMs) || flag.fault !== '') return evaluation
+    const assigned = flag.exposing.map(({ serve }) => serve(context, nowMs, undefined)).filter(isSplit)
+    const [only, ...others] = assigned.filter(isReported)
+    if (only && others.length === 0) return only
+    // Otherwise, the weights have changed since the client evaluated.
+    if (only || assigned.length === 0)
+      this.#leaveOut(this.#comparisonsOf(flag), 'attributes', JSON.stringify(context), nowMs)
+    return evaluation
+  }
+
+  #expose(flag: CompiledFlag, result: Result, nowMs: number, trust: Trust): void {
+    for (const served of this.#servedBy(flag, result, nowMs, trust)) this.#samples.expose(served, nowMs)
+    if (trust.decides !== false) return
+    const subject = splitOf(result.evaluation)?.subject(result.context, nowMs)
+    const deciding = this.#comparisonsOf(flag).filter(({ kind }) => kind !== 'experiment')
+    if (subject !== undefined) this.#leaveOut(deciding, 'address', subject, nowMs)
+  }
+
+  #leaveOut(comparisons: readonly Comparison[], cause: LeftOutCause, subject: string, nowMs: number): void {
+    for (const { id } of comparisons) this.#leftOut.note(id, cause, this.#sha256(subject).slice(0, 12), nowMs)
+  }
+
+  /** Returns the comparisons that count the subject, and the assignment by the rollout. */
+  #servedBy(
+    flag: CompiledFlag,
+    { context, evaluation }: Result,
+    nowMs: number,
+    { decides = true }: Trust,
+  ): ServedSubject[] {
     const split = splitOf(evaluation)
     const subject = split?.subject(context, nowMs)
     if (!split || subject === undefined) return []

@@ -2,6 +2,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import type { ArrivedEvents } from './arrived-events.ts'
 import { type Comparison, guardsIn } from './comparison.ts'
 import type { ComparisonSample } from './comparison-sample.ts'
+import type { LeftOutCause } from './left-out-subjects.ts'
 import type { Stratum } from './stratum.ts'
 import { levelOf, type SubjectKey } from './subject-hash.ts'
 
@@ -13,6 +14,8 @@ export interface Received {
   /** A variation that no subject got, although others are compared with it. */
   readonly unserved: string | undefined
   readonly events: readonly ReceivedEvent[]
+  /** Returns the minimum number of subjects that it has recently left out. */
+  leftOut(cause: LeftOutCause): number
 }
 
 interface ReceivedEvent {
@@ -39,7 +42,7 @@ export function receivedBy(
   comparison: Comparison,
   sample: ComparisonSample | undefined,
   arrived: Pick<ArrivedEvents, 'has' | 'similarTo'>,
-): Received {
+): Omit<Received, 'leftOut'> {
   const { kind } = comparison
   if (!sample) return { kind, subjects: undefined, unserved: undefined, events: [] }
   const events = comparison.events.map(({ name, kind }, place) => ({
