@@ -16,6 +16,7 @@ import { newCompilation, permissiveResolver } from '../compilation.ts'
 import { compileDecision } from '../compile.ts'
 import { compileSegment, noFlagsInSegments } from '../conditions/segment-tests.ts'
 import { withFinerBuckets } from '../serve/finer-buckets.ts'
+import { formatInstant, parseInstant } from '../time/instant.ts'
 import { isSwitchingOnly, newIssues } from './edited-flag.ts'
 
 provideAllLibraries()
@@ -30,7 +31,8 @@ provideAllLibraries()
  * `held` is the flag that the body replaces, if any. Two valid writes can merge into an invalid flag. To keep it
  * editable, the function reports only issues that `held` does not have.
  */
-export function parseFlag(namespace: string, body: unknown, held?: FlagDefinition): FlagDefinition {
+export function parseFlag(namespace: string, input: unknown, held?: FlagDefinition): FlagDefinition {
+  const body = withIsoTime(input)
   const document = held && isShapedLike(held, body) ? body : checkShape(flagDocumentSchema, keyedByName(body), 'flag')
   const issues = namespaceIssues(namespace, document)
   const sent = toDefinition(namespace, document, issues)
@@ -43,6 +45,14 @@ export function parseFlag(namespace: string, body: unknown, held?: FlagDefinitio
   }
   throwInvalid('flag', document.key, issues)
   return definition
+}
+
+/** Accepts the times of schedules and conditions in `expectedUntil`, and stores them as earlier nodes require. */
+function withIsoTime(body: unknown): unknown {
+  if (!isObject(body) || typeof body.expectedUntil !== 'string') return body
+  const isIso = flagDocumentSchema.shape.expectedUntil.safeParse(body.expectedUntil).success
+  const ms = isIso ? undefined : parseInstant(body.expectedUntil)
+  return ms === undefined ? body : { ...body, expectedUntil: formatInstant(ms) }
 }
 
 /** Uses `name` as the key of a flag without one, because other servers call the key `name`. */
