@@ -72,6 +72,8 @@ export async function verifySavedLog(
     }
     if (marks.endsWith(end)) isOpen = false
     number++
+    // Editors and mail programs add empty lines.
+    if (line.trim() === '') continue
     const record = readLine(line, sha256, inflate)
     if (record) records.set(record.key, record)
     else changed.push(number)
