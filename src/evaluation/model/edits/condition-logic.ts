@@ -41,6 +41,19 @@ export class ConditionLogic {
     })
   }
 
+  /** True if every context matches one of the conditions, such as with one for each period of a schedule. */
+  cover(conditions: readonly Condition[]): boolean {
+    // What is certain for the contexts that match none of the conditions so far.
+    const known = new Set<string>()
+    for (const condition of conditions) {
+      const parts = 'all' in condition ? condition.all : [condition]
+      const [open, ...others] = parts.filter((part) => !known.has(this.identity(part)) && !this.always(part))
+      if (open === undefined) return true
+      if (others.length === 0) known.add(this.identity({ not: open }))
+    }
+    return false
+  }
+
   /** True if the condition matches no context. */
   never(condition: Condition): boolean {
     return remembered(this.#never, condition, () => {

@@ -109,18 +109,14 @@ function servedWarnings(
   const path = pathOf('fallthrough')
   if (!fallthrough) {
     const targets = rules.length > 0 || Object.keys(overrides).length > 0
-    if (rules.some(servesAll)) return []
+    const complete = rules.filter(({ serve }) => coverageOf(serve) === bucketsCount).map((rule) => rule.if)
+    if (new ConditionLogic().cover(complete)) return []
     const effect = targets ? 'users without a matching rule or override get nothing' : 'nothing is served'
     return [{ code: 'NOTHING_SERVED', path, message: `${effect}: add a fallthrough` }]
   }
   if (offVariation !== undefined || coverageOf(fallthrough) === bucketsCount) return []
   const message = 'users outside of the rollout get nothing: add an offVariation'
   return [{ code: 'NOTHING_SERVED', path: `${path}.rollout.coverage`, message }]
-}
-
-/** True if later rules are unreachable. */
-function servesAll({ if: condition, serve }: Rule): boolean {
-  return coverageOf(serve) === bucketsCount && new ConditionLogic().always(condition)
 }
 
 function coverageOf(serve: Serve): number {
