@@ -4,3 +4,8 @@ const rounded = /^"?\d(?:[.,]\d+)?E\+\d{1,3}"?$/i
 export function findRoundedId(users: readonly string[]): string | undefined {
   return users.find((user) => rounded.test(user.trim()))
 }
+
+/** Returns the first user if all are whole numbers with decimals, such as `1001.0`, as pandas writes them. */
+export function findDecimalId(users: readonly string[]): string | undefined {
+  return users.every((user) => /^"?\d+[.,]00?"?$/.test(user.trim())) ? users[0] : undefined
+}

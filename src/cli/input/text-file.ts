@@ -4,10 +4,16 @@ import { decodeText } from '../../base/decode-text.ts'
 import { CommandError } from '../command-error.ts'
 
 /** Reads a text file, or standard input for `-`. Throws CommandError if it is unreadable, empty or not text. */
-export async function readText(file: string, { mayBeEmpty = false } = {}): Promise<string> {
+export async function readText(
+  file: string,
+  { mayBeEmpty = false, workbookAdvice = 'save it as UTF-8' } = {},
+): Promise<string> {
   const name = sourceName(file)
   const decoded = decodeText(file === '-' ? await buffer(process.stdin) : read(file))
-  if ('fault' in decoded) throw new CommandError(`${name} ${decoded.fault}: save it as UTF-8, and try again.`)
+  if ('fault' in decoded) {
+    const advice = decoded.fault.includes('workbook') ? workbookAdvice : 'save it as UTF-8'
+    throw new CommandError(`${name} ${decoded.fault}: ${advice}, and try again.`)
+  }
   if (!mayBeEmpty && decoded.text.trim() === '') throw new CommandError(`${name} is empty. Nothing was changed.`)
   return decoded.text
 }

@@ -11,6 +11,7 @@ const listMark = /^\s*[-*\u2022]\s+/
 export interface FoundUsers {
   readonly users: readonly string[]
   readonly column?: string
+  readonly warnings?: readonly string[]
 }
 
 /** Reads a JSON list, lines, or a column of a table. Throws UsageError. */
@@ -26,8 +27,8 @@ export function usersIn(text: string, file: string, column?: string): FoundUsers
   const lines = rows.map(parseList)
   const isTable = lines.filter((line) => line.length > 0).length > 1 && lines.some((line) => line.length > 1)
   if (!isTable && column === undefined) return { users: [...new Set(lines.flat())] }
-  const { name, values } = columnIn(rows, file, column)
-  return { users: [...new Set(values)], column: name }
+  const { name, values, warnings } = columnIn(rows, file, column)
+  return { users: [...new Set(values)], column: name, warnings }
 }
 
 function usersInJson(text: string, file: string): readonly string[] {

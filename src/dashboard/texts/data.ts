@@ -17,6 +17,8 @@ export const dataTexts = {
     clear: 'Clear list',
     rounded: (id: string) =>
       `"${id}" is a number that a spreadsheet rounded. Format the column as text, and copy it again.`,
+    decimal: (id: string) =>
+      `"${id}" has decimals, which the id of a user usually lacks. Format the column as text, and copy it again.`,
     joined: (user: string) => `"${user}" is one user. Separate several users with commas or line breaks.`,
     header: (name: string) => `"${name}" looks like the header of a column. Remove it if it is not a user.`,
     conditionLabel: 'All other users are members if',

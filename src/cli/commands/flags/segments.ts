@@ -1,7 +1,5 @@
 import type { Command } from 'commander'
-import { findColumnName } from '../../../base/column-name.ts'
 import { parseList } from '../../../base/list-text.ts'
-import { findRoundedId } from '../../../base/rounded-id.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { RejectedError } from '../../command-error.ts'
 import { type ApiClient, pathOf } from '../../connection/api-client.ts'
@@ -11,6 +9,7 @@ import { readText } from '../../input/text-file.ts'
 import { type FoundUsers, usersIn } from '../../input/users-in.ts'
 import { conditionOf } from '../../output/condition-text.ts'
 import { formatTable } from '../../output/table.ts'
+import { convertedIdWarnings, reportLineWarnings } from '../../output/user-list-warnings.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
 interface Segment {
@@ -112,18 +111,17 @@ function addSetCommand(command: Command, start: Start): void {
         await api.request({ method: 'DELETE', path, query })
         return print({ deleted: key }, () => `Deleted ${key}.\n`)
       }
+      const { users: included, column: from, warnings = [] } = await includedIn(options)
+      for (const warning of [...warnings, ...convertedIdWarnings(included)]) warn(warning)
       if (options.if !== undefined || by !== undefined) {
         const condition =
-          by === undefined
-            ? conditionsOf(options.if ?? [])
-            : { attribute: by, op: 'in', values: usersIn(await readText(file ?? '-'), file ?? '-', column).users }
+          by === undefined ? conditionsOf(options.if ?? []) : { attribute: by, op: 'in', values: included }
         const segment = await setCondition(api, { path, query, key, condition })
         const matching = by === undefined ? 'the users that match' : `the users with one of the values of ${by}`
         return print(segment, () => `${key} includes ${matching}.\n${warningsOf(segment)}`)
       }
       const removed = (remove ?? []).flatMap(parseList)
       const unknown = removed.length > 0 ? await usersOutside(api, { path, namespace }, removed) : []
-      const { users: included, column: from } = await includedIn(options)
       const changed =
         file === undefined
           ? api.request({
@@ -146,24 +144,15 @@ function addSetCommand(command: Command, start: Start): void {
       const source = from === undefined ? '' : ` of the column ${from}`
       const done = isNew ? `Created ${key} with ${users}${source}.` : `${key} includes ${users}${source}.${without}`
       await print(segment, () => `${done}\n${warningsOf(segment)}`)
-      // An empty text stands for the missing users after a header.
-      const header = findColumnName(file === undefined ? included : [...included, ''])
-      if (header !== undefined)
-        warn(
-          `"${header}" looks like the header of a column. Remove it: flags-mesh segments set ${key} --remove "${header}"${scopeOptions({ namespace })}`,
-        )
-      const rounded = findRoundedId(included)
-      if (rounded !== undefined)
-        warn(
-          `${rounded} looks like a number that a spreadsheet rounded. Format the column as text, and enter the ids again`,
-        )
+      const commandFor = (words: string) => `flags-mesh segments set ${key} ${words}${scopeOptions({ namespace })}`
+      for (const warning of reportLineWarnings(included, file !== undefined, commandFor)) warn(warning)
     }),
   )
 }
 
-async function includedIn({ users: file, add = [], column }: SegmentOptions): Promise<FoundUsers> {
+async function includedIn({ users: file, add = [], column, by }: SegmentOptions): Promise<FoundUsers> {
   if (file === undefined) return { users: add.flatMap(parseList) }
-  return usersIn(await readText(file, { mayBeEmpty: true }), file, column)
+  return usersIn(await readText(file, { mayBeEmpty: by === undefined, workbookAdvice: 'save it as CSV' }), file, column)
 }
 
 function conditionsOf(texts: readonly string[]): unknown {

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'preact/hooks'
 import { findColumnName } from '../../../base/column-name.ts'
 import { formatList, parseList } from '../../../base/list-text.ts'
-import { findRoundedId } from '../../../base/rounded-id.ts'
+import { findDecimalId, findRoundedId } from '../../../base/rounded-id.ts'
 import { findJoined } from '../../../evaluation/model/warnings/value-warnings.ts'
 import { ListField } from '../../components/list-field.tsx'
 import { texts } from '../../texts.ts'
@@ -21,6 +21,8 @@ interface UserListProps {
 function warningFor(users: readonly string[]): string | undefined {
   const [rounded, header, joined] = [findRoundedId(users), findColumnName(users), findJoined(users)]
   if (rounded !== undefined) return t.rounded(rounded)
+  const decimal = findDecimalId(users)
+  if (decimal !== undefined) return t.decimal(decimal)
   if (joined !== undefined) return t.joined(joined)
   return header === undefined ? undefined : t.header(header)
 }
