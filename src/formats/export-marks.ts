@@ -1,17 +1,40 @@
 const startMark = '# Export of flags-mesh. Its last line marks the end.'
+const flagsEndMark = '# End of the flags'
 const endMark = '# End of the export'
 
 /**
- * Adds a first and a last line to an export in YAML. Without them, a file that a full disk or an interrupted copy cut
- * between two flags would be a valid document.
+ * Adds a first and a last line to an export in YAML, and one after its flags. Without them, a file that a full disk or
+ * an interrupted copy cut between two flags would be a valid document.
  */
 export function withMarks(yaml: string): string {
-  return `${startMark}\n${yaml}${endMark}\n`
+  return `${startMark}\n${yaml.replace(/^segments:/m, `${flagsEndMark}\n$&`)}${endMark}\n`
 }
 
 /** Returns why an export is incomplete. Accepts files without a first mark, such as those of earlier releases. */
 export function findCut(text: string): string | undefined {
-  const count = (mark: string) => text.split(/\r?\n|\r/).filter((line) => line.trim() === mark).length
-  if (!text.includes(startMark) || count(startMark) <= count(endMark)) return undefined
+  if (!text.includes(startMark)) return undefined
+  const lines = linesOf(text)
+  const count = (mark: string) => lines.filter((line) => line === mark).length
+  if (count(startMark) <= count(endMark) + countWithoutSegments(lines)) return undefined
   return `is incomplete: its last line "${endMark}" is missing. Export it again. If it has all flags, remove its first line`
+}
+
+/** True for an export that ends with its last flag. A script has removed its segments, or it was cut there. */
+export function lacksSegments(text: string): boolean {
+  return text.includes(startMark) && countWithoutSegments(linesOf(text)) > 0
+}
+
+/** The warning for such an export. */
+export const lacksSegmentsWarning = `the export ends before its segments: if that is intended, add the line "${endMark}"`
+
+/** The error for such an export if the import would delete segments. */
+export const lacksSegmentsError = `The export ends before its segments, which would be deleted. Nothing was changed. If that is intended, add the line "${endMark}".`
+
+function countWithoutSegments(lines: readonly string[]): number {
+  const isEnd = (line: string | undefined) => line === undefined || line === '---' || line === startMark
+  return lines.filter((line, index) => line === flagsEndMark && isEnd(lines[index + 1])).length
+}
+
+function linesOf(text: string): readonly string[] {
+  return text.split(/[\r\n]/).flatMap((line) => line.trim() || [])
 }

@@ -102,7 +102,12 @@ test.each([
     'apiVersion: v1\nkind: Secret\ndata: {}\n',
     'FeatureFlag or ConfigMap, not Secret',
   ],
-  ['a date without a time', 'a.yaml', 'flags: [{key: a, expectedUntil: 2027-01-31}]', 'such as 2027-01-31T00:00:00Z'],
+  [
+    'a time without a zone',
+    'a.yaml',
+    'flags: [{key: a, expectedUntil: 2027-01-31T09:00:00}]',
+    'such as 2027-01-31T00:00:00Z',
+  ],
 ])('a file with %s is rejected with the cause', async (_what, name, text, cause) => {
   const { run } = await createMeshToAsk()
   const path = join(temporaryFolder(), name)
@@ -235,17 +240,22 @@ test('an id that a spreadsheet rounded has a warning', async () => {
   expect(await run('segment', 's', '--users', path)).toMatchObject({ code: 0, err })
 })
 
-test.each(['user_id\r\n', 'Beta users\n\nuser_id\nann\nbob\n'])(
-  'the header in the file %j has a warning',
-  async (text) => {
-    const { run } = await createMeshToAsk()
-    const path = join(temporaryFolder(), 'users.csv')
-    writeFileSync(path, text)
-    const err =
-      'warning: "user_id" looks like the header of a column. Remove it: flags-mesh segments set s --remove "user_id"\n'
-    expect(await run('segment', 's', '--users', path)).toMatchObject({ code: 0, err })
-  },
-)
+test.each([
+  [
+    'user_id\r\n',
+    '"user_id" looks like the header of a column. Remove it: flags-mesh segments set s --remove "user_id"',
+  ],
+  [
+    'Beta users\n\nuser_id\nann\nbob\n',
+    '"Beta users", "user_id" look like lines of a report, not users. Remove them: flags-mesh segments set s --remove "Beta users" "user_id"',
+  ],
+])('the header in the file %j has a warning', async (text, warning) => {
+  const { run } = await createMeshToAsk()
+  const path = join(temporaryFolder(), 'users.csv')
+  writeFileSync(path, text)
+  const err = `warning: ${warning}\n`
+  expect(await run('segment', 's', '--users', path)).toMatchObject({ code: 0, err })
+})
 
 test.each([
   ['```\nann\nbob\n```\n', 'Remove the lines with ```'],

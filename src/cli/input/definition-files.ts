@@ -2,8 +2,10 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
+import type { AmbiguousNumber } from '../../formats/ambiguous-numbers.ts'
 import { isCollection, wholeDocument } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
+import { lacksSegments, lacksSegmentsWarning } from '../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { readText, sourceName } from './text-file.ts'
 
@@ -14,6 +16,9 @@ export interface DefinitionFiles {
   readonly document: Readonly<Record<Section, readonly unknown[]>>
   /** Probable mistakes in the files, one sentence each. */
   readonly warnings: readonly string[]
+  readonly ambiguous: readonly AmbiguousNumber[]
+  /** True if one file is an export that ends before its segments. */
+  readonly lacksSegments: boolean
   /** Adds the file to a fault that a node reported. */
   placed(issue: InputIssue): InputIssue
 }
@@ -31,10 +36,17 @@ export async function readDefinitions(path: string, namespace = 'default'): Prom
   const document: Record<Section, unknown[]> = { flags: [], segments: [] }
   const origins: Record<Section, string[]> = { flags: [], segments: [] }
   const warnings = ignored.map((file) => `${file} was ignored: only .json, .yaml and .yml are read`)
+  const ambiguous: AmbiguousNumber[] = []
+  let isPartial = false
   for (const file of files) {
     const content = await readText(file, { mayBeEmpty: files.length > 1 })
     const warn = (warning: string) => warnings.push(`${sourceName(file)}: ${warning}`)
-    const parts = await parseText(content, file, warn)
+    const { documents: parts, ambiguous: numbers } = await parseText(content, file, warn)
+    for (const number of numbers) ambiguous.push(number)
+    if (lacksSegments(content)) {
+      isPartial = true
+      warn(lacksSegmentsWarning)
+    }
     const known = await Promise.all(parts.map((part) => translated(part, { file, namespace, warn })))
     for (const [section, definition] of known.flatMap((part) => withSections(part, file))) {
       document[section].push(definition)
@@ -49,6 +61,8 @@ export async function readDefinitions(path: string, namespace = 'default'): Prom
   return {
     document,
     warnings,
+    ambiguous,
+    lacksSegments: isPartial,
     placed({ path: place, message }) {
       const [, section, index, rest = ''] = /^(flags|segments)\[(\d+)\](.*)$/s.exec(place) ?? []
       const file = origins[section as Section]?.[Number(index)]
@@ -73,14 +87,20 @@ function filesBelow(path: string): { readonly files: string[]; readonly ignored:
   }
 }
 
+interface ParsedText {
+  readonly documents: readonly unknown[]
+  readonly ambiguous: readonly AmbiguousNumber[]
+}
+
 /** Parses the documents in a file. Throws CommandError. */
-export async function parseText(content: string, file: string, warn?: (warning: string) => void): Promise<unknown[]> {
-  if (content.trim() === '') return []
+export async function parseText(content: string, file: string, warn?: (warning: string) => void): Promise<ParsedText> {
+  if (content.trim() === '') return { documents: [], ambiguous: [] }
   try {
     const json = /\.json$/i.test(file) ? parseDefinition(content, warn) : undefined
-    if (json !== undefined && !isCollection(json)) return [checked(json)]
-    const { readDocuments } = await import('../../formats/read-documents.ts')
-    return readDocuments(content).map(checked)
+    if (json !== undefined && !isCollection(json)) return { documents: [checked(json)], ambiguous: [] }
+    const { findAmbiguousNumbers, readDocuments } = await import('../../formats/read-documents.ts')
+    const documents = readDocuments(content).map(checked)
+    return { documents, ambiguous: findAmbiguousNumbers(content, documents) }
   } catch (error) {
     throw new CommandError(`${sourceName(file)} cannot be parsed (${error instanceof Error ? error.message : error}).`)
   }

@@ -5,7 +5,7 @@ import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
 import { textOf } from './json-body.ts'
 import { accountWith, readBody } from './read-body.ts'
-import { YamlThreads } from './yaml-threads.ts'
+import { type YamlNotes, YamlThreads } from './yaml-threads.ts'
 
 /** `application/yaml` (RFC 9512) and its predecessors. */
 const yamlMediaType = /^(?:application|text)\/(?:x-|vnd\.)?yaml/i
@@ -35,6 +35,13 @@ export function acceptYaml(scope: App, budget: SharedBudget, parse: ParseYaml): 
   })
 }
 
+const notesByValue = new WeakMap<object, YamlNotes>()
+
+/** Returns the notes on a parsed body, which are empty for JSON. */
+export function yamlNotesOf(body: unknown): YamlNotes {
+  return notesByValue.get(body as object) ?? { ambiguous: [], lacksSegments: false }
+}
+
 function busy(): FlagsError {
   return new FlagsError('OVERLOADED', 'This node is parsing other YAML documents. Retry later.', {
     retryAfterSeconds: 1,
@@ -45,10 +52,11 @@ function busy(): FlagsError {
 async function parseYaml(bytes: Buffer, threads: YamlThreads): Promise<unknown> {
   if (bytes.length > yamlBytesMax)
     throw new FlagsError('TOO_LARGE', `YAML documents are limited to ${yamlBytesMax} bytes. Send larger ones as JSON.`)
-  const { value, message } = await threads.parse(textOf(bytes))
+  const { value, notes, message } = await threads.parse(textOf(bytes))
   if (message !== undefined) throw new FlagsError('MALFORMED', `Invalid YAML: ${message}`)
   const issue = findIllFormed(value, jsonDepthMax)
   if (issue)
     throw new FlagsError('MALFORMED', `The body is invalid: ${issue.path} ${issue.message}.`, { faults: [issue] })
+  if (notes && typeof value === 'object' && value !== null) notesByValue.set(value, notes)
   return value
 }

@@ -1,12 +1,20 @@
 import { once } from 'node:events'
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import type { AmbiguousNumber } from '../../formats/ambiguous-numbers.ts'
 
 /** Milliseconds that a thread waits for another document. To start one takes as long as to parse 100 kB. */
 const idleMs = 5_000
 
+/** What only the text of a document shows. */
+export interface YamlNotes {
+  readonly ambiguous: readonly AmbiguousNumber[]
+  readonly lacksSegments: boolean
+}
+
 export interface ParsedYaml {
   readonly value?: unknown
+  readonly notes?: YamlNotes
   readonly message?: string
 }
 

@@ -1,8 +1,10 @@
 import type { Command } from 'commander'
+import { lacksSegmentsError } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
+import { useStoredForms } from '../../input/stored-forms.ts'
 import { changedBy, describeReport, type ImportReport } from '../../output/import-report.ts'
 
 interface ApplyOptions {
@@ -48,14 +50,17 @@ export function addApplyCommands(program: Command, start: Start): void {
     )
 }
 
-async function definitionsIn({ namespace, warn }: Session, { file }: ApplyOptions): Promise<DefinitionFiles> {
-  const files = await readDefinitions(file, namespace)
-  files.warnings.forEach(warn)
+async function definitionsIn(session: Session, { file }: ApplyOptions): Promise<DefinitionFiles> {
+  const files = await readDefinitions(file, session.namespace)
+  files.warnings.forEach(session.warn)
+  await useStoredForms(session, files.document, files.ambiguous)
   return files
 }
 
-function planOf(session: Session, files: DefinitionFiles, options: ApplyOptions): Promise<ImportReport> {
-  return post(session, files, { ...options, dryRun: true })
+async function planOf(session: Session, files: DefinitionFiles, options: ApplyOptions): Promise<ImportReport> {
+  const plan = await post(session, files, { ...options, dryRun: true })
+  if (files.lacksSegments && plan.segments.deleted > 0) throw new CommandError(lacksSegmentsError)
+  return plan
 }
 
 async function post(

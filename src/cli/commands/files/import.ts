@@ -4,13 +4,14 @@ import { parseJson } from '../../../base/json/parse-json.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
-import { findCut } from '../../../formats/export-marks.ts'
+import { findCut, lacksSegments, lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
 import { parseText } from '../../input/definition-files.ts'
 import { type ImportDocument, type ImportPart, importParts } from '../../input/import-parts.ts'
+import { useStoredForms } from '../../input/stored-forms.ts'
 import { readText, sourceName } from '../../input/text-file.ts'
 import { describeReport, type ImportReport } from '../../output/import-report.ts'
 import { startProgress } from '../../output/progress.ts'
@@ -86,7 +87,7 @@ export function addImportCommand(
             { ...given, from: given.from as string, token: given.token ?? env[source.tokenVariable] },
             session,
           )
-        : await readDocument(file as string)
+        : await readDocument(session, file as string, given)
       const options = source?.format ? { ...given, format: source.format } : given
       if (options.dryRun) {
         // Shows what the project loses together with what it keeps.
@@ -163,7 +164,7 @@ async function postImport(
 const largeYamlBytes = 1024 * 1024
 
 /** Reads a document and detects JSON or YAML by its content. Reports syntax errors without a request. */
-async function readDocument(file: string): Promise<Document> {
+async function readDocument(session: Session, file: string, { mode }: ImportOptions): Promise<Document> {
   const content = await readText(file)
   const issue = jsonIssue(content)
   const json = { content, contentType: 'application/json' }
@@ -175,8 +176,15 @@ async function readDocument(file: string): Promise<Document> {
   if (cut) throw new CommandError(`${sourceName(file)} ${cut}.`)
   const yaml = { content, contentType: 'application/yaml' }
   if (Buffer.byteLength(content) < largeYamlBytes) return yaml
-  const [document, ...more] = await parseText(content, file)
-  return more.length > 0 ? yaml : { ...json, content: JSON.stringify(document) }
+  const { documents, ambiguous } = await parseText(content, file)
+  if (documents.length > 1) return yaml
+  // The node does not see the text, so the command does its checks.
+  if (lacksSegments(content)) {
+    if (mode === 'replace') throw new CommandError(lacksSegmentsError)
+    session.warn(lacksSegmentsWarning)
+  }
+  await useStoredForms(session, documents[0], ambiguous)
+  return { ...json, content: JSON.stringify(documents[0]) }
 }
 
 function jsonIssue(text: string): string | undefined {

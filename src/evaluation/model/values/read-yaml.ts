@@ -1,7 +1,7 @@
 import { type Document, isMap, isNode, isScalar, type Pair, parseAllDocuments, visit } from 'yaml'
 import { likelyCause } from '../../../base/json/likely-cause.ts'
 import { exactNumber } from './whole-numbers.ts'
-import { restoreTexts } from './yaml-texts.ts'
+import { keepLeadingZeros, restoreTexts } from './yaml-texts.ts'
 
 /** Maximum aliases per document. A few lines of aliases can expand to gigabytes. */
 const aliasesMax = 100
@@ -12,7 +12,7 @@ const options = { merge: true, prettyErrors: true, intAsBigInt: true } as const
 type Finish = (value: unknown, anchored: ReadonlySet<string>) => unknown
 
 /** Parses all documents in a YAML text, which can be JSON. Throws an Error with the position of an issue. */
-export function readYaml(text: string, finish: Finish = (value) => value): unknown[] {
+export function readYaml(text: string, finish: Finish = (value) => value, { keepsZeros = false } = {}): unknown[] {
   const exact = (_name: unknown, value: unknown) => (typeof value === 'bigint' ? exactNumber(value) : value)
   // YAML allows the line ends of old Macs, and the parser does not.
   const lines = text.includes('\n') ? text : text.replaceAll('\r', '\n')
@@ -20,6 +20,7 @@ export function readYaml(text: string, finish: Finish = (value) => value): unkno
     const [error] = document.errors
     if (error) throw new Error(likelyCause(lines) ?? error.message)
     restoreTexts(document)
+    if (keepsZeros) keepLeadingZeros(document)
     return finish(document.toJS({ reviver: exact, maxAliasCount: aliasesMax }), anchoredIn(document))
   })
 }

@@ -1,4 +1,4 @@
-import { type Document, isMap, isPair, isScalar, type Node, type Pair, Scalar, visit, type YAMLSeq } from 'yaml'
+import { type Document, isMap, isPair, isScalar, isSeq, type Node, type Pair, Scalar, visit, type YAMLSeq } from 'yaml'
 import { comparesTexts } from './typed-values.ts'
 
 /*
@@ -8,29 +8,21 @@ import { comparesTexts } from './typed-values.ts'
 
 type Ancestors = readonly (Document | Node | Pair)[]
 
+/** Properties that contain the name of a variation. */
+const ofNames = new Set(['variation', 'offVariation', 'control', 'against', 'defaultVariant'])
 /** Properties that contain texts. */
-const ofTexts = new Set(
-  ['key', 'namespace', 'name', 'description', 'owner', 'tags', 'salt', 'bucketBy', 'included', 'excluded'].concat([
-    'id',
-    'variation',
-    'offVariation',
-    'attribute',
-    'segment',
-    'flag',
-    'control',
-    'event',
-    'against',
-    'defaultVariant',
-  ]),
-)
+const ofTexts = new Set([
+  ...['key', 'namespace', 'name', 'description', 'owner', 'tags', 'salt', 'bucketBy', 'included', 'excluded'],
+  ...['id', 'attribute', 'segment', 'flag', 'event', ...ofNames],
+])
 /** Properties that contain values of any type, under any names. */
-const ofValues = new Set(['variations', 'variants', 'metadata', 'schema', 'jsonLogic', 'targeting'])
+const ofValues = new Set(['variations', 'variants', 'metadata', 'schema', 'jsonLogic', 'targeting', 'percentage'])
 /** Operators that match if one of the values is equal. */
 const ofEqualValues = new Set(['eq', 'neq', 'in', 'notIn', 'contains', 'notContains', 'arrayContainsAny'])
 
 /**
  * Restores texts that YAML converts: keys, such as the user `007` or the variation `on` of YAML 1.1, and in places for
- * texts numbers with leading zeros and words such as `True`.
+ * texts numbers with leading zeros and words such as `True`. The name of a variation also keeps forms such as `1.0`.
  */
 export function restoreTexts(document: Document): void {
   visit(document, {
@@ -39,8 +31,17 @@ export function restoreTexts(document: Document): void {
       const { value, source, tag } = scalar
       if (source === undefined || tag !== undefined || typeof value === 'string' || value === null) return
       const isWord = typeof value === 'boolean' && !isListOfValues(position, ancestors)
-      const isConverted = isWord || hasLeadingZero(scalar)
+      const isConverted = isWord || hasLeadingZero(scalar) || (source !== String(value) && isName(position, ancestors))
       if (position === 'key' || (isConverted && isForTexts(position, ancestors))) scalar.value = source
+    },
+  })
+}
+
+/** Reads all remaining numbers with leading zeros as texts. */
+export function keepLeadingZeros(document: Document): void {
+  visit(document, {
+    Scalar(_position, scalar) {
+      if (hasLeadingZero(scalar)) scalar.value = scalar.source
     },
   })
 }
@@ -56,15 +57,33 @@ function compareWithTexts(list: YAMLSeq, ancestors: Ancestors): void {
   const op = isMap(condition) && nameOf(property) === 'values' ? String(condition.get('op')) : ''
   const isEqual = ofEqualValues.has(op)
   if (!isEqual && !comparesTexts(op)) return
+  // The id of a user is always a text, as in `included`.
+  const isId = isMap(condition) && condition.get('attribute') === 'targetingKey'
   list.items = list.items.flatMap((item) => {
     if (!hasLeadingZero(item)) return [item]
     const text = new Scalar(item.source)
-    return isEqual ? [item, text] : [text]
+    return isEqual && !isId ? [item, text] : [text]
+  })
+}
+
+/** True in the places that refer to a variation. */
+function isName(position: number | string | null, ancestors: Ancestors): boolean {
+  const names = namesOf(ancestors)
+  const name = names.at(-1) ?? ''
+  if (name === 'variations') return typeof position === 'number' && !isListOfValues(position, ancestors)
+  return ofNames.has(name) || names.at(-3) === 'overrides'
+}
+
+/** Returns the names of the properties around a value. Skips a list in `targeting`: the rules of GO Feature Flag. */
+function namesOf(ancestors: Ancestors): string[] {
+  return ancestors.flatMap((node) => {
+    const name = nameOf(node)
+    return name === undefined || (name === 'targeting' && isSeq((node as Pair).value)) ? [] : name
   })
 }
 
 function isForTexts(position: number | string | null, ancestors: Ancestors): boolean {
-  const names = ancestors.flatMap((node) => nameOf(node) ?? [])
+  const names = namesOf(ancestors)
   const name = names.pop() ?? ''
   // A list of variations contains their names.
   if (name === 'variations' && typeof position === 'number') return true

@@ -52,6 +52,8 @@ export type WarningCode =
   | 'PROPERTY_IGNORED'
   /** A name that an object in JSON has twice, with different values. */
   | 'NAME_REPEATED'
+  /** A value with leading zeros in YAML, which can be a number or a text. */
+  | 'NUMBER_OR_TEXT'
   /** A version that is compared as a number. */
   | 'VERSION_AS_NUMBER'
   /** A time in seconds that is compared as milliseconds. */
@@ -64,7 +66,7 @@ export type WarningCode =
   | 'SDK_UNSUPPORTED'
   /** A percentage by user, while most requests of pages and apps have no user. */
   | 'SUBJECT_MISSING'
-  /** An imported document that is one page of a longer list. */
+  /** An imported document that is one page of a longer list, or an export without its segments. */
   | 'DOCUMENT_INCOMPLETE'
   /** An imported experiment, which has no events here. */
   | 'EXPERIMENT_WITHOUT_EVENTS'

@@ -4,15 +4,17 @@ import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
+import { keepStoredForms } from '../../../formats/ambiguous-numbers.ts'
 import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/combine-documents.ts'
 import { detectFormat } from '../../../formats/detect-format.ts'
+import { lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { overviewing, writing } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { instant, key, trueOrFalse, writeQuery } from '../../schemas.ts'
 import { jsonParts } from '../../server/response-cache.ts'
-import { acceptYaml, createYamlParser } from '../../server/yaml-body.ts'
+import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import { yieldEvery } from '../../transport/yield-every.ts'
 import type { App } from '../../types.ts'
@@ -84,9 +86,21 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         const { mode, namespace, dryRun, keepUnset, skipInvalid, format = detectFormat(body) } = request.query
         // Without the flags of its peers, the node would overwrite the settings that it has to keep.
         if (keepUnset) checkLoaded()
+        const { ambiguous, lacksSegments } = yamlNotesOf(body)
+        const warnings = keepStoredForms(body, ambiguous, (one) =>
+          catalog.ruleset.flag(one.namespace ?? namespace, one.key),
+        )
+        if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
         const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, skipInvalid }
-        const written = await catalog.importDocument(document, mode, namespace, options)
+        if (lacksSegments && mode === 'replace') {
+          const plan = await catalog.importDocument(document, mode, namespace, { ...options, dryRun: true })
+          if (plan.value.segments.deleted > 0) throw new FlagsError('MALFORMED', lacksSegmentsError)
+        }
+        const written = await catalog.importDocument(document, mode, namespace, {
+          ...options,
+          warnings: [...warnings, ...(read.warnings ?? [])],
+        })
         return sendChanges(reply, { ...written, value: { format, ...written.value } }, warningCollector)
       },
     })
