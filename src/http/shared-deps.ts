@@ -22,6 +22,7 @@ import { ChangeRounds } from './stream/change-rounds.ts'
 import { ConnectedClients } from './stream/clients.ts'
 import { FlagTimes } from './stream/flag-times.ts'
 import { createFrames } from './stream/frames.ts'
+import { watchIsolation } from './stream/isolation-watch.ts'
 import { receiptHere } from './stream/receipt.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
@@ -73,6 +74,7 @@ export function createSharedDeps(
   // After `recent`, which collects the changes that readers have missed, and after `flagTimes`, because clients confirm
   // the time at which a round started.
   const changes = new ChangeRounds(catalog)
+  const stopWatching = watchIsolation(node.isolated, () => changes.notify())
   const reachParts = { catalog, clients: new ConnectedClients(() => changes.notify()), flagTimes }
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
@@ -119,6 +121,7 @@ export function createSharedDeps(
     rateLimitPerMinute: settings.rateLimitPerMinute ?? 0,
     stop() {
       stopReviewing()
+      stopWatching()
       streams.close()
       changes.stop()
       reachParts.flagTimes.stop()

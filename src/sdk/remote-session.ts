@@ -46,6 +46,8 @@ export class RemoteSession extends Connection implements ResultSource {
   context: EvaluationContext
   #etag: string | null | undefined
   #results: ReadonlyMap<string, RemoteResult> = new Map()
+  /** The user of `#results`. */
+  #resultsOf: EvaluationContext | undefined
   readonly #bootstrap: KnownResults | undefined
   /** The last results from a node, also for another user. */
   #saved: SavedContent | undefined
@@ -96,34 +98,58 @@ export class RemoteSession extends Connection implements ResultSource {
     return [...text].reduce((hash, one) => Math.imul(hash ^ one.charCodeAt(0), 0x01000193), 0x811c9dc5)
   }
 
-  protected load(api: NodeApi, node: string): Promise<readonly string[] | undefined> {
+  protected versionOf(key: string): string | undefined {
+    return this.#results.get(key)?.metadata?.version
+  }
+
+  protected load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers> {
     const { context, assignments } = this
     const sent = assignments?.addTo(context) ?? context
     const request = {
       path: '/ofrep/v1/evaluate/flags',
-      query: this.streamed,
-      headers: { ...(this.#etag && { 'if-none-match': this.#etag }) },
+      // With this parameter, the response has the header `Flags-Peers`.
+      query: { ...this.streamed, ...(isWhole && { flagConfigEtag: '' }) },
+      headers: { ...(this.#etag && !isWhole && { 'if-none-match': this.#etag }) },
       body: { context: sent },
     }
     return api.ask(node, request, async (response, idleTimeout) => {
       if (response.status !== 304) {
         if (!response.ok) throw await rejection(node, response)
-        const results = parseResults(await textOf(response, idleTimeout), node)
+        const received = parseResults(await textOf(response, idleTimeout), node)
         // The user may have changed in the meantime.
         if (context === this.context) {
+          const results = { ...received, flags: this.#withNewer(received.flags, response.headers, isWhole) }
           this.#take(results, response.headers.get('etag'))
           if (sent !== context) assignments?.store(sent, results.flags)
           this.#saved = { ...results, of: this.#identity(), at: Date.now() }
           this.cache?.changed()
         }
       }
-      this.warn(response.headers.get('flags-warning') ?? undefined)
-      return api.nodesIn(response)
+      return response.headers
     })
+  }
+
+  /** Returns the results of a node, with those that the client has of newer versions. */
+  #withNewer(sent: readonly RemoteResult[], headers: Headers, isWhole?: boolean): readonly RemoteResult[] {
+    const { newer } = this
+    const knownHeaders = isWhole || headers.has('flags-stale') ? headers : undefined
+    if (newer.accepts(knownHeaders)) return sent
+    const isOff = (result?: RemoteResult) => result?.reason === 'DISABLED'
+    // Only the result of a flag that is off applies to the next user too.
+    const held = [...this.#results.values()].filter((result) => this.#resultsOf === this.context || isOff(result))
+    return newer
+      .merge(held, sent, ({ metadata }) => metadata?.version, knownHeaders)
+      .map((result) => {
+        const before = this.#results.get(result.key)
+        // The version of a flag does not change with that of its prerequisite, which the node may lack.
+        const isKept = newer.isAhead && isOff(before) && before?.metadata?.version === result.metadata?.version
+        return (isKept && before) || result
+      })
   }
 
   #take({ flags, metadata }: RemoteResults, etag?: string | null): void {
     this.#etag = etag
+    this.#resultsOf = this.context
     const before = this.#results
     this.#results = new Map(flags.map((result) => [result.key, result]))
     this.root = metadata.version

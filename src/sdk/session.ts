@@ -11,7 +11,7 @@ import { loadLibraries, missingLibraries } from './ruleset/load-libraries.ts'
 import { loadRuleset } from './ruleset/load-ruleset.ts'
 import { LocalRuleset } from './ruleset/local-ruleset.ts'
 import { allowedOverrides, forced } from './ruleset/overrides.ts'
-import { checkRuleset, type RulesetDocument } from './ruleset/ruleset-document.ts'
+import { checkRuleset, isChange, type RulesetDocument } from './ruleset/ruleset-document.ts'
 
 /** Milliseconds until the next attempt to load a library. */
 const libraryRetryMs = 30_000
@@ -99,11 +99,32 @@ export class Session extends Connection implements ResultSource {
     if (issue) this.fail(issue)
   }
 
-  protected async load(api: NodeApi, node: string): Promise<readonly string[] | undefined> {
-    const { ruleset, nodes, warning } = await loadRuleset(api, node, this.root, this.#settings.selection)
-    this.warn(warning)
-    if (ruleset) await this.#takeNew(ruleset)
-    return nodes
+  protected async load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers> {
+    const since = isWhole ? undefined : this.root
+    const { ruleset, headers } = await loadRuleset(api, node, since, this.#settings.selection)
+    if (ruleset) await this.#takeNew(ruleset, headers)
+    return headers
+  }
+
+  protected versionOf(key: string): string | undefined {
+    return this.#ruleset.versionOf(key)
+  }
+
+  /** Returns a whole ruleset of a node with the flags and segments of which the client has newer versions. */
+  #withNewer(document: RulesetDocument, headers: Headers): RulesetDocument {
+    const { newer } = this
+    const { namespace = this.namespace, environment = this.environment } = document
+    // The flags of `bootstrap` and those of another scope are not from this mesh.
+    const isComparable = this.freshAtMs && namespace === this.namespace && environment === this.environment
+    if (newer.accepts(headers) || !isComparable) return document
+    const held = this.#ruleset.definitions()
+    const versionOf = ({ version }: { readonly version?: string }) => version
+    const flags = newer.merge(held.flags, document.flags, versionOf, headers)
+    const segments = newer.merge(held.segments ?? [], document.segments ?? [], versionOf, headers, new Map())
+    if (!newer.isAhead) return document
+    // What the client keeps can refer to segments that the node does not send.
+    const all = new Map([...(held.segments ?? []), ...segments].map((segment) => [segment.key, segment]))
+    return { ...document, flags, segments: [...all.values()] }
   }
 
   protected override async apply({ ruleset }: Readonly<Record<string, unknown>>): Promise<boolean> {
@@ -113,13 +134,15 @@ export class Session extends Connection implements ResultSource {
     return true
   }
 
-  async #takeNew(document: RulesetDocument): Promise<void> {
-    await this.#take(document)
+  async #takeNew(document: RulesetDocument, headers?: Headers): Promise<void> {
+    await this.#take(document, headers)
     this.cache?.changed()
   }
 
-  async #take(document: RulesetDocument): Promise<void> {
-    await this.#loadLibraries(document)
+  /** `headers` are those of the response that contains the document. */
+  async #take(sent: RulesetDocument, headers?: Headers): Promise<void> {
+    await this.#loadLibraries(sent)
+    const document = headers && !isChange(sent) ? this.#withNewer(sent, headers) : sent
     const { namespace = this.namespace, environment = this.environment } = document
     this.#setScope({ namespace, environment, ...this.#settings.requestedScope })
     const changed = this.#ruleset.take(document)

@@ -167,7 +167,7 @@ test('browsers of any origin may evaluate, and nothing else', async () => {
   const response = await send('POST', one, {}, origin)
   expect(response.headers['access-control-allow-origin']).toBe('*')
   expect(response.headers['access-control-expose-headers']).toBe(
-    'Date, ETag, Retry-After, Flags-Version, Flags-Stale, Flags-Warning, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset',
+    'Date, ETag, Retry-After, Flags-Version, Flags-Stale, Flags-Peers, Flags-Warning, RateLimit-Limit, RateLimit-Remaining, RateLimit-Reset',
   )
   const preflight = { ...origin, 'access-control-request-method': 'POST' }
   expect((await send('OPTIONS', one, undefined, preflight)).status).toBe(204)

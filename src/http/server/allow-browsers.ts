@@ -7,6 +7,7 @@ const exposed = [
   'Retry-After',
   'Flags-Version',
   'Flags-Stale',
+  'Flags-Peers',
   'Flags-Warning',
   'RateLimit-Limit',
   'RateLimit-Remaining',

@@ -7,6 +7,7 @@ import { Reporter } from '../reports/reporter.ts'
 import type { UsageTally } from '../reports/usage-tally.ts'
 import type { CacheKeeper, SavedContent } from '../ruleset/cache-keeper.ts'
 import { Follower } from './follower.ts'
+import { NewerVersions } from './newer-versions.ts'
 import { NodeApi, type NodeRequest } from './node-api.ts'
 import { NodeClock } from './node-clock.ts'
 import { Plan } from './plan.ts'
@@ -22,6 +23,7 @@ export abstract class Connection {
   readonly reporter: Reporter | undefined
   /** Milliseconds since 1970 at which the content was last known to be current. */
   protected freshAtMs: number | undefined
+  protected readonly newer = new NewerVersions()
   protected readonly closing = new AbortController()
   /** Separate, so that the last report can be sent while the client closes. */
   readonly #reporting = new AbortController()
@@ -64,8 +66,10 @@ export abstract class Connection {
   abstract readonly hasRuleset: boolean
   /** Selects the content of the events in the stream. */
   protected abstract readonly streamed: NodeRequest['query']
-  /** Loads changes from a node. Returns the other nodes that it names, or undefined if unknown. */
-  protected abstract load(api: NodeApi, node: string): Promise<readonly string[] | undefined>
+  /** Loads changes from a node, or with `isWhole` all of its content. Returns the headers of the response. */
+  protected abstract load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers>
+  /** Returns the version of a flag, if the client knows it. */
+  protected abstract versionOf(key: string): string | undefined
 
   /** Returns the content for the cache. undefined if no node has sent any. */
   protected abstract content(): SavedContent | undefined
@@ -77,7 +81,8 @@ export abstract class Connection {
     const onFailure = (issue: unknown) => this.fail(new FlagsClientError('CACHE', `Cannot use the ${issue}`))
     try {
       const { openStorages } = await import('../storages.ts')
-      const deps = { reporter: this.reporter, content: () => this.content(), onFailure, use }
+      const content = () => this.content()
+      const deps = { reporter: this.reporter, newer: this.newer, content, onFailure, use }
       Object.assign(this, await openStorages(this.#settings, this, deps))
     } catch (error) {
       onFailure(`options: ${error}`)
@@ -169,22 +174,37 @@ export abstract class Connection {
       signal,
       root: () => this.root,
       streamed: this.streamed,
-      load: (api, node) => this.load(api, node),
-      apply: (change) => this.apply(change),
-      onAlive: (node) => this.#alive(node),
+      load: (api, node) => this.#load(api, node),
+      isAhead: () => this.newer.isAhead,
+      apply: (change) => {
+        for (const [key, version] of Object.entries(change.flags ?? {}))
+          if (version === null) this.newer.noteDeleted(key, this.versionOf(key))
+        return this.apply(change)
+      },
+      onAlive: (node, isIsolated) => this.#alive(node, isIsolated),
       onLost: (failure) => this.#lost(failure),
     })
     return this.#follower.run()
   }
 
-  #alive(node: string): void {
+  async #load(api: NodeApi, node: string): Promise<Headers> {
+    let headers = await this.load(api, node)
+    if (this.newer.isAhead && this.newer.isComplete(headers)) headers = await this.load(api, node, true)
+    this.#warn(headers.get('flags-warning') ?? undefined)
+    return headers
+  }
+
+  #alive(node: string, isIsolated: boolean): void {
     this.#node = node
     this.freshAtMs = Date.now()
     this.#failures = 0
     this.#error = this.warning
     clearTimeout(this.#staleTimer)
     this.#staleTimer = undefined
-    if (this.#state !== 'ready') this.#becomeReady()
+    if (isIsolated) {
+      this.#becomeStale()
+      this.#settle()
+    } else if (this.#state !== 'ready') this.#becomeReady()
   }
 
   #lost(failure: FlagsClientError | undefined): void {
@@ -209,7 +229,7 @@ export abstract class Connection {
   }
 
   /** Reports the warning of a response. It applies until a response has none. */
-  protected warn(message: string | undefined): void {
+  #warn(message: string | undefined): void {
     this.warning = message ? new FlagsClientError('WARNING', `The node warns: ${message}.`) : undefined
     if (this.warning) this.fail(this.warning)
   }

@@ -7,6 +7,10 @@ import type { Outcome, Plan, Step } from './plan.ts'
 
 /** Milliseconds to block a stream after an oversized event. */
 const tooLargeMs = 5 * 60_000
+/** Average milliseconds between checks while the node is isolated, or lacks versions that the client has. */
+const recheckMs = 5_000
+/** Nodes that one check asks whether they are isolated. */
+const probedMax = 3
 
 export interface FollowerDeps {
   readonly api: NodeApi
@@ -17,12 +21,14 @@ export interface FollowerDeps {
   readonly root: () => string | undefined
   /** Selects the content of the events in the stream. */
   readonly streamed: NodeRequest['query']
-  /** Loads changes from a node. Returns the other nodes that it names, or undefined if unknown. */
-  readonly load: (api: NodeApi, node: string) => Promise<readonly string[] | undefined>
+  /** Loads changes from a node. Returns the headers of its response. */
+  readonly load: (api: NodeApi, node: string) => Promise<Headers>
+  /** True while the client has versions that its node lacks. */
+  readonly isAhead: () => boolean
   /** Applies the changes that an event contains. Returns false if it does not contain them. */
   readonly apply: (change: Readonly<Record<string, unknown>>) => Promise<boolean>
   /** Called when a node responds and the client has its current ruleset. */
-  readonly onAlive: (node: string) => void
+  readonly onAlive: (node: string, isIsolated: boolean) => void
   /** Called when no node responds. `failure` is set unless a stream only ended. */
   readonly onLost: (failure?: FlagsClientError) => void
 }
@@ -30,6 +36,12 @@ export interface FollowerDeps {
 /** Runs the steps of the plan in sequence until the client closes. */
 export class Follower {
   readonly #deps: FollowerDeps
+  /** The node that responded last. */
+  #node = ''
+  #isIsolated = false
+  #isRechecking = false
+  /** Ends the open stream. undefined without one. */
+  #endStream: (() => void) | undefined
 
   constructor(deps: FollowerDeps) {
     this.#deps = deps
@@ -79,24 +91,70 @@ export class Follower {
   }
 
   async #load(node: string, api = this.#deps.api): Promise<void> {
-    const { plan, load, onAlive } = this.#deps
-    plan.learn(await load(api, node))
-    onAlive(node)
+    const { plan, load } = this.#deps
+    const headers = await load(api, node)
+    plan.learn(api.nodesIn(headers))
+    // Behind a load balancer, the stream can come from another node than this response.
+    this.#isIsolated = headers.has('flags-stale') || (this.#isIsolated && this.#endStream !== undefined)
+    this.#alive(node)
+  }
+
+  #alive(node: string): void {
+    this.#node = node
+    this.#deps.onAlive(node, this.#isIsolated)
+    if (!this.#isRechecking) void this.#recheck()
+  }
+
+  /**
+   * Looks for a node that is not isolated, and asks whether the node has caught up. The client follows its node in the
+   * meantime, because all others may have failed.
+   */
+  async #recheck(): Promise<void> {
+    const { signal, isAhead } = this.#deps
+    this.#isRechecking = true
+    for (let waitMs = recheckMs / 10; (this.#isIsolated || isAhead()) && !signal.aborted; waitMs = recheckMs) {
+      await pause(waitMs * (0.5 + Math.random()), signal)
+      // The steps of the plan report failures.
+      await (this.#isIsolated ? this.#leaveIsolated() : this.#load(this.#node)).catch(() => undefined)
+    }
+    this.#isRechecking = false
+  }
+
+  /** Rejects if all nodes that it asks are isolated or silent. */
+  async #leaveIsolated(): Promise<void> {
+    const { api, plan } = this.#deps
+    const { nodes } = plan
+    const from = Math.floor(Math.random() * nodes.length)
+    const probed = new Set([...nodes, ...nodes].slice(from, from + probedMax))
+    const node = await Promise.any(
+      [...probed].map((one) =>
+        // An empty confirmation is the smallest request that every client may send.
+        api.ask(one, { path: '/stream', body: { confirm: '' } }, async ({ ok, headers }) =>
+          ok && !headers.has('flags-stale') ? one : Promise.reject(),
+        ),
+      ),
+    )
+    plan.prefer(node)
+    this.#endStream?.()
+    this.#endStream = undefined
+    await this.#load(node)
   }
 
   async #follow(node: string): Promise<Outcome> {
-    const { api, plan, root, streamed, onAlive } = this.#deps
+    const { api, plan, root, streamed } = this.#deps
     let aliveSinceMs: number | undefined
     const signs = {
       onAlive: () => {
         aliveSinceMs ??= Date.now()
-        onAlive(node)
+        this.#alive(node)
       },
       onRetry: (ms: number) => plan.setSpread(ms),
     }
     try {
-      const { events, nodes } = await api.follow(node, root() ?? '', streamed, signs)
-      plan.learn(nodes)
+      const { events, headers, end } = await api.follow(node, root() ?? '', streamed, signs)
+      plan.learn(api.nodesIn(headers))
+      this.#isIsolated = headers.has('flags-stale')
+      this.#endStream = end
       for await (const { event, data = '' } of events) await this.#hear(node, event, data)
     } catch (error) {
       const failure = toClientError(error, `The stream of ${node} ended`)
@@ -108,6 +166,8 @@ export class Follower {
       // Other failures are only the end of a stream, which is normal.
       if (aliveSinceMs === undefined || failure.code === 'REFUSED' || isUnreadable(failure))
         return this.#failed(failure)
+    } finally {
+      this.#endStream = undefined
     }
     if (isHidden()) return { what: 'hidden' }
     this.#deps.onLost()
@@ -119,6 +179,10 @@ export class Follower {
     // Confirms that the client has applied all earlier events.
     if (event === 'confirm')
       void this.#deps.api.ask(node, { path: '/stream', body: data }, (response) => response.text()).catch(() => {})
+    if (event === 'isolated') {
+      this.#isIsolated = true
+      this.#alive(node)
+    }
     if (event !== 'change' && event !== 'resync') return
     const change: unknown = JSON.parse(data)
     const isApplied = event === 'change' && isObject(change) && (await this.#deps.apply(change))

@@ -67,7 +67,9 @@ export interface StreamSigns {
 export interface OpenStream {
   /** Ends with the stream. Throws FlagsClientError if it exceeds a limit. */
   readonly events: AsyncIterable<EventFields>
-  readonly nodes: readonly string[] | undefined
+  readonly headers: Headers
+  /** Ends the stream. */
+  end(): void
 }
 
 /** Sends the client's HTTP requests to nodes. All methods throw only FlagsClientError. */
@@ -107,7 +109,11 @@ export class NodeApi {
         throw new FlagsClientError('MALFORMED', `${node} does not return a stream.`)
       const chunks = chunksOf(response)
       if (!chunks) throw new FlagsClientError('MALFORMED', 'This `fetch` does not support streams.')
-      return { events: eventsOf(chunks, idleTimeout, hear, node), nodes: this.nodesIn(response) }
+      return {
+        events: eventsOf(chunks, idleTimeout, hear, node),
+        headers: response.headers,
+        end: () => idleTimeout.end(),
+      }
     } catch (error) {
       idleTimeout.end()
       throw explained(error, node, idleTimeout)
@@ -115,7 +121,7 @@ export class NodeApi {
   }
 
   /** Returns the other nodes that a response names, or undefined if it does not name any or the client ignores them. */
-  nodesIn({ headers }: Response): string[] | undefined {
+  nodesIn(headers: Headers): string[] | undefined {
     const { discover, isSecure } = this.#options
     const allowed = isSecure ? 'https:' : 'http'
     const named = discover ? headers.get('flags-nodes')?.split(',') : undefined

@@ -75,6 +75,7 @@ export class Plan {
   readonly #random: () => number
   #hasRuleset: boolean
   #current = ''
+  #preferred: string | undefined
   #failures = 0
   #rejections = 0
   #spreadMs = 1_000
@@ -104,6 +105,11 @@ export class Plan {
   /** Sets the milliseconds over which clients spread after losing their stream. */
   setSpread(ms: number): void {
     this.#spreadMs = Math.min(ms, backoffMs.last)
+  }
+
+  /** Makes the next request go to this node. */
+  prefer(node: string): void {
+    this.#preferred = node
   }
 
   start(nowMs: number): Step {
@@ -160,7 +166,8 @@ export class Plan {
   #ask(nowMs: number): Step {
     const streamable = this.#hasRuleset ? this.#streamable(nowMs) : []
     const rested = this.#rested(nowMs)
-    const node = this.#choose(streamable) ?? this.#choose(rested) ?? this.#soonest()
+    const node = this.#preferred ?? this.#choose(streamable) ?? this.#choose(rested) ?? this.#soonest()
+    this.#preferred = undefined
     this.#current = node
     const follows = this.#hasRuleset && (this.#nodes.get(node)?.streamBlockedUntilMs ?? 0) <= nowMs
     return { do: follows ? 'follow' : 'load', node }

@@ -31,7 +31,7 @@ export interface Signals {
   changed(flagsChanged: string[]): void
 }
 
-const staleMessage = 'No node responds. Flags keep their last known state.'
+const staleMessage = 'No node responds, or the node is isolated. Flags keep their last known state.'
 
 /** The types that OpenFeature requests, with the names of `typeof`. */
 export type Kind = 'boolean' | 'string' | 'number' | 'object'

@@ -5,7 +5,7 @@ export interface ClientEvents {
   change: [keys: readonly string[]]
   /** The client has the current ruleset of its node. Repeated after each `stale`. */
   ready: []
-  /** No node has responded for some time. The client answers from its last ruleset. */
+  /** No node has responded for some time, or the node is isolated. The client answers from its last ruleset. */
   stale: []
   /** A failure that does not affect evaluations. Emitted once until it is resolved. */
   error: [error: FlagsClientError]

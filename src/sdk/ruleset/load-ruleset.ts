@@ -4,9 +4,7 @@ import { parseRuleset, type RulesetDocument } from './ruleset-document.ts'
 export interface Loaded {
   /** undefined if nothing has changed. */
   readonly ruleset: RulesetDocument | undefined
-  /** Other nodes that this one names. undefined if unknown. */
-  readonly nodes: readonly string[] | undefined
-  readonly warning: string | undefined
+  readonly headers: Headers
 }
 
 /** Returns the ruleset, or the changes after the root `since` if the node remembers it. Throws FlagsClientError. */
@@ -25,10 +23,9 @@ export function loadRuleset(
     },
   }
   return api.ask(node, request, async (response, idleTimeout) => {
-    const nodes = api.nodesIn(response)
-    const warning = response.headers.get('flags-warning') ?? undefined
-    if (response.status === 304) return { ruleset: undefined, nodes, warning }
+    const { headers } = response
+    if (response.status === 304) return { ruleset: undefined, headers }
     if (!response.ok) throw await rejection(node, response)
-    return { ruleset: parseRuleset(await textOf(response, idleTimeout)), nodes, warning }
+    return { ruleset: parseRuleset(await textOf(response, idleTimeout)), headers }
   })
 }

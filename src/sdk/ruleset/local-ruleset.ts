@@ -57,6 +57,10 @@ export class LocalRuleset {
     return sourceOf(servingOnly(flag.definition, this.#overrides.get(key) ?? ''))
   }
 
+  versionOf(key: string): string | undefined {
+    return this.#flags.get(key)?.version
+  }
+
   /** Sorted. */
   keys(): string[] {
     return [...this.#flags.keys()].sort()

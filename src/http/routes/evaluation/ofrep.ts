@@ -14,6 +14,7 @@ import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import { usualOfrep, usualOfrepBulk } from '../../fast-path/fast-handlers.ts'
 import * as examples from '../../openapi/examples.ts'
+import { peerAgreement } from '../../peer-agreement.ts'
 import { environment, keyParams, keyWithSlash, namespace, type Scope, subject } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import { questionIn } from '../../stream/frames.ts'
@@ -23,7 +24,7 @@ import { knows, sendJson } from '../../writes/writing.ts'
 
 export type OfrepDeps = Pick<
   RouteServices,
-  'catalog' | 'clients' | 'freshness' | 'headersForPages' | 'isolated' | 'logError' | 'meter' | 'streamToken'
+  'catalog' | 'clients' | 'freshness' | 'headersForPages' | 'isolated' | 'logError' | 'meter' | 'node' | 'streamToken'
 >
 
 /** Ignores unknown parameters, because OpenFeature clients can add their own. */
@@ -153,6 +154,8 @@ function allFlagsRoutes(app: App, deps: OfrepDeps): void {
       selection,
     })
     reply.header('flags-version', bulk.root).header('etag', etag)
+    // `RemoteFlagsClient` asks in this way, which the fast path leaves to this handler.
+    if (flagConfigEtag === '') reply.headers(peerAgreement(deps.node))
     if (question !== undefined) reply.raw.once('finish', () => clients.answer(question))
     if (knows(request, etag)) return reply.code(304).send()
     return sendJson(reply, await bulkResponse({ ruleset, meter }, bulk, new WorkBudget(request)))

@@ -15,7 +15,7 @@ import { selectionFields, selectionOf } from '../../views/selection.ts'
 
 export type StreamDeps = Pick<
   RouteServices,
-  'catalog' | 'changes' | 'clients' | 'frames' | 'isAdmitted' | 'nodes' | 'streams'
+  'catalog' | 'changes' | 'clients' | 'frames' | 'isAdmitted' | 'isolated' | 'nodes' | 'streams'
 >
 
 const token = z.string().optional().describe('Replaces the API key. Part of the stream URL in bulk evaluations')
@@ -114,12 +114,14 @@ export function ofrepStreamRoute(app: App, deps: StreamDeps): void {
 }
 
 const noFrame = Buffer.alloc(0)
+/** Makes clients look for another node. Those of earlier releases ignore it. */
+const isolatedFrame = Buffer.from('event: isolated\ndata: {}\n\n')
 
 function follow(
   request: FastifyRequest,
   reply: FastifyReply,
   asked: Reader,
-  { catalog, changes, clients, frames, streams, isAdmitted, nodes }: StreamDeps,
+  { catalog, changes, clients, frames, streams, isAdmitted, isolated, nodes }: StreamDeps,
 ): FastifyReply {
   const reader = frames.shared(asked)
   const lastSeen = request.headers['last-event-id']
@@ -143,7 +145,9 @@ function follow(
   if (first) stream.push(first)
   const kind = kindOf(request, reader)
   const client = kind && clients.follow(request, reply.raw, { kind, canAnswer: true })
+  let knowsIsolation = kind !== 'FlagsClient' || reply.hasHeader('flags-stale')
   function tell(): void {
+    if (!knowsIsolation && isolated()) knowsIsolation = stream.push(isolatedFrame)
     const newest = frames.newest()
     const frame = frames.missed(reader, sent)
     const question = client?.takeQuestion()

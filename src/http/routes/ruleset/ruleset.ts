@@ -3,6 +3,7 @@ import { readingRules } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
 import { ifNoneMatch } from '../../openapi/operation.ts'
+import { peerAgreement } from '../../peer-agreement.ts'
 import { environment, namespace, privately } from '../../schemas.ts'
 import { jsonParts } from '../../server/response-cache.ts'
 import type { RouteServices } from '../../services.ts'
@@ -32,8 +33,9 @@ export function rulesetRoute(
     recent,
     documents,
     meter,
+    node,
     nodes,
-  }: Pick<RouteServices, 'catalog' | 'documents' | 'meter' | 'nodes' | 'recent'>,
+  }: Pick<RouteServices, 'catalog' | 'documents' | 'meter' | 'node' | 'nodes' | 'recent'>,
 ): void {
   app.route({
     method: 'GET',
@@ -65,7 +67,11 @@ export function rulesetRoute(
       }
       const root = catalog.root()
       const etag = weakEtagOf(root)
-      reply.header('etag', etag).header('flags-version', root).header('flags-nodes', nodes())
+      reply
+        .header('etag', etag)
+        .header('flags-version', root)
+        .header('flags-nodes', nodes())
+        .headers(peerAgreement(node))
       warnOfScope(reply, meter, scope, ruleset)
       warnOfSelection(reply, ruleset, namespace, viewed.selection)
       if (knows(request, etag)) return reply.code(304).send()
