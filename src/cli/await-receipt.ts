@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
+import { clientName } from '../base/client-name.ts'
 import { printable } from '../base/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
 import { CommandError, RejectedError } from './command-error.ts'
@@ -16,8 +17,10 @@ const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 }
 
 interface Change {
   readonly environment: string | undefined
-  /** What the change did, such as `off`. */
-  readonly state: string
+  /** The state that the change gave the switch. undefined for other changes. */
+  readonly enabled: boolean | undefined
+  /** True if other environments keep the other state. */
+  readonly isPartial: boolean
   /** When the command sent the change, in monotonic time. */
   readonly sinceMs: number
   readonly timeoutMs: number
@@ -32,7 +35,7 @@ export function parseTimeout(text: string): number {
 
 /**
  * Waits until a change of flags is in effect everywhere, and prints where it is. `answer` is that of the change. Throws
- * CommandError after the timeout.
+ * CommandError after the timeout, and if a later write or a planned step reverts the switch.
  */
 export async function printReceipt(
   session: Session,
@@ -49,6 +52,8 @@ export async function printReceipt(
     lines += isOne ? text : `${key}:\n${text}`
   }
   await session.print({ ...(response as object), reach: isOne ? all[0] : all }, () => lines)
+  const reverted = all.flatMap((reach) => revertedText(reach, change.enabled) ?? [])
+  if (reverted.length > 0) throw new CommandError(reverted.join(' '))
   if (!all.every(isComplete))
     throw new CommandError(`The change is stored, but some did not confirm it within ${change.timeoutMs / 1_000} s.`)
 }
@@ -72,8 +77,10 @@ async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach
   for (;;) {
     const reach = await read(session, { ...awaited, version })
     version = reach.version
-    const text = describe(reach, awaited.state, times)
-    const isOver = isComplete(reach) || performance.now() - sinceMs >= timeoutMs
+    const text = describe(reach, awaited, times)
+    // The node learns of a later write a moment after the node that has made it.
+    const isReplaced = nodesAgainst(reach, awaited.enabled) > 0 && reach.switch?.replacedBy !== undefined
+    const isOver = isComplete(reach) || isReplaced || performance.now() - sinceMs >= timeoutMs
     if (terminal.watched) {
       if (drawn > 0) terminal.err(`\x1b[${drawn}A\x1b[J`)
       const lines = isOver ? [] : text.trimEnd().split('\n')
@@ -88,6 +95,29 @@ async function awaitReceipt(session: Session, awaited: Awaited): Promise<{ reach
 
 function isComplete({ nodes, clients }: Receipt): boolean {
   return nodes.reached === nodes.total && clients.confirmed === clients.total
+}
+
+/** Returns the number of nodes that have the change, and at which the switch has the other state. */
+function nodesAgainst({ switch: result }: Receipt, enabled: boolean | undefined): number {
+  return enabled === undefined ? 0 : ((enabled ? result?.nodesOff : result?.nodesOn) ?? 0)
+}
+
+/** Returns a sentence if the switch is not as the change left it, or if a schedule ends a switch-off. */
+function revertedText(reach: Receipt, enabled: boolean | undefined): string | undefined {
+  const { key, nodes, switch: result } = reach
+  if (!result) return undefined
+  const { environment, next, replacedBy } = result
+  const against = nodesAgainst(reach, enabled)
+  if (against === 0)
+    return enabled === false && next?.enabled
+      ? `${key} is off, but a schedule turns it on in ${environment} at ${next.at}. Repeat the command to end it.`
+      : undefined
+  const state = enabled ? 'off' : 'on'
+  const found = `${key} is ${state} in ${environment} at ${against} of ${nodes.total} nodes`
+  if (!replacedBy) return `${found}, because of another write. See flags-mesh history ${key}.`
+  const { actor, at, reason, version } = replacedBy
+  const why = reason === undefined ? '' : `: “${printable(reason)}”`
+  return `${found}. ${printable(actor)} turned it ${state} after this change, at ${at} (version ${version})${why}.`
 }
 
 /** Asks again after a failure until the timeout, because nodes can end and restart in an incident. */
@@ -133,31 +163,40 @@ class Times {
 
 const counted = new Intl.NumberFormat('en')
 
-function describe({ nodes, clients, waitingFor }: Receipt, state: string, times: Times): string {
-  const [total, reached] = [nodes.total, nodes.reached].map((count) => counted.format(count))
-  const [allClients, confirmed] = [clients.total, clients.confirmed].map((count) => counted.format(count))
+function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times): string {
+  const { nodes, clients, waitingFor, switch: result } = reach
+  const share = (count: number, total: number) => `${counted.format(count)} of ${counted.format(total)}`
+  const state = enabled === undefined ? 'changed' : enabled ? 'on' : 'off'
+  const nodesState = `${state}${isPartial ? ' in default' : ''} ${enabled ? 'at' : 'on'}`
+  const reached = nodes.reached - nodesAgainst(reach, enabled)
+  const { clientsOn } = result ?? {}
+  const isKnown = enabled !== undefined && clientsOn !== undefined
+  const confirmed = !isKnown ? clients.confirmed : enabled ? clientsOn : clients.confirmed - clientsOn
+  // Nodes of earlier releases do not know which clients belong to the other environments.
+  const clientsState = isPartial && !isKnown ? 'received' : state
   const lines = [
-    [`${state} on ${reached} of ${total} nodes`, times.of('nodes', nodes.reached, nodes.servedForMs)],
-    [`${state} in ${confirmed} of ${allClients} connected clients`, times.of('clients', clients.confirmed)],
+    [`${nodesState} ${share(reached, nodes.total)} nodes`, times.of('nodes', reached, nodes.servedForMs)],
+    [`${clientsState} in ${share(confirmed, clients.total)} connected clients`, times.of('clients', confirmed)],
   ] as const
   const width = Math.max(...lines.map(([text]) => text.length))
   const rows = lines.map(([text, tookMs]) => `${text.padEnd(width)}  ${`${tookMs} ms`.padStart(8)}\n`)
+  const { formerClients = [] } = waitingFor
   const missing = [
     ...waitingFor.nodes.map(({ name, reason }) => `node ${printable(name)} with its clients (${reason})`),
     ...waitingFor.clients.map(clientText),
+    ...formerClients.map(
+      ({ node, count, forMs }) =>
+        `${counted.format(count)} former client${count === 1 ? '' : 's'} of node ${printable(node)} (stopped or restarted, unknown for ${Math.ceil(forMs / 1_000)} more s)`,
+    ),
   ]
-  const hidden = clients.total - clients.confirmed - waitingFor.clients.length
+  const named = formerClients.reduce((sum, { count }) => sum + count, waitingFor.clients.length)
+  const hidden = clients.total - clients.confirmed - named
   if (hidden > 0) missing.push(`${counted.format(hidden)} more clients`)
   return `${rows.join('')}${missing.length > 0 ? `waiting for: ${missing.join(', ')}\n` : ''}`
 }
 
-function clientText({
-  name,
-  address,
-  kind,
-  lastSeenMs,
-  pollsEveryMs,
-}: Receipt['waitingFor']['clients'][number]): string {
+function clientText(client: Receipt['waitingFor']['clients'][number]): string {
+  const { kind, lastSeenMs, pollsEveryMs } = client
   const polls = pollsEveryMs === undefined ? '' : `, polls every ${Math.round(pollsEveryMs / 1_000)} s`
-  return `${printable(name ?? address)} (${kind}, last seen ${ago(lastSeenMs)}${polls})`
+  return `${printable(clientName(client))} (${kind}, last seen ${ago(lastSeenMs)}${polls})`
 }

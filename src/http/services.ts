@@ -2,6 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import type { Registry } from 'prom-client'
 import type { Catalog } from '../catalog/ports.ts'
+import type { ClientCensus } from '../counters/client-census.ts'
 import type { KeyUses } from '../counters/key-uses.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
 import type { FlagDefinition } from '../evaluation/model/model.ts'
@@ -86,6 +87,8 @@ export interface NodeApi {
    * without a response send their batch again, to any node.
    */
   readonly claim: Claim
+  /** Remembers the number of clients beyond the end of a node. */
+  readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped'> | undefined
   /** Asks another node. Resolves with undefined if it does not answer. */
   readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
   /** Returns the package of the TypeScript client. By default, a checkout packs it and others read the packed file. */

@@ -75,7 +75,8 @@ export function createSharedDeps(
   // the time at which a round started.
   const changes = new ChangeRounds(catalog)
   const stopWatching = watchIsolation(node.isolated, () => changes.notify())
-  const reachParts = { catalog, clients: new ConnectedClients(() => changes.notify()), flagTimes }
+  const reachParts = { catalog, census: deps.census, clients: new ConnectedClients(() => changes.notify()), flagTimes }
+  deps.census?.feedFrom(() => reachParts.clients.groups())
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])

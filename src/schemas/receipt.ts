@@ -4,17 +4,28 @@ const count = z.int().min(0)
 
 const missingClient = z.object({
   name: z.string().optional().describe('The application name that the client sends, or the name of its API key'),
+  instance: z.string().optional().describe('The name of its machine or process, if the client sends one'),
   address: z.string(),
   kind: z.string().describe('Such as FlagsClient or Unleash SDK'),
   lastSeenMs: count.describe('Time since its last contact'),
   pollsEveryMs: count.optional().describe('Only for clients that poll'),
 })
 
+const formerClients = z.object({
+  count,
+  forMs: count.describe('Time until all of them have had time to reconnect or poll'),
+})
+
 /** What one node knows about a version of a flag. Nodes exchange it. */
 export const nodeReceipt = z.object({
   hasVersion: z.boolean(),
   servedForMs: count.optional(),
+  /** The switch in the environment of the question. Earlier releases send none of the optional properties below. */
+  enabled: z.boolean().optional(),
+  /** The clients from before the start of the node, which `unknown` includes. */
+  former: formerClients.optional(),
   confirmed: count,
+  confirmedOn: count.optional(),
   expected: count,
   expectedInMs: count,
   unknown: count,
@@ -40,6 +51,23 @@ export const receipt = z.object({
       unknown: count.describe('Clients that do not answer, or cannot confirm a version'),
     })
     .describe('Clients that keep flags in memory, on the nodes that answer'),
+  switch: z
+    .object({
+      environment: z.string(),
+      nodesOn: count.describe('Reached nodes at which the flag is on in this environment'),
+      nodesOff: count.describe('Reached nodes at which it is off. Nodes of earlier releases count for neither'),
+      clientsOn: count.optional().describe('Confirmed clients in whose own environment the flag is on'),
+      next: z
+        .object({ at: z.string(), enabled: z.boolean() })
+        .optional()
+        .describe('The next planned step that changes the switch'),
+      replacedBy: z
+        .object({ version: z.string(), at: z.string(), actor: z.string(), reason: z.string().optional() })
+        .optional()
+        .describe('The last write after this version that changed the switch'),
+    })
+    .optional()
+    .describe('The result: a later version can turn the flag on or off again. Missing at nodes of earlier releases'),
   waitingFor: z.object({
     nodes: z.array(
       z.object({
@@ -51,5 +79,9 @@ export const receipt = z.object({
       }),
     ),
     clients: z.array(missingClient.extend({ node: z.string() })).describe('The first of them, from each node'),
+    formerClients: z
+      .array(formerClients.extend({ node: z.string() }))
+      .optional()
+      .describe('Clients of nodes that have stopped or restarted. They count as unknown, even if they have returned'),
   }),
 })

@@ -18,6 +18,7 @@ const known: Readonly<Record<keyof ClientOptions, 1>> = {
   staleAfterMs: 1,
   reportMs: 1,
   discover: 1,
+  instance: 1,
   fetch: 1,
 }
 const knownOfOnly: Readonly<Record<keyof FlagSelection, 1>> = { keys: 1, prefix: 1, tag: 1 }

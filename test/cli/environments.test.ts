@@ -58,7 +58,7 @@ test('a change of default names the environments that keep settings of their own
   const waited = await run('off', 'checkout', '--wait', '--timeout', '1ms')
   expect([waited.err, waited.out]).toEqual([
     expect.stringContaining('Still on'),
-    expect.stringMatching(/^changed on 1/),
+    expect.stringMatching(/^off in default on 1/),
   ])
   expect(await said('off', 'checkout', '-e', 'production')).toBe('checkout is off in production.\n')
   expect(await said('off', 'checkout')).toBe('checkout is off.\n')

@@ -5,7 +5,8 @@ import { createMeshToAsk } from './mesh-to-ask.ts'
 
 /** Creates a node and `silent` members that do not answer it. */
 async function createMeshWithout(silent: number) {
-  const mesh = await createMeshToAsk(silent)
+  // With a setting, the node is new. It would otherwise count the closed clients of the last test.
+  const mesh = await createMeshToAsk(silent, { rateLimitPerMinute: 0 })
   // The list of the testbed contains the node itself under another id.
   mesh.beds[0]?.node.members.shift()
   return mesh
@@ -53,4 +54,73 @@ test('--wait asks again after a failed request, and after the timeout says that 
     code: 1,
     err: expect.stringContaining('The flag was changed, but its effect is unknown. No'),
   })
+})
+
+/** Runs `act` before the command asks for its first receipt. */
+function beforeReceipt(act: () => Promise<unknown>): void {
+  const send = fetch
+  let acted: Promise<unknown> | undefined
+  const asked = vi.spyOn(globalThis, 'fetch').mockImplementation(async (url, init) => {
+    if (String(url).includes('/reach')) acted ??= act()
+    await acted
+    return send(url, init)
+  })
+  onTestFinished(() => asked.mockRestore())
+}
+
+test.each([
+  ['off', true, /^off on 0 of 1 nodes/, /pay is on in default at 1 of 1 nodes\. admin turned it on after .*“sale”/],
+  ['on', false, /^on at 0 of 1 nodes/, /pay is off in default at 1 of 1 nodes\. admin turned it off after/],
+])('%s --wait fails with the write that has reverted it', async (command, enabled, counts, error) => {
+  const { run, beds } = await createMeshWithout(0)
+  await run('create', 'pay', ...(enabled ? ['--on'] : []))
+  beforeReceipt(async () => beds[0]?.as(adminKey, 'PATCH', '/flags/pay?reason=sale', { enabled }))
+  const { code, out, err } = await run(command, 'pay', '--wait')
+  expect({ code, out, err }).toEqual({ code: 1, out: expect.stringMatching(counts), err: expect.stringMatching(error) })
+})
+
+test('off --wait succeeds after a later write that leaves the switch alone', async () => {
+  const { run, beds } = await createMeshWithout(0)
+  await run('create', 'pay', '--on')
+  beforeReceipt(async () => beds[0]?.as(adminKey, 'PATCH', '/flags/pay', { description: 'later' }))
+  expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+})
+
+test('off --wait fails if a schedule ends the switch-off, and names schedules of other environments', async () => {
+  const { run, beds } = await createMeshWithout(0)
+  const at = '2099-01-01T00:00:00Z'
+  await run('create', 'sale', '--on')
+  await run('off', 'sale', '-e', 'production')
+  await run('on', 'sale', '-e', 'production', '--at', at)
+  expect(await run('off', 'sale', '--wait')).toMatchObject({
+    code: 0,
+    err: `sale is off. A schedule turns sale on in production at ${at}: end it with -e production.\n`,
+  })
+  await run('on', 'sale')
+  beforeReceipt(async () => beds[0]?.as(adminKey, 'PATCH', '/flags/sale', { switchSchedule: [{ at, enabled: true }] }))
+  expect(await run('off', 'sale', '--wait')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining(`sale is off, but a schedule turns it on in default at ${at}`),
+  })
+})
+
+test('off in the wrong environment claims no change, and counts the clients of others as on', async () => {
+  const { run, urls } = await createMeshWithout(0)
+  await run('create', 'sepa')
+  await run('on', 'sepa', '-e', 'production')
+  await connect({ urls, apiKey: adminKey, environment: 'production' })
+  const { code, out, err } = await run('off', 'sepa', '--wait')
+  const still = 'Still on in production: repeat the command with -e production.\n'
+  expect({ code, err }).toEqual({ code: 0, err: `sepa was already off in default. ${still}` })
+  expect(out).toMatch(/^off in default on 1 of 1 nodes +\d+ ms\noff in 0 of 1 connected clients +\d+ ms\n$/)
+  expect((await run('off', 'sepa', '-e', 'qa')).out).toBe(`sepa was already off in qa. ${still}`)
+})
+
+test('--wait names the machine of a client that does not confirm', async () => {
+  const { run, urls } = await createMeshWithout(0)
+  await run('create', 'pay', '--on')
+  const mute: typeof fetch = (url, init) => (init?.method === 'POST' ? Promise.reject(new Error()) : fetch(url, init))
+  await connect({ urls, apiKey: adminKey, instance: 'shop-7', fetch: mute, reportMs: 0 })
+  const { code, out } = await run('off', 'pay', '--wait', '--timeout', '1ms')
+  expect({ code, out }).toEqual({ code: 1, out: expect.stringContaining('admin shop-7 at 127.0.0.1 (FlagsClient') })
 })

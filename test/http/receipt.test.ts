@@ -184,3 +184,29 @@ test('a page that polls is a client from its second request on, on the fast path
   await evaluate('ann', 'outdated')
   expect(await clientsOf(bed)).toMatchObject({ total: 2, confirmed: 1, expected: 1 })
 })
+
+test('services that send the same instance id are separate clients, on the fast path too', async () => {
+  const bed = await startWithFlag({ instrument: undefined })
+  async function poll(application: string, etag = ''): Promise<string> {
+    const own = { 'unleash-appname': application, 'unleash-instanceid': 'unleash-client-python' }
+    const response = await fetch(`${bed.url}/api/client/features`, { headers: { ...own, 'if-none-match': etag } })
+    await response.text()
+    return response.headers.get('etag') ?? ''
+  }
+  await poll('billing')
+  await turnOff(bed)
+  await poll('shop', await poll('shop'))
+  const { clients, waitingFor } = await receiptOf(bed)
+  expect(clients).toMatchObject({ total: 2, confirmed: 1 })
+  expect(waitingFor.clients).toMatchObject([{ name: 'billing' }])
+})
+
+test('a client whose stream has just closed still counts, because it may be reconnecting', async () => {
+  const bed = await startWithFlag()
+  const openStreams = async () => /^flags_\w*streams\w* (\d+)$/m.exec((await bed.send('GET', '/metrics')).text)?.[1]
+  const stream = await fetch(`${bed.url}/stream`, { headers: { accept: 'text/event-stream' } })
+  await stream.body?.cancel()
+  await expect.poll(openStreams).toBe('0')
+  await turnOff(bed)
+  expect(await clientsOf(bed)).toMatchObject({ total: 1, unknown: 1 })
+})

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { ClientOptions } from '../../src/sdk/index.ts'
+import type { ClientOptions, FlagsClient } from '../../src/sdk/index.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { livePeer } from '../support/in-memory/node-view.ts'
 import { connect, type ListeningTestbed, startTestbed, until } from './testbed.ts'
@@ -46,7 +46,7 @@ describe.each([
   ['FlagsClient', connect],
   ['RemoteFlagsClient', connectRemote],
 ] as const)('%s', (_, start) => {
-  type Client = Awaited<ReturnType<typeof start>>
+  type Client = FlagsClient | RemoteFlagsClient
   const valuesOf = (client: Client) => client.keys().map((key) => `${key} ${client.isEnabled(key, context)}`)
 
   test('keeps a switch-off, a deletion and a new flag at an isolated node, and is stale there', async () => {

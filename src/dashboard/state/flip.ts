@@ -41,7 +41,9 @@ export async function flip(flag: Flag, environment: string, enabled: boolean, re
     await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason } })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
     const names = environmentsSwitched(flag, environment, enabled)
-    const version = lastWrite.peek()?.version
+    const travel = lastWrite.peek()
+    if (travel) lastWrite.value = { ...travel, switched: { environment, enabled } }
+    const version = travel?.version
     const isExplained = reason !== undefined || version === undefined
     const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > Date.now())
     const ended = next ? texts.switchOff.scheduleEnded(exactTime(next.at)) : ''

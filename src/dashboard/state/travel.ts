@@ -10,6 +10,8 @@ export interface Travel {
   readonly version: string
   /** Milliseconds until the write was on disk, by the address of the node. `here` is the connected one. */
   readonly tookMs: Readonly<Record<string, number>>
+  /** Set if the write turned the flag on or off with one click. */
+  readonly switched?: { readonly environment: string; readonly enabled: boolean }
   /** Number of live nodes. */
   readonly of: number
   /** The last state of the mesh before the write, which does not include it. */

@@ -39,11 +39,11 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   )
 
   /** Answers polls without a change, which are the majority. */
-  const unchanged: FastHandler = ({ scope, headers }) => {
+  const unchanged: FastHandler = ({ scope, headers, caller, address = '' }) => {
     const all = headers['if-none-match'] === undefined ? undefined : book.known(scope)
     if (!all || all.etag !== headers['if-none-match'] || all.missing.size > 0) return undefined
     if (all.environment !== scope.environment) return undefined
-    if (!clients.polledAgain(headers)) return undefined
+    if (!clients.polledAgain({ ...scope, headers, caller, ip: address })) return undefined
     return {
       json: null,
       headers: { etag: all.etag, 'cache-control': revalidated, 'unleash-client-spec': specification },

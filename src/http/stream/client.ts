@@ -17,6 +17,8 @@ export type ClientKind =
 export interface ClientDescription extends Scope {
   readonly kind: ClientKind
   readonly name: string | undefined
+  /** The name of the machine or process, if the client sends one. */
+  readonly instance?: string | undefined
   readonly address: string
 }
 
@@ -50,18 +52,26 @@ export function describe(
 ): ClientDescription {
   const [, application] = /application-id\/(\S+)/.exec(String(headers['x-launchdarkly-tags'])) ?? []
   const name = short(headers['unleash-appname'] ?? application) ?? caller?.name
-  return { namespace, environment, kind, name, address: ip }
+  return { namespace, environment, kind, name, instance: instanceIn(headers), address: ip }
 }
 
-/** Identifies a program by the id that its SDK sends, or by address, SDK and key, which several can share. */
+/**
+ * Identifies a program by the id that its SDK generates. All other properties can be equal for several programs, so
+ * they count together. Users choose the instance id of Unleash, and its SDK for Python 5 has a constant one.
+ */
 export function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'caller'>): string {
-  return idIn(headers) ?? `${ip} ${short(headers['user-agent'])} ${caller?.id}`
+  const id = generatedIdIn(headers)
+  if (id !== undefined) return id
+  const instance = instanceIn(headers)
+  return `${ip} ${caller?.id} ${short(headers['unleash-appname'])} ${instance ?? short(headers['user-agent'])}`
 }
 
-export function idIn(headers: IncomingHttpHeaders): string | undefined {
-  return short(
-    headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'] ?? headers['unleash-instanceid'],
-  )
+export function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {
+  return short(headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'])
+}
+
+export function instanceIn(headers: IncomingHttpHeaders): string | undefined {
+  return short(headers['flags-instance'] ?? headers['unleash-instanceid'])
 }
 
 /** Returns undefined for an empty text. */

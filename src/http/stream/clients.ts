@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
 import { murmur32 } from '../../base/hash.ts'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
+import type { ClientGroup, ClientScope } from '../../counters/client-census.ts'
 import type { NodeReceipt } from '../../schemas/receipt.ts'
 import {
   type Client,
@@ -12,9 +13,11 @@ import {
   type Contact,
   contactOf,
   describe,
-  idIn,
+  generatedIdIn,
+  instanceIn,
   programOf,
 } from './client.ts'
+import { ProgramStreams } from './program-streams.ts'
 import { readQuestion, StreamClient } from './stream-client.ts'
 
 declare module 'fastify' {
@@ -36,8 +39,8 @@ const intervalMsMax = 3_600_000
 const askAgainMs = 5_000
 /** Milliseconds to wait for responses of streams. Callers that need all answers ask repeatedly. */
 const responseMs = 100
-/** Milliseconds after which a live client has certainly applied what its stream has sent. */
-const appliedMs = 1_000
+/** Milliseconds for which the client of a closed stream counts. SDKs reconnect after about one second. */
+const reconnectMs = 3_000
 
 interface Polling extends Client {
   everyMs: number
@@ -52,14 +55,8 @@ interface Poll {
   readonly startedMs: number
 }
 
-type ClientCounts = Omit<NodeReceipt, 'hasVersion' | 'servedForMs'>
+type ClientCounts = Omit<NodeReceipt, 'hasVersion' | 'servedForMs' | 'enabled' | 'former'>
 type MissingClient = ClientCounts['missing'][number]
-
-/** Selects clients. Without an environment, those of all environments. */
-export interface ClientScope {
-  readonly namespace: string
-  readonly environment?: string | undefined
-}
 
 /**
  * The clients that keep flags in memory, with the time for which each has confirmed them:
@@ -72,7 +69,9 @@ export interface ClientScope {
 export class ConnectedClients {
   readonly #streams = new Map<number, StreamClient>()
   /** The streams of one program. */
-  readonly #streamsOf = new Map<string, Set<StreamClient>>()
+  readonly #streamsOf = new Map<string, ProgramStreams>()
+  /** The clients of recently closed streams by program, which may be reconnecting. */
+  readonly #closed = new Map<string, Set<StreamClient>>()
   /** In the order of their last polls. */
   readonly #polling = new Map<string, Polling>()
   /** Until then, clients poll that are not in the list. */
@@ -96,12 +95,14 @@ export class ConnectedClients {
     const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
     this.#streams.set(stream.id, stream)
     const program = programOf(request)
-    const others = this.#streamsOf.get(program) ?? new Set()
+    const others = this.#streamsOf.get(program) ?? new ProgramStreams()
     this.#streamsOf.set(program, others.add(stream))
     // It has loaded its flags, which looks like a poll.
-    this.#polling.delete(program)
+    this.#polling.delete(pollerOf(stream.description, program))
+    const [earlier] = this.#closed.get(program) ?? []
+    if (earlier) this.#forgetClosed(program, earlier)
     sink.once('close', () => {
-      this.#remove(stream)
+      this.#remove(stream, program)
       others.delete(stream)
       if (others.size === 0) this.#streamsOf.delete(program)
     })
@@ -112,7 +113,7 @@ export class ConnectedClients {
   addProvider(provider: Pick<ClientDescription, 'address' | 'namespace' | 'environment'>): () => void {
     const stream = new StreamClient({ ...provider, kind: 'flagd provider', name: undefined }, false)
     this.#streams.set(stream.id, stream)
-    return () => this.#remove(stream)
+    return () => this.#remove(stream, provider.address)
   }
 
   /** Receives the text of a question from the client. Returns false if it confirms nothing new. */
@@ -137,7 +138,8 @@ export class ConnectedClients {
     if (isEvaluated && contact.headers['if-none-match'] === undefined) return
     // Clients with a stream also load changes that do not fit an event.
     if (!isUnchanged && this.#streamsOf.has(program)) return
-    const name = isEvaluated ? `${program} ${murmur32(JSON.stringify(contact.asked)).toString(36)}` : program
+    const poller = pollerOf(contact, program)
+    const name = isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked)).toString(36)}` : poller
     const nowMs = performance.now()
     const everyMs = intervalOf(this.#polling.get(name), contact.headers, nowMs)
     this.#polling.delete(name)
@@ -146,10 +148,12 @@ export class ConnectedClients {
   }
 
   /** Notes a poll without a change. Returns false if the headers do not identify a known client. */
-  polledAgain(headers: IncomingHttpHeaders): boolean {
-    const id = idIn(headers)
-    const client = id && this.#polling.get(id)
-    if (!id || !client) return false
+  polledAgain(contact: Omit<Contact, 'asked'>): boolean {
+    const { headers } = contact
+    if ((generatedIdIn(headers) ?? instanceIn(headers)) === undefined) return false
+    const id = pollerOf(contact, programOf(contact))
+    const client = this.#polling.get(id)
+    if (!client) return false
     const nowMs = performance.now()
     this.#polling.delete(id)
     const everyMs = intervalOf(client, headers, nowMs)
@@ -157,12 +161,9 @@ export class ConnectedClients {
     return true
   }
 
-  /** A client has sent a report. It counts for its stream if the program has no other. */
+  /** A client has sent a report. It counts for the streams of its program. */
   reported(request: FastifyRequest): void {
-    const [stream, ...others] = this.#streamsOf.get(programOf(request)) ?? []
-    if (!stream || others.length > 0) return
-    stream.seenMs = performance.now()
-    if (stream.seenMs - stream.sentMs > appliedMs) stream.currentMs = stream.sentMs
+    this.#streamsOf.get(programOf(request))?.reported(request.socket, performance.now())
   }
 
   /** Asks the clients that may lack the flags of `sinceMs`, and waits for their responses for a moment. */
@@ -184,10 +185,15 @@ export class ConnectedClients {
     if (isNew || isRecent) await Promise.race([this.#allAnswered.promise, delay(responseMs, undefined, { ref: false })])
   }
 
-  /** Counts the clients by whether they have the flags of `sinceMs`. */
-  count({ namespace, environment }: ClientScope, sinceMs: number): ClientCounts {
+  /** Counts the clients by whether they have the flags of `sinceMs`. `isOnIn` returns the switch of the flag. */
+  count(
+    { namespace, environment }: ClientScope,
+    sinceMs: number,
+    isOnIn: (environment: string) => boolean,
+  ): ClientCounts {
     const nowMs = performance.now()
     const counts = { confirmed: 0, expected: 0, expectedInMs: 0, unknown: nowMs < this.#unlistedUntilMs ? 1 : 0 }
+    let confirmedOn = 0
     const missing: MissingClient[] = []
     /** `pollInMs` is the time until the next poll, and negative if none is expected. */
     function add(client: Client, pollInMs: number): void {
@@ -195,6 +201,7 @@ export class ConnectedClients {
       if (own.namespace !== namespace || (environment !== undefined && own.environment !== environment)) return
       if (client.currentMs >= sinceMs) {
         counts.confirmed++
+        if (isOnIn(own.environment)) confirmedOn++
         return
       }
       counts[pollInMs < 0 ? 'unknown' : 'expected']++
@@ -202,16 +209,34 @@ export class ConnectedClients {
       if (missing.length < clientsNamedMax) missing.push(missingOf(client, nowMs))
     }
     for (const stream of this.#streams.values()) add(stream, -1)
-    for (const client of this.#polling.values()) {
-      const pollInMs = client.seenMs + client.everyMs - nowMs
-      if (pollInMs > -client.everyMs) add(client, pollInMs)
-    }
-    return { ...counts, missing }
+    for (const closed of this.#closed.values()) for (const stream of closed) add(stream, -1)
+    for (const client of this.#livePolling(nowMs)) add(client, client.seenMs + client.everyMs - nowMs)
+    return { ...counts, confirmedOn, missing }
   }
 
-  #remove(stream: StreamClient): void {
-    this.#streams.delete(stream.id)
+  /** Returns each client as a group for the census. */
+  *groups(): Generator<ClientGroup> {
+    for (const { description } of this.#streams.values()) yield [description.namespace, description.environment, 0, 1]
+    for (const { description, everyMs } of this.#livePolling(performance.now()))
+      yield [description.namespace, description.environment, Math.min(everyMs, intervalMsMax), 1]
+  }
+
+  /** Returns the polling clients that have missed at most one poll. */
+  #livePolling(nowMs: number): Iterable<Polling> {
+    return this.#polling.values().filter(({ seenMs, everyMs }) => nowMs < seenMs + 2 * everyMs)
+  }
+
+  #remove(stream: StreamClient, program: string): void {
+    if (!this.#streams.delete(stream.id)) return
     this.#settle(stream)
+    this.#closed.set(program, (this.#closed.get(program) ?? new Set<StreamClient>()).add(stream))
+    setTimeout(() => this.#forgetClosed(program, stream), reconnectMs).unref()
+  }
+
+  #forgetClosed(program: string, stream: StreamClient): void {
+    const closed = this.#closed.get(program)
+    closed?.delete(stream)
+    if (closed?.size === 0) this.#closed.delete(program)
   }
 
   #unlistOldest(): void {
@@ -230,6 +255,11 @@ export class ConnectedClients {
   }
 }
 
+/** Identifies a polling client. A program has one for each environment that it polls. */
+function pollerOf({ namespace, environment }: ClientScope, program: string): string {
+  return `${namespace} ${environment} ${program}`
+}
+
 /** Returns the interval that the SDK states, or one above the observed intervals. */
 function intervalOf(client: Polling | undefined, headers: IncomingHttpHeaders, nowMs: number): number {
   const stated = Number(headers['unleash-interval'])
@@ -239,7 +269,7 @@ function intervalOf(client: Polling | undefined, headers: IncomingHttpHeaders, n
 
 function missingOf(client: Client & Partial<Polling>, nowMs: number): MissingClient {
   const { description, seenMs, everyMs } = client
-  const { name, address, kind } = description
+  const { name, instance, address, kind } = description
   const polls = everyMs === undefined ? {} : { pollsEveryMs: Math.round(everyMs) }
-  return { name, address, kind, lastSeenMs: Math.round(nowMs - seenMs), ...polls }
+  return { name, instance, address, kind, lastSeenMs: Math.round(nowMs - seenMs), ...polls }
 }

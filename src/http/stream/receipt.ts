@@ -1,10 +1,14 @@
 import { z } from 'zod'
 import { packetBytesMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { hasVersion } from '../../catalog/visibility/known-version.ts'
+import type { ClientCensus, ClientScope } from '../../counters/client-census.ts'
+import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
+import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { NodeReceipt } from '../../schemas/receipt.ts'
 import type { App } from '../types.ts'
-import type { ClientScope, ConnectedClients } from './clients.ts'
+import type { ConnectedClients } from './clients.ts'
 import type { FlagTimes } from './flag-times.ts'
 
 declare module 'fastify' {
@@ -30,23 +34,37 @@ const receiptQuestion = z.object({
 /** Bytes of a response to another node, which must fit a datagram. */
 const responseBytesMax = packetBytesMax - 100
 
+interface ReceiptDeps {
+  readonly catalog: Catalog
+  readonly census: Pick<ClientCensus, 'beforeStart'> | undefined
+  readonly clients: ConnectedClients
+  readonly flagTimes: FlagTimes
+}
+
 /**
- * Determines whether this node and its clients evaluate with a version or a later one. Clients have a moment to answer.
+ * Determines whether this node and its clients evaluate with a version or a later one, and whether the flag is on.
+ * Clients have a moment to answer.
  */
 export async function receiptHere(
   { key, version, ...scope }: ReceiptQuestion,
-  {
-    catalog,
-    clients,
-    flagTimes,
-  }: { readonly catalog: Catalog; readonly clients: ConnectedClients; readonly flagTimes: FlagTimes },
+  { catalog, census, clients, flagTimes }: ReceiptDeps,
 ): Promise<NodeReceipt> {
-  if (!hasVersion(catalog, scope.namespace, key, version))
-    return { hasVersion: false, ...clients.count(scope, Number.POSITIVE_INFINITY) }
-  const sinceMs = flagTimes.servedSince(scope.namespace, key, version)
-  await clients.ask(sinceMs)
-  const servedForMs = Math.round(performance.now() - sinceMs)
-  return { hasVersion: true, ...(sinceMs > 0 && { servedForMs }), ...clients.count(scope, sinceMs) }
+  const isReached = hasVersion(catalog, scope.namespace, key, version)
+  const sinceMs = isReached ? flagTimes.servedSince(scope.namespace, key, version) : Number.POSITIVE_INFINITY
+  if (isReached) await clients.ask(sinceMs)
+  const [flag, wallMs] = [catalog.flags.get(scope.namespace, key), nodeTime.wallMs()]
+  const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
+  const counts = clients.count(scope, sinceMs, isOnIn)
+  const former = census?.beforeStart(scope, wallMs)
+  return {
+    hasVersion: isReached,
+    ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
+    ...(flag && { enabled: isOnIn(scope.environment ?? defaultEnvironment) }),
+    ...counts,
+    // A node that has not read its census cannot rule out clients.
+    unknown: counts.unknown + (former?.count ?? (census ? 1 : 0)),
+    ...(former && former.count > 0 && { former }),
+  }
 }
 
 /** Lets other nodes ask what `GET /flags/:key/reach` returns about this one. */

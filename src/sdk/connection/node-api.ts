@@ -33,6 +33,7 @@ export interface Scope {
 export interface NodeApiOptions {
   readonly requestedScope: Partial<Scope>
   readonly apiKey?: string | undefined
+  readonly instance?: string | undefined
   readonly fetch: typeof fetch
   /** True if the client also uses nodes that other nodes name. */
   readonly discover: boolean
@@ -129,7 +130,7 @@ export class NodeApi {
   }
 
   async #fetch(node: string, { path, query, headers, body }: NodeRequest, { signal }: IdleTimeout): Promise<Response> {
-    const { requestedScope, apiKey, fetch, clock } = this.#options
+    const { requestedScope, apiKey, instance, fetch, clock } = this.#options
     const url = `${node}${path}?${new URLSearchParams({ ...requestedScope, ...query })}`
     const sentAtMs = Date.now()
     const text = typeof body === 'object' ? JSON.stringify(body, digitsOf) : body
@@ -141,6 +142,7 @@ export class NodeApi {
           ...headers,
           ...(body && { 'content-type': 'application/json' }),
           ...(apiKey !== undefined && { 'x-api-key': apiKey }),
+          ...(instance && { 'flags-instance': encodeURI(instance) }),
         },
         signal,
       })

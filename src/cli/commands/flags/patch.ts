@@ -98,8 +98,8 @@ interface Edit extends WaitOptions {
   readonly message: string
   /** Sentences after the message. */
   readonly details?: string
-  /** What the change did, for `--wait`. Default: changed. */
-  readonly state?: string
+  /** For `--wait`: the state that the change gives the switch, and whether other environments keep the other one. */
+  readonly switched?: { readonly enabled: boolean; readonly isPartial: boolean }
 }
 
 /** Changes flags by merge patches, all or none. */
@@ -114,9 +114,9 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
   const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(response, environment)}`
   if (!edit.wait) return session.print(response, () => text)
-  const { state = 'changed', timeout: timeoutMs = 0 } = edit
+  const { switched = { enabled: undefined, isPartial: false }, timeout: timeoutMs = 0 } = edit
   session.terminal.err(text)
-  await printReceipt(session, response, { keys: [...patches.keys()], environment, state, sinceMs, timeoutMs })
+  await printReceipt(session, response, { keys: [...patches.keys()], environment, ...switched, sinceMs, timeoutMs })
 }
 
 /** True if a patch contains only properties without values for single environments, such as `owner`. */

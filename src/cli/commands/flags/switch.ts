@@ -35,13 +35,17 @@ export function addSwitchCommands(program: Command, start: Start): void {
           patches.set(key, at === undefined ? { enabled } : await withStep(session, key, { at, enabled }))
         const flags = await flagsNamed(session, keys)
         const inherited = await inheriting(session, flags)
-        const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${name}${at === undefined ? inheritedText(inherited) : ''}`
-        const still = stillText(flags, { environment, enabled })
+        const missed = enabled || at !== undefined ? [] : missedEnvironments(flags, environment)
+        const message =
+          missed.length > 0
+            ? alreadyOffText([...patches.keys()], environment)
+            : `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${name}${at === undefined ? inheritedText(inherited) : ''}`
+        const differing = missed.length > 0 ? missed : differingEnvironments(flags, { environment, enabled })
+        const still = stillText(differing, enabled) + (enabled ? '' : plannedText(flags, environment))
         const ended = at === undefined ? endedSchedules(flags, environment) : includedText(inherited)
         const details = `${ended}${still}${enabled ? hoursText(flags, environment) : ''}`
-        // Without this, `--wait` would report the clients of other environments as off.
-        const state = still === '' ? name : 'changed'
-        await patch(session, patches, { ...options, environment, at, message, details, state })
+        const switched = { enabled, isPartial: isDefault(environment) && differing.length > 0 }
+        await patch(session, patches, { ...options, environment, at, message, details, switched })
         if (enabled && !yes) warnOfProduction(session, flags, inherited)
       }),
     )
@@ -72,21 +76,55 @@ function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment
   return flags.map((flag) => endedSchedule(flag.key, settingsIn(flag, environment).switchSchedule)).join('')
 }
 
-/** Names the environments with a switch of their own, in which flags keep the other state. */
-function stillText(
-  flags: readonly Flag[],
-  { environment, enabled }: { readonly environment: string | undefined; readonly enabled: boolean },
-): string {
-  if ((environment ?? defaultEnvironment) !== defaultEnvironment) return ''
-  const differing = flags.flatMap((flag) =>
-    environmentsWith(flag, 'enabled', 'switchSchedule').filter(
-      (name) => isOnAt(settingsIn(flag, name), Date.now()) !== enabled,
+function isDefault(environment: string | undefined): boolean {
+  return (environment ?? defaultEnvironment) === defaultEnvironment
+}
+
+/** Returns `default` and the environments with a switch of their own, in which one of the flags has this state. */
+function environmentsAt(flags: readonly Flag[], enabled: boolean): readonly string[] {
+  const names = flags.flatMap((flag) =>
+    [defaultEnvironment, ...environmentsWith(flag, 'enabled', 'switchSchedule')].filter(
+      (name) => isOnAt(settingsIn(flag, name), Date.now()) === enabled,
     ),
   )
-  const names = [...new Set(differing)].sort()
+  return [...new Set(names)].sort()
+}
+
+/** Returns the environments in which flags keep the other state after a change of `default`. */
+function differingEnvironments(
+  flags: readonly Flag[],
+  { environment, enabled }: { readonly environment: string | undefined; readonly enabled: boolean },
+): readonly string[] {
+  return isDefault(environment) ? environmentsAt(flags, !enabled).filter((name) => !isDefault(name)) : []
+}
+
+/** Returns where flags are on, if all are already off in this environment. The user has probably meant another one. */
+function missedEnvironments(flags: readonly Flag[], environment = defaultEnvironment): readonly string[] {
+  return flags.some((flag) => isOnAt(settingsIn(flag, environment), Date.now())) ? [] : environmentsAt(flags, true)
+}
+
+/** `patch` adds the name of every other environment than `default`. */
+function alreadyOffText(keys: readonly string[], environment: string | undefined): string {
+  const place = isDefault(environment) ? ` in ${defaultEnvironment}` : ''
+  return `${keys.join(', ')} ${keys.length > 1 ? 'were' : 'was'} already off${place}`
+}
+
+function stillText(names: readonly string[], enabled: boolean): string {
   if (names.length === 0) return ''
   const advice = enabled ? '' : `: repeat the command with -e ${names.length === 1 ? names[0] : 'for each'}`
   return ` Still ${enabled ? 'off' : 'on'} in ${new Intl.ListFormat('en').format(names)}${advice}.`
+}
+
+/** Names the steps that will turn flags on in environments with a schedule of their own. */
+function plannedText(flags: readonly Flag[], environment: string | undefined): string {
+  if (!isDefault(environment)) return ''
+  const texts = flags.flatMap((flag) =>
+    environmentsWith(flag, 'switchSchedule').map((name) => {
+      const step = settingsIn(flag, name).switchSchedule.find((one) => one.enabled && Date.parse(one.at) > Date.now())
+      return step ? ` A schedule turns ${flag.key} on in ${name} at ${step.at}: end it with -e ${name}.` : ''
+    }),
+  )
+  return texts.join('')
 }
 
 /** Returns the patch that adds a step to the schedule of a switch, or replaces the one at the same time. */

@@ -1,7 +1,9 @@
 import { useEffect, useState } from 'preact/hooks'
+import { clientName } from '../../../base/client-name.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
-import { lasting } from '../../components/format.ts'
+import { isolated } from '../../changes/sentences.ts'
+import { exactTime, lasting } from '../../components/format.ts'
 import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
 
@@ -14,7 +16,8 @@ const askRarelyMs = 10_000
 
 /** Shows on how many nodes and in how many clients the last change of this tab is in effect, and who is missing. */
 export function InEffect({ flagKey }: { readonly flagKey: string }) {
-  const { key, namespace, version } = lastWrite.value ?? {}
+  const { key, namespace, version, switched } = lastWrite.value ?? {}
+  const environment = switched?.environment
   const [receipt, setReceipt] = useState<Receipt>()
   useEffect(() => {
     setReceipt(undefined)
@@ -25,7 +28,7 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
     async function ask(): Promise<void> {
       let waitMs = performance.now() < oftenUntilMs ? askEveryMs : askRarelyMs
       try {
-        const found = await get<Receipt>(`${pathOf('flags', flagKey)}/reach`, { namespace, version })
+        const found = await get<Receipt>(`${pathOf('flags', flagKey)}/reach`, { namespace, version, environment })
         if (!isWanted) return
         setReceipt(found)
         if (isEverywhere(found)) return
@@ -42,9 +45,11 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
       isWanted = false
       clearTimeout(timer)
     }
-  }, [key, namespace, version, flagKey])
+  }, [key, namespace, version, environment, flagKey])
   if (!receipt) return null
   const { nodes, clients, waitingFor } = receipt
+  const reverted = switched && revertedText(receipt, switched.enabled)
+  if (reverted) return <p role="alert">{reverted}</p>
   const text = t.text([nodes.reached, nodes.total], [clients.confirmed, clients.total])
   if (isEverywhere(receipt)) return <p role="status">{text}</p>
   return (
@@ -56,12 +61,24 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         {waitingFor.nodes.map(({ name, reason }) => (
           <li>{t.node(name, reason)}</li>
         ))}
-        {waitingFor.clients.map(({ name, address, kind, lastSeenMs, pollsEveryMs }) => (
-          <li>{t.client(name ?? address, kind, lasting(lastSeenMs), pollsEveryMs && lasting(pollsEveryMs))}</li>
+        {waitingFor.clients.map(({ kind, lastSeenMs, pollsEveryMs, ...client }) => (
+          <li>{t.client(clientName(client), kind, lasting(lastSeenMs), pollsEveryMs && lasting(pollsEveryMs))}</li>
+        ))}
+        {waitingFor.formerClients?.map(({ node, count, forMs }) => (
+          <li>{t.formerClients(node, count, lasting(forMs))}</li>
         ))}
       </ul>
     </details>
   )
+}
+
+/** Returns a sentence if the switch is not as this tab has left it, or if a schedule ends a switch-off. */
+function revertedText({ switch: result }: Receipt, enabled: boolean): string | undefined {
+  if (!result) return undefined
+  const { environment, nodesOn, nodesOff, next, replacedBy } = result
+  if ((enabled ? nodesOff : nodesOn) > 0)
+    return t.reverted(enabled ? 'off' : 'on', environment, replacedBy && isolated(replacedBy.actor))
+  return !enabled && next?.enabled ? t.planned(environment, exactTime(next.at)) : undefined
 }
 
 function isEverywhere({ nodes, clients }: Receipt): boolean {

@@ -2,6 +2,11 @@ import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
+import type { Catalog } from '../../../catalog/ports.ts'
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { isOlder } from '../../../evaluation/model/version-order.ts'
 import { type NodeReceipt, nodeReceipt, type receipt } from '../../../schemas/receipt.ts'
 import { readingAll } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
@@ -18,6 +23,9 @@ type Receipt = z.infer<typeof receipt>
 /** A node with its response. undefined if it is silent. */
 type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answer: NodeReceipt | undefined]
 
+/** Writes among which the route looks for the one that has changed the switch again. */
+const laterWritesMax = 20
+
 const receiptQuery = z.strictObject({
   namespace,
   environment: environment.unwrap().optional().describe('Only clients of this environment. Default: all clients'),
@@ -27,7 +35,13 @@ const receiptQuery = z.strictObject({
 /** Adds `GET /flags/:key/reach`, which returns the nodes and clients that evaluate with a version of a flag. */
 export function receiptRoute(
   app: App,
-  { catalog, node, askNode, reachHere }: Pick<RouteServices, 'askNode' | 'catalog' | 'node' | 'reachHere'>,
+  {
+    catalog,
+    census,
+    node,
+    askNode,
+    reachHere,
+  }: Pick<RouteServices, 'askNode' | 'catalog' | 'census' | 'node' | 'reachHere'>,
 ): void {
   async function ask(member: MeshMember, question: ReceiptQuestion): Promise<Asked> {
     if (member.state === 'dead') return [member, undefined]
@@ -56,23 +70,57 @@ export function receiptRoute(
       if (version === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
       // Other environments inherit from `default`.
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
+      const others = otherNodes(node)
       const all = await Promise.all([
         reachHere(question).then((response): Asked => [{ name: node.name, url: node.url, state: 'alive' }, response]),
-        ...otherNodes(node).map((member) => ask(member, question)),
+        ...others.map((member) => ask(member, question)),
       ])
-      return { key, namespace, version, ...summaryOf(all) }
+      const stopped = census?.ofStopped(question, nodeTime.wallMs(), [node.id, ...others.map(({ id }) => id)]) ?? []
+      return { key, namespace, version, ...summaryOf(all, stopped), switch: switchOf(catalog, question, all) }
     },
   })
 }
 
-function summaryOf(all: readonly Asked[]): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
+/** Returns the switch at the nodes that have the version, and what has changed it or will change it. */
+function switchOf(
+  { flags, log }: Catalog,
+  { key, namespace, version, environment = defaultEnvironment }: ReceiptQuestion,
+  all: readonly Asked[],
+): Receipt['switch'] {
+  const reached = all.flatMap(([, response]) => (response?.hasVersion ? response : []))
+  const nodesWith = (state: boolean) => reached.filter(({ enabled }) => enabled === state).length
+  const clientsOn = reached.reduce((sum, { confirmedOn = Number.NaN }) => sum + confirmedOn, 0)
+  const isOn = (flag: unknown, atMs: number) => !!flag && isOnAt(settingsIn(flag as FlagDefinition, environment), atMs)
+  const [flag, nowMs] = [flags.get(namespace, key), nodeTime.wallMs()]
+  const steps = flag ? settingsIn(flag, environment).switchSchedule : []
+  const later = flags.history(namespace, key, laterWritesMax).find((entry) => {
+    if (!isOlder(version, entry.version)) return false
+    const { before, after } = log.definitionsOf(entry)
+    return isOn(before, Date.parse(entry.at)) !== isOn(after, Date.parse(entry.at))
+  })
+  return {
+    environment,
+    nodesOn: nodesWith(true),
+    nodesOff: nodesWith(false),
+    ...(!Number.isNaN(clientsOn) && { clientsOn }),
+    next: steps.find(({ at, enabled }) => Date.parse(at) > nowMs && enabled !== isOn(flag, nowMs)),
+    replacedBy: later && { version: later.version, at: later.at, actor: later.actor.name, reason: later.reason },
+  }
+}
+
+function summaryOf(
+  all: readonly Asked[],
+  stopped: NonNullable<Receipt['waitingFor']['formerClients']>,
+): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
   const responses = all.flatMap(([, response]) => response ?? [])
   const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
   const [confirmed, expected, unknown] = [
     sum((one) => one.confirmed),
     sum((one) => one.expected),
-    sum((one) => one.unknown),
+    sum((one) => one.unknown) + stopped.reduce((total, { count }) => total + count, 0),
   ]
+  const restarted = all.flatMap(([{ name }, response]) => (response?.former ? { ...response.former, node: name } : []))
+  const formerClients = [...restarted, ...stopped]
   const served = responses.filter(({ hasVersion }) => hasVersion)
   const servedForMs = Math.min(...served.map((one) => one.servedForMs ?? Number.POSITIVE_INFINITY))
   const expectedInMs = Math.max(...responses.map((one) => one.expectedInMs))
@@ -96,6 +144,7 @@ function summaryOf(all: readonly Asked[]): Pick<Receipt, 'nodes' | 'clients' | '
       clients: all
         .flatMap(([{ name }, response]) => response?.missing.map((client) => ({ ...client, node: name })) ?? [])
         .slice(0, clientsNamedMax),
+      ...(formerClients.length > 0 && { formerClients }),
     },
   }
 }

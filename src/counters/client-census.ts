@@ -1,0 +1,165 @@
+import type { Now } from '../base/clock.ts'
+import { isObject } from '../base/is-object.ts'
+import type { RegisterChange } from '../base/register.ts'
+import type { RegisterRecord } from '../crdt/register.ts'
+import { type CounterSource, counterKey, parseCounterKey, type RunId } from './counter-register.ts'
+import { readJson, writeJson } from './json-value.ts'
+
+const kind = 'clients'
+/** Maximum groups of a node. Further clients count for all namespaces, because clients can invent environments. */
+const groupsMax = 50
+/** Clients return within a multiple of this time. `FlagsClient` waits up to 30 s between attempts. */
+const returnStepMs = 35_000
+/** A group is published again if it has grown, or has shrunk below this share. */
+const shrunkShare = 0.9
+
+/** Clients of one scope, which contact a node again within `returnMs` after theirs is gone or back. '' is any scope. */
+export type ClientGroup = readonly [namespace: string, environment: string, returnMs: number, count: number]
+
+/** Selects clients. Without an environment, those of all environments. */
+export interface ClientScope {
+  readonly namespace: string
+  readonly environment?: string | undefined
+}
+
+/** Clients of a node that has stopped, which may not have contacted a node since. */
+export interface FormerClients {
+  readonly count: number
+  /** Milliseconds until all have had time to return. */
+  readonly forMs: number
+}
+
+interface Census {
+  readonly stamp: string
+  /** The name of the node. */
+  readonly name: string
+  readonly groups: readonly ClientGroup[]
+  /** Wall clock. Missing unless the node has stopped in order. */
+  readonly stoppedMs: number | undefined
+}
+
+/**
+ * The number of clients of each node, which outlives its process. Receipts count them as unknown after the node has
+ * stopped or restarted. A crash loses the clients that arrived since the last flush.
+ */
+export class ClientCensus implements CounterSource {
+  readonly #name: string
+  /** The runs of this process. The last one is current. */
+  readonly #runs: RunId[]
+  /** The newest census of each node, by the part of its id in run ids. For this node, that of the process before. */
+  readonly #heard = new Map<string, Census>()
+  #feed: () => Iterable<ClientGroup> = () => []
+  #published = new Map<string, ClientGroup>()
+  /** Wall clock of the first flush, before which the node has not read the stored counters. */
+  #startedMs: number | undefined
+  #hasPublished = false
+  #isStopping = false
+
+  constructor(run: RunId, name: string) {
+    this.#runs = [run]
+    this.#name = name
+  }
+
+  /** Sets the source of the clients of this node. */
+  feedFrom(feed: () => Iterable<ClientGroup>): void {
+    this.#feed = feed
+  }
+
+  /** Call it before the node closes its streams. */
+  stop(wallMs: number): void {
+    this.#published = this.#count(wallMs)
+    this.#isStopping = true
+  }
+
+  /** Takes a register from a peer or from the disk. Ignores other kinds. */
+  take({ key, stamp, value }: RegisterRecord): void {
+    const { kind: own, run } = parseCounterKey(key)
+    if (own !== kind || this.#runs.includes(run) || stamp <= (this.#heard.get(nodeOf(run))?.stamp ?? '')) return
+    const census = readJson(value)
+    if (!isObject(census) || !Array.isArray(census.groups)) return
+    const stoppedMs = typeof census.stoppedMs === 'number' ? census.stoppedMs : undefined
+    this.#heard.set(nodeOf(run), { stamp, name: `${census.name}`, groups: census.groups.filter(isGroup), stoppedMs })
+  }
+
+  /** Returns the clients that this node had before its start. undefined until it has read its counters. */
+  beforeStart(scope: ClientScope, wallMs: number): FormerClients | undefined {
+    return this.#startedMs === undefined ? undefined : sumOf(this.#inherited(wallMs), scope)
+  }
+
+  /** Returns the clients of the nodes that have stopped. `memberIds` are the nodes that answer for themselves. */
+  ofStopped(scope: ClientScope, wallMs: number, memberIds: readonly string[]): (FormerClients & { node: string })[] {
+    const members = new Set(memberIds.map(nodeOf))
+    return [...this.#heard].flatMap(([node, { name, groups, stoppedMs }]) => {
+      if (stoppedMs === undefined || members.has(node)) return []
+      const former = sumOf(remaining(groups, wallMs - stoppedMs), scope)
+      return former.count > 0 ? { ...former, node: name } : []
+    })
+  }
+
+  flush({ wallMs }: Now): readonly RegisterChange[] {
+    this.#startedMs ??= wallMs
+    const groups = this.#count(wallMs)
+    const countIn = (all: ReadonlyMap<string, ClientGroup>, name: string) => all.get(name)?.[3] ?? 0
+    const shrunk = [...this.#published].filter(([name, [, , , count]]) => countIn(groups, name) < count * shrunkShare)
+    const hasGrown = [...groups].some(([name, [, , , count]]) => count > countIn(this.#published, name))
+    if (this.#isStopping) {
+      for (const [name, group] of this.#published) if (group[3] > countIn(groups, name)) groups.set(name, group)
+      if (groups.size === 0 && !this.#hasPublished) return []
+    } else if (!hasGrown && shrunk.length === 0) return []
+    this.#published = groups
+    this.#hasPublished = true
+    const census = { name: this.#name, groups: [...groups.values()], ...(this.#isStopping && { stoppedMs: wallMs }) }
+    return [{ key: counterKey({ kind, run: this.#runs.at(-1) ?? '', name: '' }), value: writeJson(census) }]
+  }
+
+  changeRun(run: RunId): void {
+    this.#runs.push(run)
+  }
+
+  #inherited(wallMs: number): readonly ClientGroup[] {
+    const { groups = [] } = this.#heard.get(nodeOf(this.#runs[0] ?? '')) ?? {}
+    return remaining(groups, wallMs - (this.#startedMs ?? wallMs))
+  }
+
+  /** Includes the clients from before the start, because the node can stop again before they have returned. */
+  #count(wallMs: number): Map<string, ClientGroup> {
+    const groups = new Map<string, ClientGroup>()
+    for (const [namespace, environment, ownMs, count] of [...this.#feed(), ...this.#inherited(wallMs)]) {
+      const returnMs = Math.max(1, Math.ceil(ownMs / returnStepMs)) * returnStepMs
+      const hasRoom = groups.size < groupsMax || groups.has([namespace, environment, returnMs].join())
+      const group = hasRoom ? ([namespace, environment, returnMs] as const) : (['', '', returnMs] as const)
+      groups.set(group.join(), [...group, count + (groups.get(group.join())?.[3] ?? 0)])
+    }
+    return groups
+  }
+}
+
+/** Returns the beginning of a node's id, with which its run ids begin too. */
+function nodeOf(id: string): string {
+  return id.slice(0, 8)
+}
+
+function isGroup(group: unknown): group is ClientGroup {
+  if (!Array.isArray(group)) return false
+  const [namespace, environment, ...numbers] = group
+  const isCount = (number: number) => Number.isSafeInteger(number) && number >= 0
+  return typeof namespace === 'string' && typeof environment === 'string' && numbers.filter(isCount).length === 2
+}
+
+/** Returns the groups that can still be away, with the rest of their time. */
+function remaining(groups: readonly ClientGroup[], elapsedMs: number): readonly ClientGroup[] {
+  return groups.flatMap(([namespace, environment, returnMs, count]) =>
+    returnMs > elapsedMs ? [[namespace, environment, returnMs - elapsedMs, count] as const] : [],
+  )
+}
+
+function sumOf(groups: readonly ClientGroup[], scope: ClientScope): FormerClients {
+  const selected = groups.filter(
+    ([namespace, environment]) =>
+      namespace === '' || (namespace === scope.namespace && environment === (scope.environment ?? environment)),
+  )
+  return {
+    count: selected.reduce((sum, [, , , count]) => sum + count, 0),
+    forMs: Math.ceil(Math.max(0, ...selected.map(([, , returnMs]) => returnMs))),
+  }
+}
