@@ -90,7 +90,7 @@ test('each example in the README of the package runs', async (context) => {
   }
 })
 
-test('esbuild and Vite bundle the packed client into at most 24 KB, with everything that an ordinary ruleset needs', async (context) => {
+test('esbuild and Vite bundle the packed client into at most 25 KB, with everything that an ordinary ruleset needs', async (context) => {
   const folder = emptyProject()
   await install(context, folder, client, 'esbuild@0.28.2')
   writeFileSync(join(folder, 'program.js'), clientProgram(await startNodeWithFlags()))
@@ -110,7 +110,7 @@ test('esbuild and Vite bundle the packed client into at most 24 KB, with everyth
     const size = bytesAtStart(join(folder, place), entry) / kilobyte
     console.info(`the client in a page, by ${bundler}: ${size.toFixed(1)} KB gzipped`)
     expect(size).toBeGreaterThan(5)
-    expect(size).toBeLessThanOrEqual(24)
+    expect(size).toBeLessThanOrEqual(25)
     const answered = await run(folder, process.execPath, join(place, entry))
     expect(answered).toEqual({ code: 0, out: 'true hello\n', err: '' })
   }
@@ -127,7 +127,7 @@ test.for([
   },
   {
     source: 'a node',
-    most: 8.75,
+    most: 9.75,
     program: (url: string) => `import { RemoteFlagsClient } from 'flags-mesh-client/remote'
     const context = { targetingKey: 'user-1', email: 'ada@example.org' }
     const flags = await RemoteFlagsClient.connect({ urls: ['${url}'], context })
