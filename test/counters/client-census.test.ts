@@ -15,7 +15,7 @@ function processWith(run: number, groups: readonly ClientGroup[] = []): ClientCe
 
 function pass(from: ClientCensus, to: ClientCensus, wallMs: number): void {
   const stamp = wallMs.toString(16).padStart(32, '0') as Stamp
-  for (const { key, value } of from.flush(at(wallMs))) to.take({ key, stamp, value })
+  for (const { key, value } of from.flush(at(wallMs))) to.take({ key, stamp, seen: stamp, value })
 }
 
 test('a restarted node counts its former clients until they have had time to reconnect or poll', () => {

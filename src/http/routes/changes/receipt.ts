@@ -23,7 +23,7 @@ type Receipt = z.infer<typeof receipt>
 /** A node with its response. undefined if it is silent. */
 type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answer: NodeReceipt | undefined]
 
-/** Writes among which the route looks for the one that has changed the switch again. */
+/** Number of writes in which the route looks for a later change of the switch. */
 const laterWritesMax = 20
 
 const receiptQuery = z.strictObject({
