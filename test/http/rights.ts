@@ -218,6 +218,7 @@ export const rights: readonly Right[] = [
       'GET /environments': none,
       'GET /protections': none,
       'GET /freezes': none,
+      'GET /stops': none,
       'GET /key-patterns': none,
       'GET /reports/changes': ['authors', 'other environments', 'other namespaces'],
       'GET /reports/diff': none,

@@ -1,5 +1,5 @@
 import { FlagsError } from '../../src/base/errors.ts'
-import { below, sample, unit } from '../../src/base/random.ts'
+import { below, randomHex, sample, unit } from '../../src/base/random.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import { resourceKey } from '../../src/base/register-keys.ts'
 import { flagModelOf } from '../../src/catalog/model/resource-model.ts'
@@ -7,6 +7,7 @@ import { hasVersion } from '../../src/catalog/visibility/known-version.ts'
 import { nothingWritten } from '../../src/catalog/writes/durable-writes.ts'
 import { WritePolicies } from '../../src/catalog/writes/policies.ts'
 import { ResourceWriter } from '../../src/catalog/writes/resource-writer.ts'
+import { createStopPlanner } from '../../src/catalog/writes/stops/stop-planner.ts'
 import { WriteChecker } from '../../src/catalog/writes/write-checker.ts'
 import type { Flag, FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { sameJson } from '../../src/evaluation/model/values/same-json.ts'
@@ -108,8 +109,17 @@ export class FlagVersions {
     }
     const pause = async () => undefined
     const policies = new WritePolicies(ruleset, pause)
-    const checker = new WriteChecker({ ruleset, policies, quotaError: () => undefined, pause })
-    const writer = new ResourceWriter(model, { writes, log, checker })
+    const now = () => node.now()
+    const planStops = createStopPlanner({ ruleset, now, newId: () => randomHex(random, 8) })
+    const checker = new WriteChecker({
+      ruleset,
+      stops: ruleset.stops,
+      now,
+      policies,
+      quotaError: () => undefined,
+      pause,
+    })
+    const writer = new ResourceWriter(model, { writes, log, checker, planStops })
     const before = ruleset.flag(namespace, key)
     const [change = {}] = sample(random, changes, 1)
     const after = model.parse(namespace, { key, ...(before && model.definition(before)), ...change })

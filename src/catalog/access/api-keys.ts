@@ -16,6 +16,8 @@ export const alertActions = ['off', 'back'] as const
 export interface AlertAction {
   readonly flag: string
   readonly action: (typeof alertActions)[number]
+  /** Set if the creator of the key was restricted to environments. The alert then changes none that inherits. */
+  readonly confined?: true
 }
 
 /** An API key without its secret. */

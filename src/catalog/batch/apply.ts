@@ -2,7 +2,6 @@ import { type ErrorCode, FlagsError, type InputIssue } from '../../base/errors.t
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
-import type { Pause } from '../run-with-pauses.ts'
 import { issuesIn } from '../writes/checks.ts'
 import { idOf, within } from '../writes/pending-write.ts'
 import { checkAllPreconditions } from '../writes/preconditions.ts'
@@ -16,14 +15,14 @@ import { type BatchDeps, commit, type Definition, type Planned, planOne } from '
  * a flag and its prerequisite can go together. Throws INVALID, NOT_FOUND, FORBIDDEN and VERSION_MISMATCH.
  */
 export function createApplyBatch(deps: BatchDeps): ApplyBatch {
-  const { ruleset, writes, locks, pause } = deps
+  const { ruleset, writes, locks, pause, planStops } = deps
   return async (revisions, options) => {
     const { replication, ...written } = await locks.run(revisions.map(idOf), async () => {
       if (!options.dryRun) writes.check()
       const checkVersions = () => checkVersionsOf(deps, revisions, options)
       checkVersions()
-      const flags = await plan(deps.flags, revisions, { pause, options })
-      const segments = await plan(deps.segments, revisions, { pause, options })
+      const flags = await plan(deps.flags, revisions, { pause, planStops, options })
+      const segments = await plan(deps.segments, revisions, { pause, planStops, options })
       rejectBatch([...flags.faults, ...segments.faults])
       const planned = {
         flags: flags.planned,
@@ -62,7 +61,7 @@ const wholeRejections: readonly ErrorCode[] = ['FORBIDDEN', 'VERSION_MISMATCH']
 async function plan<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   revisions: readonly Revision[],
-  { pause, options }: { readonly pause: Pause; readonly options: BatchOptions },
+  { pause, planStops, options }: Pick<BatchDeps, 'pause' | 'planStops'> & { readonly options: BatchOptions },
 ): Promise<{ readonly planned: readonly Planned<D, T>[]; readonly faults: readonly InputIssue[] }> {
   const planned: Planned<D, T>[] = []
   const faults: InputIssue[] = []
@@ -75,7 +74,7 @@ async function plan<D extends Definition, T extends D & Stored>(
       const body = revise(held)
       if (body === undefined) continue
       const after = body === null ? null : model.settle(model.parse(namespace, body, held))
-      const change = planOne(model, { namespace, key, before, after }, options)
+      const change = planOne({ planStops }, model, { namespace, key, before, after }, options)
       if (change) planned.push(change)
     } catch (error) {
       if (!(error instanceof FlagsError) || wholeRejections.includes(error.code)) throw error

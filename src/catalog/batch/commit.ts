@@ -10,6 +10,7 @@ import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
 import type { Definitions } from '../writes/pending-write.ts'
 import { checkWrite, logged } from '../writes/resource-writer.ts'
+import type { PlanStops } from '../writes/stops/stop-planner.ts'
 import type { BatchOptions } from '../writes/types.ts'
 import type { WriteChecker } from '../writes/write-checker.ts'
 import type { Replication, WriteOptions } from '../writes/write-options.ts'
@@ -22,6 +23,7 @@ export interface BatchDeps {
   readonly locks: KeyLocks
   readonly log: ChangeLog
   readonly checker: WriteChecker
+  readonly planStops: PlanStops
   readonly pause: Pause
 }
 
@@ -37,6 +39,7 @@ export interface Planned<D, T> extends Definition {
   readonly life: Generation
   /** The registers to write. */
   readonly own: readonly RegisterChange[]
+  readonly stops: readonly RegisterChange[]
 }
 
 /** A write of several flags and segments whose versions and rights are checked. */
@@ -66,8 +69,8 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
 ): Promise<Committed<Report>> {
   const { checker, writes, pause } = deps
   const accepted = await checker.all(changesOf(plan.flags, plan.segments), options)
-  const flags = replanned(deps.flags, plan.flags, accepted.changes, options)
-  const segments = replanned(deps.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
+  const flags = replanned(deps, deps.flags, plan.flags, accepted.changes, options)
+  const segments = replanned(deps, deps.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
   const changes = changesOf(flags, segments)
   const report = await plan.report(changes)
   const warnings = [...(report.warnings ?? []), ...accepted.warnings]
@@ -98,15 +101,18 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
 
 /** Returns undefined for a definition that changes nothing. Throws FORBIDDEN. */
 export function planOne<D extends Definition, T extends D & Stored>(
+  { planStops }: Pick<BatchDeps, 'planStops'>,
   model: ResourceModel<D, T>,
-  { namespace, key, before, after }: Omit<Planned<D, T>, 'life' | 'own'>,
+  { namespace, key, before, after }: Omit<Planned<D, T>, 'life' | 'own' | 'stops'>,
   options: WriteOptions,
 ): Planned<D, T> | undefined {
   const life = model.generation(namespace, key)
-  const own = registersOf(model, before, after, { ...life, by: options.actor.name })
+  const change = { kind: model.kind, namespace, key, before: before ?? null, after }
+  const { registers: stops, ...ofStops } = planStops(change, options)
+  const own = registersOf(model, before, after, { ...life, ...ofStops, by: options.actor.name })
   if (own.length === 0) return undefined
   checkWrite(model, { namespace, key, after }, own, options)
-  return { namespace, key, before, after, life, own }
+  return { namespace, key, before, after, life, own, stops }
 }
 
 function changesOf(
@@ -121,6 +127,7 @@ function changesOf(
 
 /** Plans the changes again that a check has adjusted. `accepted` starts with these changes, in the same order. */
 function replanned<D extends Definition, T extends D & Stored>(
+  deps: Pick<BatchDeps, 'planStops'>,
   model: ResourceModel<D, T>,
   planned: readonly Planned<D, T>[],
   accepted: readonly ResourceChange[],
@@ -128,7 +135,7 @@ function replanned<D extends Definition, T extends D & Stored>(
 ): readonly Planned<D, T>[] {
   return planned.flatMap((change, index) => {
     const after = (accepted[index] as ResourceChange).after as D | null
-    return after === change.after ? change : (planOne(model, { ...change, after }, options) ?? [])
+    return after === change.after ? change : (planOne(deps, model, { ...change, after }, options) ?? [])
   })
 }
 
@@ -149,7 +156,7 @@ async function loggedRegisters<D extends Definition, T extends D & Stored>(
     const own = others === undefined ? one.own : registersOf(model, before, after, authorship)
     const change = after === null ? 'deleted' : before || options.change !== 'updated' ? options.change : 'created'
     const entry = { change, namespace, key, before: before?.version ?? null, after, life, resources: options.resources }
-    for (const register of logged(log, model, entry, own, options)) registers.push(register)
+    for (const register of [...one.stops, ...logged(log, model, entry, own, options)]) registers.push(register)
   }
   return registers
 }

@@ -1,6 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { resourceKey } from '../../base/register-keys.ts'
+import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
@@ -14,6 +15,7 @@ import type { Pause } from '../run-with-pauses.ts'
 import { issuesIn } from '../writes/checks.ts'
 import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
+import { environmentsSetting, type IntentOf } from '../writes/stops/intent.ts'
 import type { BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { type BatchDeps, commit, type Definition, type Planned, planOne } from './commit.ts'
@@ -50,8 +52,9 @@ export interface ImporterDeps extends BatchDeps {
 
 export function createImporter(deps: ImporterDeps): Importer {
   return {
-    async run(document, mode, namespace, options) {
+    async run(document, mode, namespace, request) {
       const { flags: flagBodies, segments: segmentBodies } = documentSections(document)
+      const options = { ...request, intentOf: intentOfImport(deps.ruleset, flagBodies, namespace, request) }
       const { view } = options
       const faults = new ImportIssues(options)
       const ignored = [...(options.warnings ?? [])]
@@ -81,7 +84,7 @@ export function createImporter(deps: ImporterDeps): Importer {
         const written = new Set([...idsOf('flag', flagDefinitions), ...idsOf('segment', segmentDefinitions)])
         const whole = { flags: flagBodies, segments: segmentBodies, namespace, keys: options.skippedKeys, written }
         const kept = isPartial ? keptBy(whole, deps.ruleset) : undefined
-        const to = { pause: deps.pause, replaced, kept, options }
+        const to = { pause: deps.pause, planStops: deps.planStops, replaced, kept, options }
         const flags = await plan(deps.flags, flagDefinitions, to)
         const segments = await plan(deps.segments, segmentDefinitions, to)
         const report = async (changes: readonly ResourceChange[]): Promise<ImportReport> => {
@@ -101,6 +104,27 @@ export function createImporter(deps: ImporterDeps): Importer {
       })
       return { ...written, ...(await replication) }
     },
+  }
+}
+
+/** With `keepUnset`, the switch belongs to the people on call, unless the document sets `enabled`. */
+function intentOfImport(
+  stored: Existing,
+  bodies: readonly unknown[],
+  namespace: string,
+  { turnOn, keepUnset }: ImportOptions,
+): IntentOf {
+  if (turnOn) return () => ({ decide: () => 'end' })
+  if (!keepUnset) return () => undefined
+  const byId = new Map(
+    bodies
+      .filter(isObject)
+      .map((body) => [resourceKey('flag', namespaceOf(body) ?? namespace, String(body.key)), body]),
+  )
+  return (flag) => {
+    if (!stored.flag(flag.namespace, flag.key)) return undefined
+    const on = environmentsSetting(byId.get(resourceKey('flag', flag.namespace, flag.key)), true)
+    return { decide: (_stop, environment) => (on.includes(environment) ? undefined : 'keep') }
   }
 }
 
@@ -307,8 +331,7 @@ async function planIdOf(
   return sha256(hashes.join('\n')).slice(0, planIdCharacters)
 }
 
-interface PlanDeps {
-  readonly pause: Pause
+interface PlanDeps extends Pick<BatchDeps, 'pause' | 'planStops'> {
   /** The namespaces whose other definitions the import deletes. */
   readonly replaced: ReadonlySet<string>
   /** Definitions that the import does not delete. */
@@ -320,7 +343,7 @@ interface PlanDeps {
 async function plan<D extends Definition, T extends D & Stored>(
   model: ResourceModel<D, T>,
   definitions: readonly D[],
-  { pause, replaced, kept, options }: PlanDeps,
+  { pause, planStops, replaced, kept, options }: PlanDeps,
 ): Promise<readonly Planned<D, T>[]> {
   const planned: Planned<D, T>[] = []
   const named = new Set(idsOf(model.kind, definitions))
@@ -330,7 +353,7 @@ async function plan<D extends Definition, T extends D & Stored>(
     const before = model.get(namespace, key)
     // `ifMatch` is the id of a plan.
     checkPreconditions({ kind: model.kind, key, before }, { ifNoneMatch: options.ifNoneMatch })
-    const change = planOne(model, { namespace, key, before, after }, options)
+    const change = planOne({ planStops }, model, { namespace, key, before, after }, options)
     if (change) planned.push(change)
   }
   for (const namespace of replaced) {
@@ -339,7 +362,7 @@ async function plan<D extends Definition, T extends D & Stored>(
       const { key } = before
       const id = resourceKey(model.kind, namespace, key)
       if (named.has(id) || kept?.has(id)) continue
-      const change = planOne(model, { namespace, key, before, after: null }, options)
+      const change = planOne({ planStops }, model, { namespace, key, before, after: null }, options)
       if (change) planned.push(change)
     }
   }

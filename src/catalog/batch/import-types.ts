@@ -10,6 +10,8 @@ export interface ImportOptions {
   readonly skipInvalid?: boolean
   /** Keeps the switch, rules and environments that the document does not set for an existing flag. */
   readonly keepUnset?: boolean
+  /** Ends the stops of the flags that the document turns on. */
+  readonly turnOn?: boolean
   /** The paths of flags and segments in the original file, if its format differs. */
   readonly origins?: { readonly flags: readonly string[]; readonly segments: readonly string[] }
   /** Maps segments to the one without which they are not imported, by position. */

@@ -13,6 +13,7 @@ import { ownerOf, type StoredSegments } from '../long-segments/segment-log.ts'
 import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
 import { untouched, within } from '../writes/pending-write.ts'
+import type { SwitchIntent } from '../writes/stops/intent.ts'
 import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
 import type { WriteOptions } from '../writes/write-options.ts'
 import { createApplyBatch } from './apply.ts'
@@ -61,11 +62,14 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
       const before = entry && (log.definitionBefore(entry) as object | null)
       return before ? !request.again && isRecentUndo(deps, entry, before, change, options.actor) : false
     }
+    const intentOf = () => intentOfUndo(request.version)
     const write = (): Promise<BatchWritten> =>
-      applyBatch(revisions, { ...options, change: 'rolledBack', dryRun: request.dryRun, restores }).catch((error) => {
-        if (error instanceof PartKept) return write()
-        throw error
-      })
+      applyBatch(revisions, { ...options, intentOf, change: 'rolledBack', dryRun: request.dryRun, restores }).catch(
+        (error) => {
+          if (error instanceof PartKept) return write()
+          throw error
+        },
+      )
     const written = await write().catch(async (error) => {
       const created = entries.filter((entry) => entry.before === null && !kept.has(idOf(wholeOf(entry))))
       const needed = request.again ? [] : await neededBy(ruleset, created, pause)
@@ -83,6 +87,11 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
     }
     return kept.size === 0 ? written : { ...written, value: { ...written.value, kept: faults } }
   }
+}
+
+/** An undo keeps later changes, and so later switch-offs, also those that found the flag off. */
+function intentOfUndo(version: string): SwitchIntent {
+  return { decide: ({ held, stamp }) => (held || stamp > version ? 'keep' : stamp === version ? 'allow' : 'warn') }
 }
 
 function idOf({ kind, namespace, key }: LogEntry): string {

@@ -12,12 +12,19 @@ import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/m
 import type { ResourceChange } from '../model/resource-change.ts'
 import { checkPageDependents } from './page-dependents.ts'
 import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+import { checkStops } from './stops/check-stops.ts'
 
 /**
  * The checks of every write of flags and segments, also of dry runs and previews. `WriteChecker` runs them. A feature
  * adds its check with `catalog.policies.add`.
  */
-export const checks: readonly Check[] = [checkReferences, checkDeletions, checkPageDependents, checkPolicies]
+export const checks: readonly Check[] = [
+  checkReferences,
+  checkDeletions,
+  checkPageDependents,
+  checkStops,
+  checkPolicies,
+]
 
 /** Definitions between two checks of the clock, about 1 ms on a slow core. */
 const checkedAtOnce = 10

@@ -5,6 +5,7 @@ import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { WritePolicies } from './policies.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -23,6 +24,9 @@ export interface PendingWrite {
   /** The definitions that the write neither changes nor deletes. A single write also finds its own resource here. */
   readonly others: Definitions
   readonly policies: Pick<WritePolicies, 'rejections'>
+  readonly stops: Ruleset['stops']
+  /** Wall clock. */
+  readonly nowMs: number
 }
 
 /**
@@ -32,7 +36,7 @@ export interface PendingWrite {
  * |---|---|---|---|
  * | some | absent | rejects | rejects |
  * | some | present | rejects | adjusts and warns, because earlier releases accepted the change there |
- * | none | present | adjusts and warns | adjusts and warns |
+ * | none | either | adjusts and warns | adjusts and warns |
  */
 export interface Finding {
   readonly change: ResourceChange

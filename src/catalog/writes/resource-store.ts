@@ -12,6 +12,8 @@ import type { DurableWrites } from './durable-writes.ts'
 import type { KeyLocks } from './key-locks.ts'
 import { checkPreconditions } from './preconditions.ts'
 import { alreadyThere, notThere, ResourceWriter, type VisibleWrite } from './resource-writer.ts'
+import { intentOfDefinition, intentOfPatch } from './stops/intent.ts'
+import type { PlanStops } from './stops/stop-planner.ts'
 import type { Draft, DraftedChange, ListQuery, Page, ResourceStore, Written } from './types.ts'
 import type { WriteChecker } from './write-checker.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -21,14 +23,15 @@ export interface ResourceStoreDeps {
   readonly locks: KeyLocks
   readonly log: ChangeLog
   readonly checker: WriteChecker
+  readonly planStops: PlanStops
 }
 
 export function createResourceStore<D extends { key: string; namespace: string }, T extends D & Stored>(
   model: ResourceModel<D, T>,
-  { writes, locks, log, checker }: ResourceStoreDeps,
+  { writes, locks, log, checker, planStops }: ResourceStoreDeps,
 ): ResourceStore<T, D> {
   const { kind } = model
-  const writer = new ResourceWriter(model, { writes, log, checker })
+  const writer = new ResourceWriter(model, { writes, log, checker, planStops })
 
   /** Runs one write at a time per key, until it is visible, so that the state that `work` reads stays valid. */
   async function locked<R>(namespace: string, key: string, work: () => Promise<VisibleWrite<R>>): Promise<Written<R>> {
@@ -74,7 +77,10 @@ export function createResourceStore<D extends { key: string; namespace: string }
       return locked(namespace, definition.key, async () => {
         if (model.get(namespace, definition.key)) throw alreadyThere(kind, definition.key)
         checkPreconditions({ kind, key: definition.key, before: undefined }, options)
-        const created = await writer.replace(undefined, definition, 'created', options)
+        const created = await writer.replace(undefined, definition, 'created', {
+          intentOf: () => ({ isDirect: true }),
+          ...options,
+        })
         return withWarnings(created, model.ignored(body, definition))
       })
     },
@@ -85,13 +91,15 @@ export function createResourceStore<D extends { key: string; namespace: string }
         const before = model.get(namespace, key)
         const after = model.settle(model.parseInput(namespace, keyed, before))
         checkPreconditions({ kind, key, before }, options)
-        const replaced = await writer.replace(before, after, before ? 'updated' : 'created', options)
+        const asked = { intentOf: () => intentOfDefinition(body), ...options }
+        const replaced = await writer.replace(before, after, before ? 'updated' : 'created', asked)
         return withWarnings(replaced, warningsAbout(model, keyed, after, before))
       })
     },
 
     async patch(namespace, key, body, options) {
-      return revise(namespace, key, (held) => patched(model, held, body), model.parse, options)
+      const asked = { intentOf: () => intentOfPatch(body), ...options }
+      return revise(namespace, key, (held) => patched(model, held, body), model.parse, asked)
     },
 
     draft: (namespace, change, view) => draftOf(model, namespace, change, view),

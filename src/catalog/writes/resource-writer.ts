@@ -7,6 +7,7 @@ import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { DurableWrites } from './durable-writes.ts'
+import type { PlanStops } from './stops/stop-planner.ts'
 import type { Deletion, Written } from './types.ts'
 import type { WriteChecker } from './write-checker.ts'
 import type { Replication, WriteOptions } from './write-options.ts'
@@ -67,6 +68,7 @@ export interface ResourceWriterDeps {
   readonly writes: DurableWrites
   readonly log: ChangeLog
   readonly checker: Pick<WriteChecker, 'one'>
+  readonly planStops: PlanStops
 }
 
 /** Writes resources of one kind, each together with its log entry. The caller holds the lock of the resource. */
@@ -75,12 +77,14 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
   readonly #writes: DurableWrites
   readonly #log: ChangeLog
   readonly #checker: Pick<WriteChecker, 'one'>
+  readonly #planStops: PlanStops
 
-  constructor(model: ResourceModel<D, T>, { writes, log, checker }: ResourceWriterDeps) {
+  constructor(model: ResourceModel<D, T>, { writes, log, checker, planStops }: ResourceWriterDeps) {
     this.#model = model
     this.#writes = writes
     this.#log = log
     this.#checker = checker
+    this.#planStops = planStops
   }
 
   /** Writes all registers of a definition, and deletes those that only `before` has. Throws INVALID. */
@@ -137,21 +141,23 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const model = this.#model
     const { namespace, key } = requested
     const life = model.generation(namespace, key)
-    const authorship = { ...life, by: options.actor.name }
-    const planned = registersOf(requested, authorship)
-    if (before && planned.length === 0) return this.#unchanged(before, [])
+    const plan = (after: D) => {
+      const resource = { kind: model.kind, namespace, key, before: before ?? null, after }
+      const { registers: stops, ...ofStops } = this.#planStops(resource, options)
+      const authorship = { ...life, ...ofStops, by: options.actor.name }
+      return { resource, authorship, stops, registers: registersOf(after, authorship) }
+    }
+    const planned = plan(requested)
+    if (before && planned.registers.length === 0) return this.#unchanged(before, [])
     // First, because faults reveal other flags and environments.
-    checkWrite(model, { namespace, key, after: requested }, planned, options)
-    const checked = this.#checker.one(
-      { kind: model.kind, namespace, key, before: before ?? null, after: requested },
-      options,
-    )
+    checkWrite(model, { namespace, key, after: requested }, planned.registers, options)
+    const checked = this.#checker.one(planned.resource, options)
     const after = checked.change.after as D
-    const registers = after === requested ? planned : registersOf(after, authorship)
+    const { authorship, stops, registers } = after === requested ? planned : plan(after)
     if (before && registers.length === 0) return this.#unchanged(before, checked.warnings)
     const entry = { change, namespace, key, before: before?.version ?? null, after, life }
     const { stamp, replication } = await this.#writes.write(
-      logged(this.#log, model, entry, registers, checked.options),
+      [...stops, ...logged(this.#log, model, entry, registers, checked.options)],
       options.ack,
     )
     // A newer deletion by a peer can arrive during the write. The write is in the history in any case.

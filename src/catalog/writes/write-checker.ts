@@ -1,3 +1,4 @@
+import type { Now } from '../../base/clock.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
@@ -13,6 +14,8 @@ import type { WriteOptions } from './write-options.ts'
 
 export interface WriteCheckerDeps {
   readonly ruleset: Definitions
+  readonly stops: PendingWrite['stops']
+  readonly now: () => Now
   readonly policies: WritePolicies
   /** Returns the error with which the quota rejects these registers, if it does. */
   readonly quotaError: (registers: readonly RegisterChange[]) => FlagsError | undefined
@@ -141,17 +144,35 @@ export class WriteChecker {
   }
 
   #findingsOfOne(change: ResourceChange, options: WriteOptions, stored: Definitions): readonly Finding[] {
-    const { policies } = this.#deps
-    const write: PendingWrite = { changes: [change], options, isSingle: true, stored, others: stored, policies }
+    const { policies, stops, now } = this.#deps
+    const write: PendingWrite = {
+      changes: [change],
+      options,
+      isSingle: true,
+      stored,
+      others: stored,
+      policies,
+      stops,
+      nowMs: now().wallMs,
+    }
     const findings: Finding[] = []
     for (const check of checks) for (const finding of check(write)) if (finding) findings.push(finding)
     return findings
   }
 
   async #findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#deps.ruleset) {
-    const { ruleset: stored, policies, pause } = this.#deps
+    const { ruleset: stored, policies, stops, now, pause } = this.#deps
     const others = untouched(staying, new Set(changes.map(idOf)))
-    const write: PendingWrite = { changes, options, isSingle: false, stored, others, policies }
+    const write: PendingWrite = {
+      changes,
+      options,
+      isSingle: false,
+      stored,
+      others,
+      policies,
+      stops,
+      nowMs: now().wallMs,
+    }
     const findings: Finding[] = []
     for (const check of checks) {
       for (const finding of check(write)) {

@@ -1,5 +1,6 @@
 import type { Actor, Approval } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
+import type { IntentOf } from './stops/intent.ts'
 
 export type { Actor } from '../audit-log/log-entry.ts'
 export type { Confinement } from '../audit-log/permissions.ts'
@@ -32,6 +33,8 @@ export interface WriteOptions {
   /** Part of the log messages of all nodes that receive the write. */
   readonly requestId?: string
   readonly ack?: AckRequest
+  /** Without it, the write ends no held stop. `put` and `patch` derive it from their body. */
+  readonly intentOf?: IntentOf | undefined
 }
 
 /** Milliseconds from the start of a write until it was on disk. */

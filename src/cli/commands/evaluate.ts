@@ -5,6 +5,7 @@ import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.t
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
+import { tellStops } from '../connection/read-stops.ts'
 import { type Session, type Start, talking } from '../connection/session.ts'
 import { formatTable } from '../output/table.ts'
 
@@ -55,23 +56,19 @@ export function addEvaluateCommands(program: Command, start: Start): void {
     .argument('<key>', 'key of the flag')
     .option('--all', 'show every condition, not only the first that fails')
     .action(
-      start(
-        async (
-          { api, namespace, environment, print },
-          key: string,
-          options: EvaluateOptions & { readonly all?: boolean },
-        ) => {
-          const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
-          const query = { namespace, environment, at: options.at, explain: 'true' }
-          const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
-          const { steps = [], ...result } = response
-          await print(
-            response,
-            () =>
-              `${formatTable((options.all ? steps : decisiveSteps(steps)).map(stepRow))}\n${formatTable(rowsOf(result))}`,
-          )
-        },
-      ),
+      start(async (session, key: string, options: EvaluateOptions & { readonly all?: boolean }) => {
+        const { api, namespace, environment, print } = session
+        const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
+        const query = { namespace, environment, at: options.at, explain: 'true' }
+        const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
+        const { steps = [], ...result } = response
+        await print(
+          response,
+          () =>
+            `${formatTable((options.all ? steps : decisiveSteps(steps)).map(stepRow))}\n${formatTable(rowsOf(result))}`,
+        )
+        if (options.at === undefined) await tellStops({ ...session, environment: environment ?? 'default' }, key)
+      }),
     )
 }
 

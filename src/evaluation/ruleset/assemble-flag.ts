@@ -7,6 +7,7 @@ import type { EnvironmentSettings, Flag, Targeting } from '../model/model.ts'
 import type { definitionRegisterSchema, switchRegisterSchema } from '../model/schema.ts'
 import { isDefaultPart, type PartStamps, settingsPart, versionOf } from './flag-version.ts'
 import type { Generation } from './registers.ts'
+import { type FlagStop, noStops, overridden, type StoredStop, withEffect } from './stops.ts'
 import type { StoredRegister } from './stored-register.ts'
 
 export type DefinitionData = z.infer<typeof definitionRegisterSchema>
@@ -25,7 +26,11 @@ export interface FlagRegisters {
   readonly definition: StoredRegister<DefinitionData>
   readonly switches: ReadonlyMap<string, StoredRegister<SwitchData>>
   readonly targetings: ReadonlyMap<string, StoredRegister<Targeting>>
+  readonly stops: readonly StoredStop[]
 }
+
+const off: SwitchData = { enabled: false }
+const noEnvironments: readonly string[] = []
 
 /**
  * Assembles a flag from its registers (see `Generation` in `registers.ts`). Ignores lives up to `ended`. Creates the
@@ -36,6 +41,10 @@ export class AssembledFlag implements FlagSource {
   readonly notice: string
   /** Environments with registers of this life, sorted. */
   readonly environments: readonly string[]
+  /** Oldest first. */
+  readonly stops: readonly FlagStop[]
+  /** The environments whose stored switch is on, but counts as off because its author had not seen a stop. */
+  readonly overridden: readonly string[]
   readonly #ended: string
   readonly #newest: string
   readonly #registers: FlagRegisters
@@ -44,19 +53,30 @@ export class AssembledFlag implements FlagSource {
 
   /** The flag is disabled in the environments `startingOff`, unless it has a switch there. */
   constructor(registers: FlagRegisters, ended: string, startingOff: readonly string[] = []) {
-    const { switches, targetings } = registers
+    const { switches, targetings, stops } = registers
     this.#registers = registers
     this.#ended = ended
     this.#startingOff = startingOff
     const environments = new Set([...switches.keys(), ...targetings.keys()])
     environments.delete(defaultEnvironment)
     this.#newest = newestOf(registers)
+    const named = [...environments].filter((name) => this.#held(switches.get(name)) ?? this.#held(targetings.get(name)))
+    this.stops = stops.length === 0 ? noStops : stops.map((stop) => withEffect(stop, switches))
+    const stopped = stops.length === 0 ? undefined : overridden(this.stops, named, (name) => this.#switchIn(name))
+    this.overridden = stopped?.size ? [...stopped.keys()] : noEnvironments
     // The state of most flags after a single write.
     const isOfOneWrite = all(registers).every(({ stamp, others }) => stamp === this.#newest && !others)
-    this.version = isOfOneWrite ? this.#newest : versionOf(this.#newest, this.#parts())
-    this.environments = [...environments]
-      .filter((name) => this.#held(switches.get(name)) ?? this.#held(targetings.get(name)))
-      .sort()
+    // Only a stop that overrides a switch changes the version, so that earlier releases compute the same one.
+    const overriding = Array.from(
+      stopped ?? [],
+      ([name, { stamp }]) => [`stop|${name}|`, { stamp, others: '' }] as const,
+    )
+    this.version =
+      isOfOneWrite && overriding.length === 0
+        ? this.#newest
+        : versionOf(this.#newest, [...this.#parts(), ...overriding])
+    const added = this.overridden.filter((name) => name !== defaultEnvironment && !named.includes(name))
+    this.environments = [...named, ...added].sort()
     this.notice = this.#notices()
   }
 
@@ -109,6 +129,12 @@ export class AssembledFlag implements FlagSource {
     return register?.live && register.birth > this.#ended ? register : undefined
   }
 
+  /** Returns the stored switch of an environment, or undefined if it inherits one. */
+  #switchIn(environment: string): SwitchData | undefined {
+    const initial = this.#startingOff.includes(environment) ? off : undefined
+    return this.#held(this.#registers.switches.get(environment))?.data ?? initial
+  }
+
   /** Returns the registers of the flag. */
   #parts(): readonly Part[] {
     return partsOf(this.#registers).filter(([name, register]) => this.#isPart(name, register))
@@ -131,12 +157,12 @@ export class AssembledFlag implements FlagSource {
   }
 
   #assemble(): Flag {
-    const { namespace, key, definition, switches, targetings } = this.#registers
+    const { namespace, key, definition, targetings } = this.#registers
+    const switchIn = (name: string) => (this.overridden.includes(name) ? off : this.#switchIn(name))
     const names = [...new Set([...this.environments, ...this.#startingOff])].sort()
     const environments = names.map((name): [string, EnvironmentSettings] => {
       const targeting = pickTargeting(this.#held(targetings.get(name))?.data ?? {})
-      const initial = this.#startingOff.includes(name) ? { enabled: false } : undefined
-      return [name, { ...(this.#held(switches.get(name))?.data ?? initial), ...targeting }]
+      return [name, { ...switchIn(name), ...targeting }]
     })
     const [, author] = this.#parts().find(([, { stamp }]) => stamp === this.#newest) ?? []
     return {
@@ -144,7 +170,7 @@ export class AssembledFlag implements FlagSource {
       namespace,
       ...(definition.data ?? { type: 'json', variations: {} }),
       enabled: false,
-      ...this.#held(switches.get(defaultEnvironment))?.data,
+      ...switchIn(defaultEnvironment),
       ...pickTargeting(this.#held(targetings.get(defaultEnvironment))?.data ?? {}),
       ...(environments.length > 0 && { environments: Object.fromEntries(environments) }),
       version: this.version,

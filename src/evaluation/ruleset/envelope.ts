@@ -10,6 +10,8 @@ export interface Envelope {
   readonly by?: string | undefined
   /** See `versionOf`. */
   readonly others?: string | undefined
+  /** Only in switches. See `stops.ts`. Earlier releases neither write nor read it. */
+  readonly ends?: readonly string[] | undefined
   readonly data?: unknown
 }
 

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { wallMsOf } from '../../base/register.ts'
-import type { RegisterName, RulesetName } from '../../base/register-keys.ts'
+import type { RulesetName } from '../../base/register-keys.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
 import { SegmentTests } from '../compile/conditions/segment-tests.ts'
 import { formatInstant } from '../compile/time/instant.ts'
@@ -14,9 +14,10 @@ import type { AssembledFlag, LastWrites } from './assemble-flag.ts'
 import { EnvironmentRules, type NamespaceSource } from './environment-rules.ts'
 import { versionOf } from './flag-version.ts'
 import type { Generation } from './registers.ts'
+import { type FlagStop, noStops, readStop } from './stops.ts'
 import { StoredFlag } from './stored-flag.ts'
 import { StoredRegister } from './stored-register.ts'
-import type { ChangedVersions } from './versions.ts'
+import type { ChangedVersions, RegisterValue } from './versions.ts'
 
 /**
  * `faults` is the number of invalid flags (in any environment) and segments. The first read after a change compiles
@@ -74,10 +75,13 @@ export class NamespaceRules implements Others {
   }
 
   /** Sets the current value of a register. Takes effect with `assemble`. */
-  take(name: RulesetName, stamp: string, value: Uint8Array | null): void {
-    if (name.kind === 'segment') this.#takeSegment(name.key, stamp, value)
-    else if (name.kind === 'flag') this.#takeFlag(name, stamp, value)
-    else this.#takeEnvironment(name.environment, value !== null)
+  take(name: RulesetName, register: RegisterValue): void {
+    const { stamp, value } = register
+    if (name.kind === 'segment') this.#takeSegment(name.key, register)
+    else if (name.kind === 'environment') this.#takeEnvironment(name.environment, value !== null)
+    else if (name.kind === 'flag')
+      this.#changeFlag(name.key, (flag) => flag.with(name.part, name.environment, register))
+    else this.#changeFlag(name.key, (flag) => flag.withStop(name.id, readStop(name, stamp, value)))
   }
 
   /** Affects all flags without settings in the environment, so that its creation writes none of them. */
@@ -93,23 +97,19 @@ export class NamespaceRules implements Others {
     }
   }
 
-  #takeSegment(key: string, stamp: string, value: Uint8Array | null): void {
+  #takeSegment(key: string, value: RegisterValue): void {
     const before = this.#segments.get(key)?.register
-    const register = new StoredRegister(stamp, value, segmentRegisterSchema, before)
+    const register = new StoredRegister(value, segmentRegisterSchema, before)
     this.#bytes += register.bytes - (before?.bytes ?? 0)
-    if (stamp === '') this.#segments.delete(key)
+    if (value.stamp === '') this.#segments.delete(key)
     else this.#segments.set(key, { register, segment: assembleSegment(this.#namespace, key, register) })
     this.#touchedSegments.add(key)
   }
 
-  #takeFlag(
-    { key, part, environment }: Extract<RegisterName, { kind: 'flag' }>,
-    stamp: string,
-    value: Uint8Array | null,
-  ): void {
+  #changeFlag(key: string, change: (flag: StoredFlag) => StoredFlag): void {
     const flag = this.#flags.get(key) ?? new StoredFlag(this.#namespace, key).startingOff(this.#startingOff)
     if (!this.#touchedFlags.has(key)) this.#touchedFlags.set(key, flag.assembled)
-    const after = flag.with(part, environment, stamp, value)
+    const after = change(flag)
     this.#bytes += after.bytes - flag.bytes
     this.#flags.set(key, after)
   }
@@ -206,6 +206,15 @@ export class NamespaceRules implements Others {
 
   lastWrites(key: string, environment: string): LastWrites | undefined {
     return this.#flags.get(key)?.assembled?.lastWritesIn(environment)
+  }
+
+  stops(key?: string): readonly FlagStop[] {
+    if (key !== undefined) return this.#flags.get(key)?.stops ?? noStops
+    return [...this.#flags.values()].flatMap(({ stops }) => stops)
+  }
+
+  overridden(key: string): readonly string[] {
+    return this.#flags.get(key)?.assembled?.overridden ?? []
   }
 
   flag(key: string): Flag | undefined {

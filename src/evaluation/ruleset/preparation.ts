@@ -21,17 +21,17 @@ export class Preparation {
 
   /** Takes registers, one per step. */
   *take(changes: Iterable<RegisterValue>): Generator<undefined, void> {
-    for (const { key, stamp, value } of changes) {
-      const name = parseRulesetKey(key)
-      if (name) this.#nextOf(name.namespace).take(name, stamp, value)
+    for (const register of changes) {
+      const name = parseRulesetKey(register.key)
+      if (name) this.#nextOf(name.namespace).take(name, register)
       yield
     }
   }
 
   /** Also applies a concurrent change to the prepared state. */
-  onApplied({ key, stamp, value }: RegisterValue): void {
-    const name = parseRulesetKey(key)
-    if (name) this.#next.get(name.namespace)?.take(name, stamp, value)
+  onApplied(register: RegisterValue): void {
+    const name = parseRulesetKey(register.key)
+    if (name) this.#next.get(name.namespace)?.take(name, register)
   }
 
   /** Compiles the new flags, one per step. */

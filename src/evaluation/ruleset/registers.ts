@@ -1,7 +1,8 @@
 import type { RegisterChange } from '../../base/register.ts'
-import { registerKeyOf, resourceKey } from '../../base/register-keys.ts'
+import { registerKeyOf, resourceKey, type StopName } from '../../base/register-keys.ts'
 import { defaultEnvironment, pickTargeting } from '../model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../model/model.ts'
+import { canBeOn } from '../model/stop.ts'
 import { sameJson } from '../model/values/same-json.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
 import { sealEnvelope } from './envelope.ts'
@@ -44,6 +45,10 @@ export interface Authorship extends Generation {
   readonly by?: string
   /** See `othersOf`. Required if the write does not include all registers of the flag. */
   readonly others?: string
+  /** The stops that the written switches overrule, if they can be on. */
+  readonly ends?: readonly Pick<StopName, 'environment' | 'id'>[]
+  /** Parts that are written even if they do not change, such as `switch|default`. */
+  readonly rewritten?: readonly string[]
 }
 
 /** Returns all registers of a flag. The same write must delete all others. */
@@ -61,7 +66,10 @@ export function changedRegisters(
   after: FlagDefinition,
   authorship: Authorship,
 ): RegisterChange[] {
-  return encode(keyOfFlag(after), differences(flagData(before), flagData(after)), authorship)
+  const former = flagData(before)
+  const next = flagData(after)
+  for (const part of authorship.rewritten ?? []) if (next.has(part)) former.delete(part)
+  return encode(keyOfFlag(after), differences(former, next), authorship)
 }
 
 /** Returns the keys of all registers of a flag. */
@@ -147,13 +155,21 @@ function encode(
   contents: ReadonlyMap<string, object | null>,
   authorship: Authorship,
 ): RegisterChange[] {
-  const { birth, ended, by, others = othersOf(authorship, contents) } = authorship
+  const { birth, ended, by, ends = [], others = othersOf(authorship, contents) } = authorship
   return Array.from(contents, ([part, data]) => {
     const key = registerKeyOf(resource, part)
     if (data === null) return { key, value: null }
-    const envelope = { schema: schemaOf(data), birth, ended, by, others, data: withoutUndefined(data) }
+    const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? idsFor(part, ends) : [] } : undefined
+    const envelope = { schema: schemaOf(data), birth, ended, by, others, ...overruled, data: withoutUndefined(data) }
     return { key, value: sealEnvelope(envelope) }
   })
+}
+
+/** Returns the ids of the stops that can cover a switch: those of its environment and of `default`. */
+function idsFor(part: string, stops: NonNullable<Authorship['ends']>): readonly string[] {
+  const covers = (environment: string) =>
+    environment === defaultEnvironment || settingsPart('switch', environment) === part
+  return stops.filter(({ environment }) => covers(environment)).map(({ id }) => id)
 }
 
 /**

@@ -7,6 +7,7 @@ import type { LastWrites } from './assemble-flag.ts'
 import { NamespaceRules, type RulesetSize } from './namespace-rules.ts'
 import { Preparation } from './preparation.ts'
 import type { Generation } from './registers.ts'
+import type { FlagStop } from './stops.ts'
 import type { AppliedChange, RegisterValue } from './versions.ts'
 
 export type { AppliedChange, CompiledFlag, RegisterValue }
@@ -34,6 +35,12 @@ export interface Ruleset {
   flag(namespace: string, key: string): Flag | undefined
   /** Returns when the effective settings of a flag were written, or undefined if it does not exist. */
   lastWrites(namespace: string, key: string, environment: string): LastWrites | undefined
+  /** Returns the stops of a flag, oldest first, also of a deleted one. Without a key, those of all flags. */
+  stops(namespace: string, key?: string): readonly FlagStop[]
+  /** Returns the stops of all namespaces. */
+  allStops(): readonly FlagStop[]
+  /** Returns the environments in which a flag is off only because a stop overrides its stored switch. */
+  overridden(namespace: string, key: string): readonly string[]
   /** Sorted by key. */
   flags(namespace: string): readonly Flag[]
   segment(namespace: string, key: string): Segment | undefined
@@ -73,7 +80,7 @@ export function createRuleset(): Ruleset {
       rules.set(name.namespace, home)
     }
     touched.set(name.namespace, home)
-    home.take(name, change.stamp, change.value)
+    home.take(name, change)
     preparation?.onApplied(change)
   }
 
@@ -98,6 +105,9 @@ export function createRuleset(): Ruleset {
     others: rulesOf,
     flag: (namespace, key) => rulesOf(namespace).flag(key),
     lastWrites: (namespace, key, environment) => rulesOf(namespace).lastWrites(key, environment),
+    stops: (namespace, key) => rulesOf(namespace).stops(key),
+    allStops: () => [...rules.values()].flatMap((home) => home.stops()),
+    overridden: (namespace, key) => rulesOf(namespace).overridden(key),
     flags: (namespace) => rulesOf(namespace).flags(),
     segment: (namespace, key) => rulesOf(namespace).segment(key),
     segmentVersion: (namespace, key) => rulesOf(namespace).segmentVersion(key),

@@ -5,7 +5,9 @@ import type { Targeting } from '../model/model.ts'
 import { definitionRegisterSchema, switchRegisterSchema, targetingRegisterSchema } from '../model/schema.ts'
 import { AssembledFlag, type DefinitionData, partsOf, type SwitchData, stampsOf } from './assemble-flag.ts'
 import type { Generation } from './registers.ts'
+import { type FlagStop, noStops, type StoredStop } from './stops.ts'
 import { StoredRegister } from './stored-register.ts'
+import type { RegisterValue } from './versions.ts'
 
 type Switches = ReadonlyMap<string, StoredRegister<SwitchData>>
 type Targetings = ReadonlyMap<string, StoredRegister<Targeting>>
@@ -14,11 +16,13 @@ interface Registers {
   readonly definition: StoredRegister<DefinitionData> | undefined
   readonly switches: Switches
   readonly targetings: Targetings
-  /** The size of all values. */
+  /** They belong to the key, so they outlive a deletion. */
+  readonly stops: readonly StoredStop[]
+  /** The size of all values, without stops. */
   readonly bytes: number
 }
 
-const nothing: Registers = { definition: undefined, switches: new Map(), targetings: new Map(), bytes: 0 }
+const nothing: Registers = { definition: undefined, switches: new Map(), targetings: new Map(), stops: [], bytes: 0 }
 
 /** The registers of one flag, and the flag that they form. `Generation` in `registers.ts` has the rules. Immutable. */
 export class StoredFlag {
@@ -41,23 +45,38 @@ export class StoredFlag {
   }
 
   /** Returns a copy with a new register value. A stamp of '' removes the register completely. */
-  with(part: FlagPart, environment: string, stamp: string, value: Uint8Array | null): StoredFlag {
-    const registers = this.#registersWith(part, environment, stamp, value)
+  with(part: FlagPart, environment: string, register: RegisterValue): StoredFlag {
+    const registers = this.#registersWith(part, environment, register)
     return new StoredFlag(this.#namespace, this.#key, registers, this.#startingOff)
   }
 
-  #registersWith(part: FlagPart, environment: string, stamp: string, value: Uint8Array | null): Registers {
+  /** Returns a copy with this stop, or without it for undefined. */
+  withStop(id: string, stop: StoredStop | undefined): StoredFlag {
+    const others = this.#registers.stops.filter((other) => other.id !== id)
+    const stops = stop ? [...others, stop].sort((a, b) => (a.stamp + a.id < b.stamp + b.id ? -1 : 1)) : others
+    return new StoredFlag(this.#namespace, this.#key, { ...this.#registers, stops }, this.#startingOff)
+  }
+
+  /** Oldest first. All stops of a deleted flag apply to the next one with its key. */
+  get stops(): readonly FlagStop[] {
+    const { stops } = this.#registers
+    if (stops.length === 0) return noStops
+    return this.assembled?.stops ?? stops.map((stop) => ({ ...stop, isOverruled: false, exempt: stop.except }))
+  }
+
+  #registersWith(part: FlagPart, environment: string, register: RegisterValue): Registers {
+    const { stamp, value } = register
     const { definition, switches, targetings } = this.#registers
     const replaced = { definition, switch: switches.get(environment), targeting: targetings.get(environment) }[part]
     const bytes = this.bytes - (replaced?.bytes ?? 0) + (value?.length ?? 0)
     const kept = { ...this.#registers, bytes }
     if (part === 'switch') {
-      return { ...kept, switches: changed(switches, environment, stamp, value, switchRegisterSchema) }
+      return { ...kept, switches: changed(switches, environment, register, switchRegisterSchema) }
     }
     if (part === 'targeting') {
-      return { ...kept, targetings: changed(targetings, environment, stamp, value, targetingRegisterSchema) }
+      return { ...kept, targetings: changed(targetings, environment, register, targetingRegisterSchema) }
     }
-    const after = stamp === '' ? undefined : new StoredRegister(stamp, value, definitionRegisterSchema, definition)
+    const after = stamp === '' ? undefined : new StoredRegister(register, definitionRegisterSchema, definition)
     return { ...kept, definition: after }
   }
 
@@ -74,8 +93,8 @@ export class StoredFlag {
 
   /** True if no register remains, not even a tombstone. */
   isEmpty(): boolean {
-    const { definition, switches, targetings } = this.#registers
-    return !definition && switches.size === 0 && targetings.size === 0
+    const { definition, switches, targetings, stops } = this.#registers
+    return !definition && switches.size + targetings.size + stops.length === 0
   }
 
   /** Returns the generation for a write. A creation starts one after all known ones. */
@@ -98,10 +117,10 @@ export class StoredFlag {
   #assemble(): AssembledFlag | undefined {
     const [definition, onOff, targeting] = this.#essential()
     if (!definition?.live || !onOff?.live || !targeting?.live) return undefined
-    const { switches, targetings } = this.#registers
+    const { switches, targetings, stops } = this.#registers
     const registers = [definition, ...switches.values(), ...targetings.values()]
     const ended = registers.reduce((newest, register) => later(newest, register.ended), '')
-    const all = { namespace: this.#namespace, key: this.#key, definition, switches, targetings }
+    const all = { namespace: this.#namespace, key: this.#key, definition, switches, targetings, stops }
     return new AssembledFlag(all, ended, this.#startingOff)
   }
 }
@@ -109,13 +128,12 @@ export class StoredFlag {
 function changed<Data>(
   registers: ReadonlyMap<string, StoredRegister<Data>>,
   environment: string,
-  stamp: string,
-  value: Uint8Array | null,
+  register: RegisterValue,
   schema: z.ZodType<Data>,
 ): ReadonlyMap<string, StoredRegister<Data>> {
   const after = new Map(registers)
-  if (stamp === '') after.delete(environment)
-  else after.set(environment, new StoredRegister(stamp, value, schema, registers.get(environment)))
+  if (register.stamp === '') after.delete(environment)
+  else after.set(environment, new StoredRegister(register, schema, registers.get(environment)))
   return after
 }
 

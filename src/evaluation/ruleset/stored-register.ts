@@ -2,12 +2,16 @@ import type { z } from 'zod'
 import { shapeIssues } from '../model/values/shape-issues.ts'
 import { openEnvelope, takeSealed } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
+import type { RegisterValue } from './versions.ts'
 
 /** The data of a register after validation. Undefined if `broken` contains a reason. */
 interface Reading<Data> {
   readonly data: Data | undefined
   readonly broken: string
 }
+
+/** Shared by most switches, which saves memory. */
+const none: readonly string[] = []
 
 /**
  * A register as far as this node can read it. Never throws, because peers can store anything. Validates the data on
@@ -26,6 +30,10 @@ export class StoredRegister<Data> {
   readonly by: string | undefined
   /** See `versionOf`. */
   readonly others: string | undefined
+  /** The stamp that the author replaced, or ''. */
+  readonly seen: string
+  /** The ids of the stops that a switch overrules. */
+  readonly ends: readonly string[] | undefined
   /** Set if the data is the last readable one, not the current one. */
   readonly notice: string
   readonly #schema: z.ZodType<Data>
@@ -33,8 +41,7 @@ export class StoredRegister<Data> {
   #reading: Reading<Data> | undefined
 
   constructor(
-    stamp: string,
-    value: Uint8Array | null,
+    { stamp, value, seen = '' }: Omit<RegisterValue, 'key'>,
     schema: z.ZodType<Data>,
     before: StoredRegister<Data> | undefined,
   ) {
@@ -53,6 +60,8 @@ export class StoredRegister<Data> {
     this.ended = opened?.ended ?? ''
     this.by = opened?.by
     this.others = opened?.others
+    this.seen = seen
+    this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
     this.notice = kept === undefined ? '' : newer
     this.#schema = schema
     this.#unchecked = opened?.data

@@ -13,6 +13,8 @@ export interface RegisterValue {
   /** The stamp of the register. '' if its tombstone has expired too. */
   readonly stamp: string
   readonly value: Uint8Array | null
+  /** The stamp that the author replaced. Only stops need it. */
+  readonly seen?: string
 }
 
 /** The changed flags and segments by namespace. */

@@ -1,24 +1,19 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import type { AlertKey } from '../../catalog/access/api-keys.ts'
-import { environmentsLeft } from '../../catalog/access/api-keys.ts'
-import { applyMergePatch } from '../../catalog/model/merge-patch.ts'
-import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import type { Flag } from '../../evaluation/model/model.ts'
 import { open } from '../../http/access/access.ts'
 import { textOf } from '../../http/server/json-body.ts'
 import { accountWith, readBody } from '../../http/server/read-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { environmentPatch } from '../../http/writes/environment-writes.ts'
-import { rolloutPatch } from '../../http/writes/rollout-patch.ts'
 import { readAlert } from './alert-message.ts'
+import { applyAlert } from './apply-alert.ts'
 
 const response = () =>
   z.object({
     changed: z.boolean(),
     because: z.string().optional().describe('The reason why nothing has changed'),
+    stillServedBy: z.array(z.string()).optional().describe('After `back`: the rules that still serve the variation'),
   })
 
 /**
@@ -66,23 +61,7 @@ export function alertRoute(
         if (confirmUrl !== undefined)
           logger.warn({ key: key.id, confirmUrl }, 'open the URL to receive the alerts of Amazon SNS')
         if (calm !== undefined) return { changed: false, because: `the message reports the state "${calm}"` }
-        const namespace = key.namespaces?.[0] ?? 'default'
-        const left = environmentsLeft(catalog.flags.get(namespace, key.alert.flag), key)
-        const cause = title === undefined ? 'Alert' : `Alert: ${title}`
-        const { value, former } = await catalog.flags.revise(
-          namespace,
-          key.alert.flag,
-          (held) => applyMergePatch(held, changeFor(key, held, nowMs)),
-          {
-            actor: { id: key.id, name: key.name, from: request.ip },
-            requestId: request.id,
-            reason: left.length === 0 ? cause : `${cause} (unchanged in ${left.join(', ')})`,
-            approval: { because: 'emergency' },
-          },
-        )
-        return value.version === former?.version
-          ? { changed: false, because: 'an earlier alert has already made the change' }
-          : { changed: true }
+        return applyAlert(catalog, { key, title, from: request.ip, requestId: request.id, nowMs })
       },
     })
   })
@@ -95,11 +74,4 @@ function textIn(body: unknown): string {
   } catch {
     return ''
   }
-}
-
-function changeFor({ alert, environments }: AlertKey, held: Flag, nowMs: number): unknown {
-  const environment = environments?.[0] ?? defaultEnvironment
-  if (alert.action === 'back') return rolloutPatch(held, { percentage: 0, environment }, nowMs)
-  // A schedule would turn the flag on again.
-  return environmentPatch(environment, { enabled: false, switchSchedule: null })
 }

@@ -2,6 +2,7 @@ import type { Actor } from '../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Claims } from '../sign-in/grants.ts'
 import type { Opinion, Proposal } from './proposal-records.ts'
 import type { Protection } from './protections.ts'
@@ -32,6 +33,8 @@ export interface Decided {
   readonly status: ProposalStatus
   /** The version of the changed flags and segments, if the proposal was applied. */
   readonly applied?: string | undefined
+  /** What the checks have adjusted when it was applied. */
+  readonly warnings?: readonly Warning[] | undefined
 }
 
 /** Proposed changes of protected environments. Any node can store, approve and apply them. */

@@ -16,6 +16,8 @@ export interface ProposalData {
   readonly changes: readonly ResourceChange[]
   /** The segments that the changed flags use, each with its version. */
   readonly segments: readonly string[]
+  /** The ids of the stops that the author has seen. Missing in proposals of earlier releases. */
+  readonly stops?: readonly string[]
 }
 
 export interface Proposal extends ProposalData {

@@ -21,7 +21,7 @@ import { approvalsRequired, type WriteCheck } from './write-check.ts'
 export interface ProposalReviewDeps {
   readonly flags: ResourceModel<FlagDefinition, Flag>
   readonly segments: ResourceModel<SegmentDefinition, Segment>
-  readonly ruleset: Pick<Ruleset, 'flags' | 'flag' | 'segment'>
+  readonly ruleset: Pick<Ruleset, 'flags' | 'flag' | 'segment' | 'stops'>
   readonly protections: Pick<Protections, 'of'>
   readonly approvals: Pick<WriteCheck, 'needed' | 'finder'>
   readonly grants: Pick<Grants, 'rightsOf'>

@@ -78,8 +78,8 @@ async function visible({ view, params }: FastifyRequest, { proposals }: Proposal
   throw new FlagsError('NOT_FOUND', `There is no open proposal "${id}".`)
 }
 
-async function responseOf(request: FastifyRequest, deps: ProposalResponseDeps, { status, applied }: Decided) {
-  const shown = await wholeProposalResponse(request, deps, status)
+async function responseOf(request: FastifyRequest, deps: ProposalResponseDeps, { status, applied, warnings }: Decided) {
+  const shown = await wholeProposalResponse(request, deps, status, warnings)
   return applied === undefined ? shown : { ...shown, state: 'applied', applied }
 }
 

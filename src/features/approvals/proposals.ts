@@ -12,6 +12,7 @@ import type { ResourceChange, Revision } from '../../catalog/model/resource-chan
 import { withoutProvenance } from '../../catalog/model/resource-change.ts'
 import type { RegisterAccess } from '../../catalog/register-access.ts'
 import { segmentsBehind } from '../../catalog/writes/protected-effects.ts'
+import type { SwitchIntent } from '../../catalog/writes/stops/intent.ts'
 import type { WriteApproval, WriteOptions } from '../../catalog/writes/write-options.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Decided, NewOpinion, Person, ProposalStatus, Proposals } from './ports.ts'
@@ -95,7 +96,10 @@ class ProposalStore {
       return { ...change, before: before && withoutProvenance(before as Flag), after }
     })
     const segments = segmentsBehind(changes, this.#deps.ruleset)
-    return { author: { id: actor.id, name: actor.name }, reason, changes, segments }
+    const stops = changes.flatMap(({ kind, namespace, key }) =>
+      kind === 'flag' ? this.#deps.ruleset.stops(namespace, key).map(({ id }) => id) : [],
+    )
+    return { author: { id: actor.id, name: actor.name }, reason, changes, segments, stops }
   }
 
   async create(data: ProposalData, options: WriteOptions): Promise<ProposalStatus> {
@@ -154,9 +158,10 @@ class ProposalStore {
       ...authored,
       approval,
       change: 'updated',
+      intentOf: () => intentOfProposal(status),
       also: [...this.#records.removal(id), entry],
     })
-    return { status, applied: written.stamp }
+    return { status, applied: written.stamp, warnings: written.value.warnings }
   }
 
   async withdraw(id: string, options: WriteOptions): Promise<void> {
@@ -176,6 +181,14 @@ class ProposalStore {
   async #write(registers: readonly RegisterChange[], { ack }: WriteOptions): Promise<void> {
     await (await this.#deps.writes.write(registers, ack)).replication
   }
+}
+
+/**
+ * A proposal can overrule the stops that its author has seen: they would have removed such a change from it, unless the
+ * author asked for it.
+ */
+function intentOfProposal({ stops, stamp }: Proposal): SwitchIntent {
+  return { decide: (stop) => ((stops ? stops.includes(stop.id) : stop.stamp < stamp) ? 'allow' : 'keep') }
 }
 
 const unprotected: Approval = { because: 'unprotected' }

@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { wallMsOf } from '../../base/register.ts'
 import { roles } from '../../base/roles.ts'
 import { ChangeSummary } from '../../catalog/model/change-summary.ts'
+import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import { takeBodyWarnings } from '../../http/server/json-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -71,9 +72,11 @@ export async function wholeProposalResponse(
   request: FastifyRequest,
   deps: ProposalResponseDeps,
   status: ProposalStatus,
+  ofWrite: readonly Warning[] = [],
 ): Promise<object> {
   const found = await deps.warningCollector.ofChanges(status.changes, request.view)
-  const warnings = shownWarnings([...takeBodyWarnings(request), ...found])
+  const adjusted = ofWrite.filter(({ path }) => request.view.seesPath(path))
+  const warnings = shownWarnings([...takeBodyWarnings(request), ...adjusted, ...found])
   return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
 }
 

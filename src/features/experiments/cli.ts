@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { parseList } from '../../base/list-text.ts'
 import { CommandError, RejectedError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
+import { tellStops } from '../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
@@ -49,10 +50,12 @@ export function addExperimentCommands(program: Command, start: Start): void {
     .description('show how close the guards of a rollout are to stopping it')
     .argument('<key>', 'key of the flag')
   talking(guards, 'namespace', 'environment').action(
-    start(async ({ api, namespace, environment, print }, key: string) => {
+    start(async (session, key: string) => {
+      const { api, namespace, environment, print } = session
       const path = pathOf('flags', key, 'guards')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
       await print(report, () => describeGuards(key, report as GuardsResponse))
+      await tellStops({ ...session, environment: environment ?? 'default' }, key)
     }),
   )
 }

@@ -5,6 +5,7 @@ import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import { sliceMs } from '../../base/limits.ts'
 import { guardActor } from '../../catalog/audit-log/log-entry.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import { emergency } from '../../catalog/writes/stops/intent.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
 import { GuardChecker } from './model/guard-checker.ts'
@@ -82,7 +83,7 @@ export function guardRollouts(deps: GuardDeps) {
  * cannot store the change, the next node makes it.
  */
 async function carryOut(change: FlagChange, by: string, deps: GuardDeps): Promise<void> {
-  const { namespace, key, version, patch, reason } = change
+  const { namespace, key, version, patch, reason, stop } = change
   const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }
   const lost = outOfReach()
@@ -90,7 +91,14 @@ async function carryOut(change: FlagChange, by: string, deps: GuardDeps): Promis
   try {
     // Who approved the rollout also approved what its guards do.
     const approval = { because: 'automatic' } as const
-    await catalog.flags.patch(namespace, key, patch, { actor, reason: reason + alone, approval, ifMatch: version })
+    const intentOf = () => stop && emergency(stop.action, stop.environment)
+    await catalog.flags.patch(namespace, key, patch, {
+      actor,
+      reason: reason + alone,
+      approval,
+      ifMatch: version,
+      intentOf,
+    })
     logger.warn({ namespace, flag: key, by, reason }, 'rollout changed automatically')
   } catch (error) {
     const fields = { err: error, namespace, flag: key, by }

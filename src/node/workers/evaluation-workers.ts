@@ -148,8 +148,8 @@ function send(worker: Worker, message: ToWorker): void {
 function registersOf(rules: Collection, registerKeys: readonly string[]): RegisterValue[] {
   return registerKeys.flatMap((key) => {
     if (!parseRulesetKey(key)) return []
-    const { stamp = '', value = null } = rules.get(key) ?? {}
-    return [{ key, stamp, value: value && new Uint8Array(value) }]
+    const { stamp = '', seen, value = null } = rules.get(key) ?? {}
+    return [{ key, stamp, seen, value: value && new Uint8Array(value) }]
   })
 }
 

@@ -11,6 +11,7 @@ interface ApplyOptions {
   readonly file: string
   readonly prune?: boolean
   readonly keepUnset?: boolean
+  readonly turnOn?: boolean
   readonly dryRun?: boolean
   readonly reason?: string
   readonly yes?: boolean
@@ -23,6 +24,7 @@ export function addApplyCommands(program: Command, start: Start): void {
       .requiredOption('-f, --file <path>', 'a file, or a folder with files, in JSON or YAML; - is standard input')
       .option('--prune', 'also delete flags and segments without a file, in the namespaces of the files')
       .option('--keep-unset', 'keep the switch, rules and environments of flags that the files do not set')
+      .option('--turn-on', 'turn flags on as the files say, even if an alert, a guard or off --hold has stopped them')
 
   reading('diff', 'show what apply would change; exit code 2 if there is a difference').action(
     start(async (session, options: ApplyOptions) => {
@@ -66,7 +68,7 @@ async function planOf(session: Session, files: DefinitionFiles, options: ApplyOp
 async function post(
   { api, namespace }: Session,
   { document, placed }: DefinitionFiles,
-  { prune, keepUnset, dryRun, reason, ifMatch }: ApplyOptions & { readonly ifMatch?: string | undefined },
+  { prune, keepUnset, turnOn, dryRun, reason, ifMatch }: ApplyOptions & { readonly ifMatch?: string | undefined },
 ): Promise<ImportReport> {
   const query = {
     namespace,
@@ -74,6 +76,7 @@ async function post(
     format: 'flags',
     mode: prune ? 'replace' : 'merge',
     keepUnset: keepUnset ? 'true' : undefined,
+    turnOn: turnOn ? 'true' : undefined,
     dryRun: dryRun ? 'true' : undefined,
   }
   const condition = ifMatch === undefined ? {} : { ifMatch }

@@ -106,10 +106,10 @@ export function hasEnvironment(flags: readonly Flag[], name: string): boolean {
 export async function change(
   { api, namespace }: Session,
   patches: Readonly<Record<string, object | null>>,
-  options: CopyOptions & { readonly environment?: string; readonly from?: string },
+  options: CopyOptions & { readonly environment?: string; readonly from?: string; readonly hold?: string },
 ): Promise<Report> {
-  const { environment, from, dryRun, reason } = options
-  const query = { namespace, environment, from, dryRun: dryRun ? 'true' : undefined, reason }
+  const { environment, from, dryRun, reason, hold } = options
+  const query = { namespace, environment, from, dryRun: dryRun ? 'true' : undefined, reason, hold }
   return (await api.request({ method: 'PATCH', path: '/flags', query, body: JSON.stringify(patches) })) as Report
 }
 

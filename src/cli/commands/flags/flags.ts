@@ -5,6 +5,7 @@ import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/ef
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
+import { readHeldStops, stopLines, tellStops } from '../../connection/read-stops.ts'
 import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { ago } from '../../output/ago.ts'
@@ -36,7 +37,8 @@ export function addFlagCommands(program: Command, start: Start): void {
       ).conflicts(['prefix', 'tag']),
     )
   talking(list, 'namespace', 'environments').action(
-    start(async ({ api, namespace, environment, print, warn, terminal }, { prefix, tag, for: format }: ListOptions) => {
+    start(async (session, { prefix, tag, for: format }: ListOptions) => {
+      const { api, namespace, environment, print, warn, terminal } = session
       if (format !== undefined) {
         const query = { namespace, environment, format }
         const { omitted } = (await api.request({ method: 'GET', path: '/export/omitted', query })) as OmittedFlags
@@ -48,17 +50,22 @@ export function addFlagCommands(program: Command, start: Start): void {
       const flags = await readPages<Flag>(api, 'flags', { namespace, prefix, tag })
       const missing = missingIn(flags, { namespace, environment })
       if (missing !== undefined) warn(missing)
+      const listed = new Set(flags.map(({ key }) => key))
+      const stops = (await readHeldStops(session)).filter(({ key }) => listed.has(key))
       await print({ flags }, () => tableOf(flags, environment, terminal.columns))
+      if (stops.length > 0) terminal.err(stopLines(stops))
     }),
   )
 
   const get = program.command('get').argument('<key>', 'key of the flag').description('show a flag with all properties')
   talking(get, 'namespace', 'environment').action(
-    start(async ({ api, namespace, environment, print }, key: string) => {
+    start(async (session, key: string) => {
+      const { api, namespace, environment, print } = session
       const path = pathOf('flags', key)
       const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
       const yaml = await yamlOf(flag)
       await print(flag, () => yaml)
+      await tellStops(session, key)
     }),
   )
 

@@ -95,6 +95,8 @@ interface Edit extends WaitOptions {
   readonly environment?: string | undefined
   readonly at?: string | undefined
   readonly reason?: string
+  /** Leaves a held stop. */
+  readonly hold?: boolean
   readonly message: string
   /** Sentences after the message. */
   readonly details?: string
@@ -107,10 +109,11 @@ export async function patch(session: Session, patches: ReadonlyMap<string, objec
   const { environment, at, reason, message, details = '' } = edit
   const [[key = '', only] = []] = patches
   const path = pathOf('flags', key)
-  const query = { namespace: session.namespace, environment, reason }
+  const hold = edit.hold ? 'true' : undefined
+  const query = { namespace: session.namespace, environment, reason, hold }
   const sinceMs = performance.now()
   const response = await (patches.size > 1
-    ? change(session, Object.fromEntries(patches), { environment, reason })
+    ? change(session, Object.fromEntries(patches), { environment, reason, hold })
     : session.api.request({ method: 'PATCH', path, query, body: JSON.stringify(only) }))
   const text = `${message}${placeOf(environment)}${timeOf(at)}.${details}\n${warningsOf(response, environment)}`
   if (!edit.wait) return session.print(response, () => text)

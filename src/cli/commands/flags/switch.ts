@@ -1,11 +1,14 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
+import { describeSettings } from '../../../evaluation/compile/explain/settings-text.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
+import { stopText } from '../../../evaluation/model/stop.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
+import { readHeldStops } from '../../connection/read-stops.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
 import { endedSchedule, inheritedText } from '../../output/change-text.ts'
 import { warnOfProduction } from '../../output/production-warning.ts'
@@ -14,6 +17,7 @@ import { type EditOptions, editing, patch } from './patch.ts'
 interface SwitchOptions extends EditOptions {
   readonly at?: string
   readonly yes?: boolean
+  readonly hold?: boolean
 }
 
 /** `on` and `off`, which change one flag or several in one write. */
@@ -27,6 +31,8 @@ export function addSwitchCommands(program: Command, start: Start): void {
       .argument('<keys...>', 'keys of the flags')
       .option('--yes', 'do not warn if production inherits the change')
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z`, parseLater)
+    const hold = 'an emergency: also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
+    if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
       start(async (session, keys: readonly string[], { at, yes, ...options }: SwitchOptions) => {
         const { environment } = session
@@ -43,13 +49,29 @@ export function addSwitchCommands(program: Command, start: Start): void {
         const differing = missed.length > 0 ? missed : differingEnvironments(flags, { environment, enabled })
         const still = stillText(differing, enabled) + (enabled ? '' : plannedText(flags, environment))
         const ended = at === undefined ? endedSchedules(flags, environment) : includedText(inherited)
-        const details = `${ended}${still}${enabled ? hoursText(flags, environment) : ''}`
+        const stops = enabled && at === undefined ? await endedStopsText(session, flags) : ''
+        const details = `${ended}${still}${options.hold ? holdText : stops}${enabled ? hoursText(flags, environment) : ''}`
         const switched = { enabled, isPartial: isDefault(environment) && differing.length > 0 }
         await patch(session, patches, { ...options, environment, at, message, details, switched })
         if (enabled && !yes) warnOfProduction(session, flags, inherited)
       }),
     )
   }
+}
+
+const holdText = ' Only flags-mesh on, or apply --turn-on, ends this.'
+
+/** Names the emergencies that `on` ends, and what users then get. */
+async function endedStopsText(session: Session, flags: readonly Flag[]): Promise<string> {
+  const environment = session.environment ?? defaultEnvironment
+  const stops = await readHeldStops({ ...session, environment })
+  const texts = flags.map((flag) => {
+    const stop = stops.find(({ key }) => key === flag.key)
+    if (!stop) return ''
+    const served = describeSettings({ ...settingsIn(flag, environment), enabled: true, switchSchedule: [] }, Date.now())
+    return ` This ends a stop: ${stopText(stop)}. ${flag.key} resumes with ${served}.`
+  })
+  return texts.join('')
 }
 
 /** Names the weekly hours outside which flags serve their off variation although they are on. */

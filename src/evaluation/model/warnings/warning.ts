@@ -88,6 +88,10 @@ export type WarningCode =
   | 'BROKEN_FOR_PAGES'
   /** An evaluation can take more steps than a single write accepts. */
   | 'TOO_MANY_STEPS'
+  /** A stop keeps the flag off, or keeps its percentages, against the write. */
+  | 'STOP_HOLDS'
+  /** A write that did not ask for it turns on what somebody had turned off. */
+  | 'SWITCH_OFF_ENDED'
   /** There are many warnings with the same codes. */
   | 'WARNINGS_LEFT_OUT'
 

@@ -2,6 +2,7 @@ import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { GuardReport } from './guard-report.ts'
 import type { Outcomes } from './statistics/difference.ts'
 
@@ -15,6 +16,8 @@ export interface FlagChange {
   readonly patch: object
   /** The reason for the audit log, with the figures. */
   readonly reason: string
+  /** Set for guards, whose changes hold until a person ends them. */
+  readonly stop?: { readonly action: StopAction; readonly environment: string }
 }
 
 /** Returns the change for a triggered guard, or undefined if it is already applied. */
@@ -23,7 +26,7 @@ export function stopFor(flag: Flag, environment: string, report: GuardReport, no
   if (!settings) return undefined
   const patch = patchIn(environment, settings)
   const { namespace, key, version } = flag
-  return { namespace, key, version, patch, reason: sentenceOf(report) }
+  return { namespace, key, version, patch, reason: sentenceOf(report), stop: { action: report.then, environment } }
 }
 
 /** Returns the rollout with its current weights and without its schedule, or undefined without remaining steps. */

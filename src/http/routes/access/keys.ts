@@ -10,6 +10,7 @@ import {
   keyRoles,
   type NewApiKey,
 } from '../../../catalog/access/api-keys.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog, Confinement } from '../../../catalog/ports.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { administering } from '../../access/access.ts'
@@ -113,13 +114,15 @@ export function keyRoutes(
       checkBrowser(request.body)
       checkAlert(request.body, ruleset)
       checkNoMoreThan(request.caller, request.body, rateLimitPerMinute)
-      const { key, secret } = await keys.create(request.body, authorOptions(request, request.query))
+      const { alert } = request.body
+      const confined = alert && request.view.environments && { alert: { ...alert, confined: true as const } }
+      const { key, secret } = await keys.create({ ...request.body, ...confined }, authorOptions(request, request.query))
       if (key.alert) noteFeature(request, 'alerts')
       const warnings = [
         ...withoutEffect(request),
         ...pageKeyWarnings(key),
         ...misspelledNames(ruleset, key),
-        ...alertWarnings(ruleset, key),
+        ...alertWarnings(ruleset, key, request.view),
       ]
       return reply
         .code(201)
@@ -219,9 +222,9 @@ function pageKeyWarnings({ browser, ...key }: ApiKey): readonly KeyWarning[] {
 }
 
 /** An alert changes one environment. People who create it for `default` can expect that it turns the flag off. */
-function alertWarnings(ruleset: Catalog['ruleset'], key: ApiKey): readonly KeyWarning[] {
+function alertWarnings(ruleset: Catalog['ruleset'], key: ApiKey, view: Permissions): readonly KeyWarning[] {
   const flag = key.alert && ruleset.flag(key.namespaces?.[0] ?? 'default', key.alert.flag)
-  return environmentsLeft(flag, key).map((name) => {
+  return environmentsLeft(flag && view.flag(flag), key).map((name) => {
     const message = `${name} has settings of its own, which the alert does not change: create a key for ${name} too`
     return { code: 'ENVIRONMENT_UNCHANGED', path: 'environments', message }
   })

@@ -4,6 +4,7 @@ import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
+import { type IntentOf, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import { copied } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
@@ -17,7 +18,7 @@ import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { environmentPatch } from '../../writes/environment-writes.ts'
 import { sendChanges, writeOptions } from '../../writes/writing.ts'
-import { flagWriteQuery } from './flag-writes.ts'
+import { flagPatchQuery } from './flag-writes.ts'
 
 const count = z.int().min(0)
 /** The response of routes that change several flags and segments. */
@@ -45,7 +46,7 @@ const report = bulkReport.extend({
 /** Maximum changes in the report of a dry run. */
 const changesShownMax = 1_000
 
-const bulkQuery = flagWriteQuery.extend({
+const bulkQuery = flagPatchQuery.extend({
   from: key
     .optional()
     .describe('Copy the settings of this environment to `environment`. The patches must be empty; {} copies all flags'),
@@ -106,7 +107,9 @@ export function bulkFlagsRoute(
           return patch === null ? null : view.complete(held ?? {}, changed)
         },
       }))
-      const options = { ...writeOptions(request, query), change: 'updated' as const, dryRun }
+      const intentOf: IntentOf = ({ key }) =>
+        copy ? undefined : intentOfPatch(environmentPatch(environment, body[key] ?? {}), query)
+      const options = { ...writeOptions(request, query), intentOf, change: 'updated' as const, dryRun }
       const written = await catalog.applyBatch(revisions, options)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }

@@ -6,6 +6,7 @@ import { firstSettings } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { type Access, reading, writing } from '../../access/access.ts'
+import { addWarning } from '../../add-warning.ts'
 import { noteFeature } from '../../earlier-members.ts'
 import { invalid } from '../../openapi/operation.ts'
 import { key, namespace, writeQuery } from '../../schemas.ts'
@@ -14,6 +15,9 @@ import { tellReplicated, writeOptions } from '../../writes/writing.ts'
 
 /** For keys without restrictions to environments, because all of them share the flags. */
 const writingAll: Access = { ...writing, environment: 'whole' }
+/** Proxies limit the size of headers. */
+const warningsInHeaderMax = 5
+
 const params = z.object({ environment: key })
 
 /** Adds `/environments`. */
@@ -110,6 +114,8 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         }),
       )
       const written = await catalog.applyBatch(revisions, { ...options, change: 'updated' })
+      const warnings = (written.value.warnings ?? []).map(({ path, message }) => `${path} ${message}`)
+      addWarning(reply, ...warnings.slice(0, warningsInHeaderMax))
       return tellReplicated(reply, written).code(204).send()
     },
   })

@@ -1,11 +1,14 @@
 import { z } from 'zod'
+import { isObject } from '../../../base/is-object.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
+import { intentOfDefinition, intentOfPatch, type SwitchIntent } from '../../../catalog/writes/stops/intent.ts'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid, missing, patchBody, stale } from '../../openapi/operation.ts'
-import { key, keyParams, writeQuery } from '../../schemas.ts'
+import { key, keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../writes/environment-writes.ts'
@@ -13,6 +16,13 @@ import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
 export const flagWriteQuery = writeQuery.extend({
   environment: key.optional().describe('Change only the settings of this environment'),
+})
+
+/** The query of routes that apply merge patches. */
+export const flagPatchQuery = flagWriteQuery.extend({
+  hold: trueOrFalse.describe(
+    'With `enabled: false`: an emergency. Rollouts stop, and only a write that asks to turn this flag on ends it',
+  ),
 })
 
 export interface FlagWriteDeps {
@@ -44,8 +54,9 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
     async handler(request, reply) {
       const { query, params, body, view } = request
       const { namespace } = query
-      const options = writeOptions(request, query)
       const environment = viewedIn(body, query.environment)
+      const intent = environment === undefined ? intentOfDefinition(body) : intentIn(environment, body)
+      const options = { ...writeOptions(request, query), intentOf: () => intent }
       if (environment !== undefined) {
         const written = await flags.revise(namespace, params.key, environmentReplaced(environment, body), options)
         return sendWritten(reply, written, warn, environment)
@@ -72,12 +83,21 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
         responses: { 200: 'flag' },
       },
     },
-    schema,
+    schema: { ...schema, querystring: flagPatchQuery },
     async handler(request, reply) {
       const { namespace, environment } = request.query
       const patch = environmentPatch(environment, request.body)
-      const written = await flags.patch(namespace, request.params.key, patch, writeOptions(request, request.query))
+      const options = { ...writeOptions(request, request.query), intentOf: () => intentOfPatch(patch, request.query) }
+      const written = await flags.patch(namespace, request.params.key, patch, options)
       return sendWritten(reply, written, warn, environment)
     },
   })
+}
+
+/** Returns the intent of the settings of one environment. */
+function intentIn(environment: string, settings: unknown): SwitchIntent {
+  if (!isObject(settings)) return {}
+  const patch = patchIn(environment, { enabled: settings.enabled })
+  // The flag as seen in an environment also shows what it inherits.
+  return settings.environment === undefined ? intentOfPatch(patch) : intentOfDefinition(patch)
 }

@@ -27,6 +27,7 @@ const importQuery = writeQuery.extend({
   format: z.enum(documentFormats).optional().describe('Default: recognized by the content'),
   dryRun: trueOrFalse.describe('Write nothing, and tell what would change'),
   keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
+  turnOn: trueOrFalse.describe('Turn flags on as the document says, even if an emergency has stopped them'),
   skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),
 })
 const importBody = z.looseObject({}).describe('{"flags": […], "segments": […]}, or the document of another format')
@@ -83,7 +84,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
       bodyLimit: importBytesMax,
       async handler(request, reply) {
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
-        const { mode, namespace, dryRun, keepUnset, skipInvalid, format = detectFormat(body) } = request.query
+        const { mode, namespace, dryRun, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
         // Without the flags of its peers, the node would overwrite the settings that it has to keep.
         if (keepUnset) checkLoaded()
         const { ambiguous, lacksSegments } = yamlNotesOf(body)
@@ -92,7 +93,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         )
         if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
-        const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, skipInvalid }
+        const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, turnOn, skipInvalid }
         if (lacksSegments && mode === 'replace') {
           const plan = await catalog.importDocument(document, mode, namespace, { ...options, dryRun: true })
           if (plan.value.segments.deleted > 0) throw new FlagsError('MALFORMED', lacksSegmentsError)

@@ -80,7 +80,7 @@ export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteDe
     async handler(request, reply) {
       const { namespace, environment: asked = 'default' } = request.query
       const { reason, environment = asked, ...rollout } = request.body
-      const options = writeOptions(request, request.query, reason)
+      const options = { ...writeOptions(request, request.query, reason), intentOf: () => ({ isDirect: true }) }
       const written = await flags.revise(
         namespace,
         request.params.key,

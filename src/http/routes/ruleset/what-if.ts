@@ -3,6 +3,7 @@ import type { InputIssue } from '../../../base/errors.ts'
 import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
+import { intentOfDefinition, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import { scheduleWarnings } from '../../../evaluation/compile/time/schedule-warnings.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
@@ -64,7 +65,8 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         key === undefined ? { body: flag } : { key, patch },
         request.view,
       )
-      const preview = await catalog.flags.preview(definition, { actor: actorOf(request), view: request.view })
+      const intentOf = () => (key === undefined ? intentOfDefinition(flag) : intentOfPatch(patch))
+      const preview = await catalog.flags.preview(definition, { actor: actorOf(request), view: request.view, intentOf })
       const draft = ruleset.draft(preview.adjusted ?? definition, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
       warnOfEnvironment(reply, meter, request.query, draft.environment)

@@ -1,0 +1,103 @@
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { withSettingsIn } from '../../../evaluation/model/edits/with-settings.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { canBeOn, stopText } from '../../../evaluation/model/stop.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
+import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
+import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+import type { Finding, PendingWrite } from '../pending-write.ts'
+import { verdictOf } from './intent.ts'
+import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
+
+const advice = 'To end this, turn the flag on, or use apply --turn-on'
+
+/** Keeps stopped flags as they are, unless the write may end the stop. Ends the rollouts of a new emergency. */
+export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> {
+  for (const change of write.changes) {
+    if (change.kind !== 'flag' || !change.after) continue
+    const stops = write.stops(change.namespace, change.key)
+    if (stops.length === 0 && !write.options.intentOf?.(change)?.stop?.held) continue
+    const before = change.before as FlagDefinition | null
+    const adjust = (after: object) => respecting(write, stops, before, after as FlagDefinition)
+    const { flag, warnings } = adjust(change.after)
+    if (flag !== change.after) yield { change, faults: [], adjust: (after) => adjust(after).flag }
+    for (const warning of warnings) yield { change, faults: [], warning }
+  }
+}
+
+function respecting(
+  { options, nowMs }: PendingWrite,
+  stops: readonly FlagStop[],
+  before: FlagDefinition | null,
+  after: FlagDefinition,
+): { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] } {
+  const { view } = options
+  const intent = options.intentOf?.(after)
+  const warnings = new Map<string, Warning>()
+  function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
+    const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`
+    const cause = stopText(view?.authors === false ? { ...stop, by: undefined, reason: undefined } : stop)
+    warnings.set(path, { code, path, message: text.replace('CAUSE', () => cause) })
+  }
+
+  let flag = after
+  // A key cannot change the environments that it does not see.
+  const inForce = stops.filter(
+    ({ isOverruled, environment }) =>
+      !isOverruled && (environment === defaultEnvironment || (view?.seesEnvironment(environment) ?? true)),
+  )
+  // `default` comes first, because other environments inherit the result.
+  inForce.sort((a, b) => Number(b.environment === defaultEnvironment) - Number(a.environment === defaultEnvironment))
+  const covered = inForce.flatMap((stop) =>
+    environmentsUnder(stop, before, after).map((name) => ({ stop, name, verdict: verdictOf(intent, stop, name) })),
+  )
+  for (const { stop, name, verdict } of covered) {
+    if (verdict !== 'keep') continue
+    if (stop.action === 'off') {
+      const wouldBeOn = canBeOn(settingsIn(flag, name))
+      if (wouldBeOn || !hasOwnSwitch(flag, name))
+        flag = withSettingsIn(flag, name, { enabled: false, switchSchedule: undefined })
+      if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
+    }
+    if (!stop.held || !before || intent?.isDirect) continue
+    const kept = withFormerPercentages(before, flag, name)
+    if (kept !== flag) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
+    flag = kept
+  }
+  for (const { stop, name, verdict } of covered) {
+    if (verdict === 'warn' && stop.action === 'off' && goesOn(before, flag, name, nowMs))
+      warn(
+        'SWITCH_OFF_ENDED',
+        name,
+        'enabled',
+        stop,
+        'turns the flag on, although CAUSE. Use off --hold to prevent this',
+      )
+  }
+  if (intent?.stop?.held) for (const name of intent.stop.environments) flag = withoutPendingSteps(flag, name, nowMs)
+  return { flag, warnings: [...warnings.values()] }
+}
+
+/** Returns the environment of a stop, and for `default` also those that have inherited the stop. */
+function environmentsUnder(stop: FlagStop, before: FlagDefinition | null, after: FlagDefinition): readonly string[] {
+  if (stop.environment !== defaultEnvironment) return [stop.environment]
+  const properties = stop.action === 'off' ? (['enabled', 'switchSchedule'] as const) : (['fallthrough'] as const)
+  const independent = before ? environmentsWith(before, ...properties) : stop.exempt
+  const isExempt = (name: string) => independent.includes(name) && (stop.action !== 'off' || stop.exempt.includes(name))
+  return [defaultEnvironment, ...environmentsWith(after, ...properties).filter((name) => !isExempt(name))]
+}
+
+export function hasOwnSwitch(flag: FlagDefinition, environment: string): boolean {
+  return environment === defaultEnvironment || environmentsWith(flag, 'enabled', 'switchSchedule').includes(environment)
+}
+
+/** Returns whether a write turns a flag on, or gives it a new schedule that does. */
+function goesOn(before: FlagDefinition | null, after: FlagDefinition, environment: string, nowMs: number): boolean {
+  const next = settingsIn(after, environment)
+  if (!before) return canBeOn(next)
+  const former = settingsIn(before, environment)
+  if (isOnAt(former, nowMs)) return false
+  return isOnAt(next, nowMs) || (canBeOn(next) && !sameJson(former.switchSchedule, next.switchSchedule))
+}

@@ -1,0 +1,55 @@
+import { isObject } from '../../../base/is-object.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { StopAction } from '../../../evaluation/model/stop.ts'
+import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+
+/** What a write may do to the flag in an environment that a stop covers. */
+export type Verdict =
+  | 'end' // The author asks to turn the flag on, which ends the stop.
+  | 'allow' // The write may overrule the stop. It ends if the write does.
+  | 'warn' // The same, with a warning that names the stop.
+  | 'keep' // The stop overrules the write, with a warning.
+
+/** What the author of a write asks for, which the resulting definition does not show. */
+export interface SwitchIntent {
+  /** The stops to record, even if the flag does not change. A flag that goes off gets a plain one in any case. */
+  readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
+  /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
+  readonly isDirect?: boolean
+  /** Returns undefined for the default: `keep` for a held stop, otherwise `allow` for a direct write, and `warn`. */
+  decide?(stop: FlagStop, environment: string): Verdict | undefined
+}
+
+/** Returns the intent for each flag of a write. */
+export type IntentOf = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
+
+export function verdictOf(intent: SwitchIntent | undefined, stop: FlagStop, environment: string): Verdict {
+  return intent?.decide?.(stop, environment) ?? (stop.held ? 'keep' : intent?.isDirect ? 'allow' : 'warn')
+}
+
+/** Returns the intent of an alert or a guard. It ends no other stop. */
+export function emergency(action: StopAction, environment: string): SwitchIntent {
+  return { isDirect: true, stop: { action, held: true, environments: [environment] } }
+}
+
+/** Returns the intent of a complete definition of one flag. Its `enabled: false` can be a mere copy. */
+export function intentOfDefinition(body: unknown): SwitchIntent {
+  const on = environmentsSetting(body, true)
+  return { isDirect: true, decide: (_stop, environment) => (on.includes(environment) ? 'end' : undefined) }
+}
+
+/** Returns the intent of a merge patch of one flag. */
+export function intentOfPatch(patch: unknown, { hold = false }: { readonly hold?: boolean | undefined } = {}) {
+  const stop = { action: 'off', held: hold, environments: environmentsSetting(patch, false) } as const
+  return { ...intentOfDefinition(patch), stop } satisfies SwitchIntent
+}
+
+/** Returns the environments for which an unvalidated definition or patch sets `enabled` to this value. */
+export function environmentsSetting(body: unknown, enabled: boolean): readonly string[] {
+  if (!isObject(body)) return []
+  const all = [
+    [defaultEnvironment, body],
+    ...Object.entries(isObject(body.environments) ? body.environments : {}),
+  ] as const
+  return all.flatMap(([name, settings]) => (isObject(settings) && settings.enabled === enabled ? name : []))
+}

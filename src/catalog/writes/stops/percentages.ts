@@ -1,0 +1,88 @@
+import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
+import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
+import { isForExisting } from '../../../evaluation/model/edits/existing-users.ts'
+import { withSettingsIn } from '../../../evaluation/model/edits/with-settings.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, Rule, Serve } from '../../../evaluation/model/model.ts'
+import { canBeOn } from '../../../evaluation/model/stop.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+
+/**
+ * Returns the flag in which the rollouts of an environment keep their current weights. Environments that stay on keep
+ * the schedules that they inherit.
+ */
+export function withoutPendingSteps(flag: FlagDefinition, environment: string, nowMs: number): FlagDefinition {
+  const { fallthrough, rules } = settingsIn(flag, environment).targeting
+  const frozen = {
+    fallthrough: fallthrough && constant(fallthrough, nowMs),
+    rules: rules?.map((rule) => ({ ...rule, serve: constant(rule.serve, nowMs) })),
+  }
+  const others = environment === defaultEnvironment ? environmentsWith(flag, 'enabled', 'switchSchedule') : []
+  let result = flag
+  for (const property of ['fallthrough', 'rules'] as const) {
+    if (sameJson(frozen[property], { fallthrough, rules }[property])) continue
+    result = withSettingsIn(result, environment, { [property]: frozen[property] })
+    for (const name of others) {
+      const settings = settingsIn(flag, name)
+      if (canBeOn(settings)) result = withSettingsIn(result, name, { [property]: settings.targeting[property] })
+    }
+  }
+  return result
+}
+
+function constant(serve: Serve, nowMs: number): Serve {
+  if (!('rollout' in serve)) return serve
+  const { schedule, curve: _, ...rollout } = serve.rollout
+  if ((parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
+  try {
+    return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
+  } catch {
+    // A merge can leave an invalid schedule, which must not prevent a switch-off.
+    return serve
+  }
+}
+
+/** Returns `after` with the rollouts that an environment had before. Returns the same object if it has them. */
+export function withFormerPercentages(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  environment: string,
+): FlagDefinition {
+  const former = settingsIn(before, environment).targeting
+  const next = settingsIn(after, environment).targeting
+  const isKept = (held: Serve | undefined, serve: Serve | undefined): held is Serve =>
+    held !== undefined &&
+    'rollout' in held &&
+    held.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation)) &&
+    !sameJson(sharesOf(held), sharesOf(serve))
+  let result = after
+  if (isKept(former.fallthrough, next.fallthrough))
+    result = withSettingsIn(result, environment, { fallthrough: keptFallthrough(former.fallthrough, next.fallthrough) })
+  const rules = next.rules?.flatMap((rule) => {
+    const { serve } = former.rules?.find((other) => isSameRule(other, rule)) ?? {}
+    // Such a rule restores an earlier percentage.
+    if (!serve && isForExisting(rule)) return []
+    return isKept(serve, rule.serve) ? { ...rule, serve } : rule
+  })
+  const hasKeptRule = next.rules?.some((rule, index) => rule !== rules?.[index])
+  return hasKeptRule ? withSettingsIn(result, environment, { rules }) : result
+}
+
+/** Takes the guards of the new fallthrough, which change no percentage. */
+function keptFallthrough(held: Serve, next: Serve | undefined): Serve {
+  if (!('rollout' in held) || !next || !('rollout' in next) || !next.rollout.guards || held.rollout.bandit) return held
+  const names = held.rollout.weights.map(({ variation }) => variation)
+  const guards = next.rollout.guards.filter(({ against }) => names.includes(against))
+  return guards.length > 0 ? { rollout: { ...held.rollout, guards } } : held
+}
+
+function isSameRule(one: Rule, other: Rule): boolean {
+  return one.id !== undefined && one.id === other.id ? true : sameJson(one.if, other.if)
+}
+
+/** Returns what decides how many users get each variation, now and later. */
+function sharesOf(serve: Serve | undefined): unknown {
+  if (!serve || !('rollout' in serve)) return serve
+  const { weights, coverage, schedule, curve, bandit } = serve.rollout
+  return { weights, coverage, schedule, curve, hasBandit: bandit !== undefined }
+}

@@ -1,0 +1,116 @@
+import type { Now } from '../../../base/clock.ts'
+import type { RegisterChange } from '../../../base/register.ts'
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { settingsPart } from '../../../evaluation/ruleset/flag-version.ts'
+import type { Authorship } from '../../../evaluation/ruleset/registers.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import { type FlagStop, type StopData, stopRegister } from '../../../evaluation/ruleset/stops.ts'
+import type { ResourceChange } from '../../model/resource-change.ts'
+import type { WriteOptions } from '../write-options.ts'
+import { hasOwnSwitch } from './check-stops.ts'
+import { type SwitchIntent, verdictOf } from './intent.ts'
+import { withFormerPercentages } from './percentages.ts'
+
+/** What a write of a flag does to its stops. */
+export interface StopPlan extends Pick<Authorship, 'ends' | 'rewritten'> {
+  /** New stops, and the tombstones of those that end. */
+  readonly registers: readonly RegisterChange[]
+}
+
+/** Plans the stops for a change that has passed `checkStops`. */
+export type PlanStops = (change: ResourceChange, options: WriteOptions) => StopPlan
+
+export interface StopPlannerDeps {
+  readonly ruleset: Pick<Ruleset, 'overridden' | 'stops'>
+  readonly now: () => Now
+  readonly newId: () => string
+}
+
+const unaffected: StopPlan = { registers: [] }
+
+export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): PlanStops {
+  return (change, options) => {
+    if (change.kind !== 'flag' || !change.after) return unaffected
+    const { namespace, key } = change
+    const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
+    const nowMs = now().wallMs
+    const intent = options.intentOf?.(change)
+    const stops = ruleset.stops(namespace, key)
+    const requested = before ? requestedStops(before, after, intent, nowMs) : []
+    if (stops.length + requested.length === 0) return unaffected
+
+    const replaced = new Set<FlagStop>()
+    const added = requested.map(({ environment, action, held }) => {
+      const earlier = stops.filter((stop) => stop.environment === environment && stop.action === action)
+      const superseded = earlier.filter((stop) => held || !stop.held)
+      for (const stop of superseded) replaced.add(stop)
+      const except = environment === defaultEnvironment ? leftAlone(after, superseded) : []
+      const data: StopData = { action, held, by: options.actor.name, reason: options.reason, except }
+      return { namespace, key, environment, id: newId(), data }
+    })
+    const ended = stops.filter((stop) => !replaced.has(stop) && isEnded(stop, { before, after, intent, nowMs }))
+    // The audit log shows a stop as a write of the register that it concerns.
+    const announced = [...requested, ...ended.filter(({ action }) => action !== 'off')]
+    return {
+      ends: [...stops, ...added],
+      rewritten: [
+        ...announced.map(({ action, environment }) =>
+          settingsPart(action === 'off' ? 'switch' : 'targeting', environment),
+        ),
+        // The stop that overrides these switches can end with this write.
+        ...ruleset.overridden(namespace, key).map((environment) => settingsPart('switch', environment)),
+      ],
+      registers: [
+        ...added.map((stop) => stopRegister(stop, stop.data)),
+        ...[...replaced, ...ended].map((stop) => stopRegister(stop, null)),
+      ],
+    }
+  }
+}
+
+/** Returns the stops that the author asks for, and a plain one wherever the flag goes off. */
+function requestedStops(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  intent: SwitchIntent | undefined,
+  nowMs: number,
+) {
+  const { action = 'off', held = false, environments = [] } = intent?.stop ?? {}
+  const goingOff = [defaultEnvironment, ...environmentsWith(after, 'enabled', 'switchSchedule')].filter(
+    (name) =>
+      !(action === 'off' && environments.includes(name)) &&
+      isOnAt(settingsIn(before, name), nowMs) &&
+      !isOnAt(settingsIn(after, name), nowMs),
+  )
+  return [
+    ...environments.map((environment) => ({ environment, action, held })),
+    ...goingOff.map((environment) => ({ environment, action: 'off', held: false }) as const),
+  ]
+}
+
+/** Returns the environments with their own switch, except for those that the superseded stops have covered. */
+function leftAlone(flag: FlagDefinition, superseded: readonly FlagStop[]): readonly string[] {
+  const covering = superseded.filter(({ held, isOverruled }) => held && !isOverruled)
+  const own = environmentsWith(flag, 'enabled', 'switchSchedule')
+  return own.filter((name) => covering.every(({ exempt }) => exempt.includes(name)))
+}
+
+interface Write {
+  readonly before: FlagDefinition | null
+  readonly after: FlagDefinition
+  readonly intent: SwitchIntent | undefined
+  readonly nowMs: number
+}
+
+function isEnded(stop: FlagStop, { before, after, intent, nowMs }: Write): boolean {
+  const { environment } = stop
+  const isOn = isOnAt(settingsIn(after, environment), nowMs)
+  const hadEnded = stop.isOverruled && before !== null && isOnAt(settingsIn(before, environment), nowMs)
+  if (stop.action === 'off') return isOn || hadEnded || !hasOwnSwitch(after, environment)
+  // A further emergency changes the percentages too.
+  if (intent?.stop?.held) return false
+  if (isOn && verdictOf(intent, stop, environment) === 'end') return true
+  return before !== null && withFormerPercentages(before, after, environment) !== after
+}

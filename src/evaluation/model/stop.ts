@@ -1,0 +1,36 @@
+import { printable } from '../../base/printable.ts'
+import type { EnvironmentSettings } from './model.ts'
+
+/** `off` turned the flag off, `back` set its percentages to 0, and `pause` ended its schedule. */
+export const stopActions = ['off', 'back', 'pause'] as const
+export type StopAction = (typeof stopActions)[number]
+
+/** The record of a switch-off, or of a rollout that was stopped (docs/decisions/059). */
+export interface Stop {
+  readonly environment: string
+  readonly action: StopAction
+  /** True for an emergency. Only a write that asks to turn this flag on ends it. */
+  readonly held: boolean
+  /** RFC 3339. */
+  readonly at: string
+  /** Name of the author. Missing for keys that see no authors. */
+  readonly by?: string | undefined
+  readonly reason?: string | undefined
+}
+
+/** Returns whether a switch is on, inherits its state, or has a step that turns it on. */
+export function canBeOn({ enabled, switchSchedule = [] }: Pick<EnvironmentSettings, 'enabled' | 'switchSchedule'>) {
+  return enabled !== false || switchSchedule.some((step) => step.enabled)
+}
+
+const deeds: Readonly<Record<StopAction, string>> = {
+  off: 'turned it off',
+  back: 'set its rollout back to 0 %',
+  pause: 'paused its rollout',
+}
+
+/** Returns one line such as "ann turned it off in qa at 2027-01-31T10:00:00Z (slow queries)". */
+export function stopText({ environment, action, at, by = 'somebody', reason }: Stop, time = at): string {
+  const place = environment === 'default' ? '' : ` in ${environment}`
+  return printable(`${by} ${deeds[action]}${place} at ${time}${reason ? ` (${reason})` : ''}`)
+}

@@ -1,0 +1,109 @@
+import { wallMsOf } from '../../base/register.ts'
+import { type AlertKey, environmentsLeft } from '../../catalog/access/api-keys.ts'
+import { Permissions } from '../../catalog/audit-log/permissions.ts'
+import { applyMergePatch } from '../../catalog/model/merge-patch.ts'
+import { withoutProvenance } from '../../catalog/model/resource-change.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import { emergency } from '../../catalog/writes/stops/intent.ts'
+import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
+import { isForExisting } from '../../evaluation/model/edits/existing-users.ts'
+import { withSettingsIn } from '../../evaluation/model/edits/with-settings.ts'
+import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { Flag, FlagDefinition, Rule, Serve } from '../../evaluation/model/model.ts'
+import { mainVariation } from '../../evaluation/model/values/percentage.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { rolloutPatch } from '../../http/writes/rollout-patch.ts'
+
+/** Milliseconds in which a repeated alert is not recorded again, as from several instances of a monitoring system. */
+const repeatedMs = 5_000
+
+export interface Alert {
+  readonly key: AlertKey
+  readonly title: string | undefined
+  /** The address of the sender. */
+  readonly from: string
+  readonly requestId: string
+  /** Wall clock. */
+  readonly nowMs: number
+}
+
+export interface AlertResult {
+  readonly changed: boolean
+  /** The reason why nothing has changed. */
+  readonly because?: string
+  /** After `back`: the rules that still serve the variation. */
+  readonly stillServedBy?: readonly string[]
+}
+
+/** Makes the change of an alert, and leaves a held stop, even if the flag is already as the alert wants it. */
+export async function applyAlert(
+  catalog: Catalog,
+  { key, title, from, requestId, nowMs }: Alert,
+): Promise<AlertResult> {
+  const { action, confined } = key.alert
+  const [namespace = 'default'] = key.namespaces ?? []
+  const [environment = defaultEnvironment] = key.environments ?? []
+  const flagKey = key.alert.flag
+  const change = (flag: Flag) =>
+    action === 'back' ? setBack(flag, environment, nowMs) : withSettingsIn(flag, environment, off)
+  const held = catalog.flags.get(namespace, flagKey)
+  const earlier = catalog.ruleset
+    .stops(namespace, flagKey)
+    .findLast((stop) => stop.held && !stop.isOverruled && stop.action === action && stop.environment === environment)
+  const rules = held && action === 'back' ? rulesServing(change(held), environment) : []
+  const stillServedBy = rules.length > 0 ? { stillServedBy: rules } : {}
+  const repeated = { changed: false, because: 'an earlier alert has already made the change', ...stillServedBy }
+  const isRecent = earlier?.by === key.name && nowMs - wallMsOf(earlier.stamp) < repeatedMs
+  if (held && isRecent && sameJson(change(held), held)) return repeated
+
+  const left = confined ? [] : environmentsLeft(held, key)
+  const notes = [
+    ...(left.length > 0 ? [`unchanged in ${left.join(', ')}`] : []),
+    ...(rules.length > 0 ? [`still served by ${rules.join(', ')}`] : []),
+  ]
+  const cause = title === undefined ? 'Alert' : `Alert: ${title}`
+  const { value, former = value } = await catalog.flags.revise(namespace, flagKey, change, {
+    actor: { id: key.id, name: key.name, from },
+    requestId,
+    reason: notes.length === 0 ? cause : `${cause} (${notes.join('; ')})`,
+    approval: { because: 'emergency' },
+    intentOf: () => emergency(action, environment),
+    ...(confined && { view: new Permissions({ role: 'write', namespaces: [namespace], environments: [environment] }) }),
+  })
+  if (!sameJson(withoutProvenance(value), withoutProvenance(former))) return { changed: true, ...stillServedBy }
+  if (earlier?.by === key.name) return repeated
+  const state = isOnAt(settingsIn(value, environment), nowMs) ? 'at 0 %' : 'off'
+  return { changed: false, because: `the flag was already ${state}, and this alert now holds it`, ...stillServedBy }
+}
+
+/** A schedule would turn the flag on again. */
+const off = { enabled: false, switchSchedule: undefined }
+
+/** Returns the flag in which no percentage serves the released variation, not even to existing users. */
+function setBack(flag: Flag, environment: string, nowMs: number): FlagDefinition {
+  const atZero = (one: Flag, place: string) =>
+    applyMergePatch(one, rolloutPatch(one, { percentage: 0, environment: place }, nowMs)) as Flag
+  const { rules: former = [], offVariation } = settingsIn(flag, environment).targeting
+  const rules = former.flatMap((rule): Rule | [] => {
+    if (!serves(rule.serve, mainVariation(flag))) return rule
+    if (isForExisting(rule)) return []
+    if (!('rollout' in rule.serve)) return rule
+    const { fallthrough } = atZero({ ...flag, offVariation, fallthrough: rule.serve }, defaultEnvironment)
+    return { ...rule, serve: fallthrough as Serve }
+  })
+  const result = atZero(flag, environment)
+  return sameJson(rules, former) ? result : withSettingsIn(result, environment, { rules })
+}
+
+/** Returns the ids or positions of the rules that serve the released variation. */
+function rulesServing(flag: FlagDefinition, environment: string): readonly string[] {
+  const { rules = [] } = settingsIn(flag, environment).targeting
+  return rules.flatMap(({ id, serve }, index) => (serves(serve, mainVariation(flag)) ? `rule ${id ?? index + 1}` : []))
+}
+
+function serves(serve: Serve, variation: string | undefined): boolean {
+  if (!('rollout' in serve)) return 'variation' in serve && serve.variation === variation
+  const { weights, schedule = [] } = serve.rollout
+  const all = [...weights, ...schedule.flatMap((step) => step.weights)]
+  return all.some((share) => share.variation === variation && share.weight > 0)
+}

@@ -1,0 +1,54 @@
+import { z } from 'zod'
+import { nodeTime } from '../../../base/node-time.ts'
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+import { type ListedStop, stopsResponse } from '../../../schemas/stops.ts'
+import { reading } from '../../access/access.ts'
+import { key, namespace, trueOrFalse } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
+import type { App } from '../../types.ts'
+
+const stopsQuery = z.strictObject({
+  namespace,
+  environment: key.optional().describe('Only the stops that apply there, also those of default. Default: all'),
+  key: key.optional().describe('Only those of this flag'),
+  held: trueOrFalse.describe('Only emergencies'),
+})
+
+/** Adds `GET /stops`, which says who has turned flags off or stopped their rollouts, when and why. */
+export function stopsRoute(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
+  app.route({
+    method: 'GET',
+    url: '/stops',
+    config: {
+      access: reading,
+      operation: { tag: 'Flags', summary: 'List switch-offs and stopped rollouts', responses: { 200: stopsResponse } },
+    },
+    schema: { querystring: stopsQuery },
+    handler({ query, view }) {
+      const nowMs = nodeTime.wallMs()
+      const asked = query.environment === undefined ? view.environments : [query.environment]
+      const inForce = ruleset.stops(query.namespace, query.key).filter((stop) => {
+        const flag = ruleset.flag(stop.namespace, stop.key)
+        if (!flag || (query.held && !stop.held)) return false
+        return (asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))
+      })
+      const stops = inForce
+        .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
+        .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {
+          return { key, environment, action, held, at, version: stamp, ...(view.authors && { by, reason }) }
+        })
+      return { stops }
+    },
+  })
+}
+
+function appliesIn(stop: FlagStop, flag: Flag, environment: string, nowMs: number): boolean {
+  if (stop.action === 'off' && isOnAt(settingsIn(flag, environment), nowMs)) return false
+  if (stop.environment === environment) return true
+  if (stop.environment !== defaultEnvironment) return false
+  const own = stop.action === 'off' ? stop.exempt : environmentsWith(flag, 'fallthrough')
+  return !own.includes(environment)
+}

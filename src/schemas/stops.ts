@@ -1,0 +1,20 @@
+import { z } from 'zod'
+import { stopActions } from '../evaluation/model/stop.ts'
+
+const stop = () =>
+  z.object({
+    key: z.string().describe('The key of the flag'),
+    environment: z.string(),
+    action: z
+      .enum(stopActions)
+      .describe('off: turned the flag off. back: set its rollout to 0 %. pause: ended its schedule'),
+    held: z.boolean().describe('True for an emergency, which only a write that asks to turn this flag on ends'),
+    at: z.string().meta({ format: 'date-time' }),
+    version: z.string().describe('The write in the history of the flag'),
+    by: z.string().optional(),
+    reason: z.string().optional(),
+  })
+
+/** The response to `GET /stops`. */
+export const stopsResponse = () => z.object({ stops: z.array(stop()).describe('Newest first') })
+export type ListedStop = z.infer<ReturnType<typeof stop>>

@@ -1,0 +1,129 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
+import { noStamp } from '../../src/crdt/stamp.ts'
+import type { Flag } from '../../src/evaluation/model/model.ts'
+import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
+import { createTestMesh, type TestNode } from './testbed.ts'
+
+const ns = 'default'
+const flagOf = ({ catalog }: TestNode) => catalog.flags.get(ns, 'pay') as Flag
+const isOn = ({ catalog }: TestNode, environment = 'default') =>
+  catalog.ruleset.find(ns, environment, 'pay')?.isOn(Date.now())
+const patch = (node: TestNode, body: object) => node.catalog.flags.patch(ns, 'pay', body, { actor: node.actor })
+const inProduction = (enabled: boolean) => ({ environments: { production: { enabled } } })
+
+async function separated(flag: object) {
+  const mesh = createTestMesh(2)
+  const [a, b] = mesh.nodes as [TestNode, TestNode]
+  await a.catalog.flags.create(ns, { key: 'pay', ...flag }, { actor: a.actor })
+  await mesh.converged()
+  mesh.cut()
+  async function heal() {
+    mesh.heal()
+    await mesh.converged()
+  }
+  return { mesh, a, b, heal }
+}
+
+/** Waits until the next write has a later stamp on any node. */
+async function later(): Promise<void> {
+  for (const startMs = Date.now(); Date.now() === startMs; ) await delay(1)
+}
+
+const unawareWrites: readonly (readonly [string, (node: TestNode) => Promise<unknown>])[] = [
+  [
+    'a PUT that corrects the description',
+    (node) => node.catalog.flags.put(ns, 'pay', { ...withoutProvenance(flagOf(node)), description: 'new' }, node),
+  ],
+  ['off and on again', (node) => patch(node, { enabled: false }).then(() => patch(node, { enabled: true }))],
+  ['a schedule', (node) => patch(node, { switchSchedule: [{ at: '2020-01-01T00:00:00Z', enabled: true }] })],
+  ['a switch for an environment that inherited it', (node) => patch(node, inProduction(true))],
+  [
+    'a deletion and a new creation',
+    async (node) => {
+      await node.catalog.flags.remove(ns, 'pay', node)
+      await node.catalog.flags.create(ns, { key: 'pay', enabled: true }, node)
+    },
+  ],
+]
+
+test.each(
+  unawareWrites.flatMap(([name, write]) => [[name, 'later', write] as const, [name, 'earlier', write] as const]),
+)('a switch-off wins against %s that is %s and whose author has not seen it', async (_, order, write) => {
+  const { a, b, heal } = await separated({ enabled: true })
+  const steps = [() => patch(a, { enabled: false }), () => write(b)]
+  for (const step of order === 'later' ? steps : steps.reverse()) await step().then(later)
+  await heal()
+  expect([a, b].flatMap((node) => [isOn(node), isOn(node, 'production')])).toEqual([false, false, false, false])
+  expect(flagOf(a)).toEqual(flagOf(b))
+  await patch(b, { enabled: true })
+  await heal()
+  expect([isOn(a), isOn(b), a.catalog.ruleset.stops(ns, 'pay')]).toEqual([true, true, []])
+})
+
+test('a switch-off is recorded at a node that has missed the release', async () => {
+  const { a, b, heal } = await separated({ enabled: false })
+  await a.catalog.flags.patch(ns, 'pay', { enabled: false }, { actor: a.actor, reason: 'incident' })
+  await later()
+  await patch(b, { enabled: true })
+  await heal()
+  expect([isOn(a), isOn(b)]).toEqual([false, false])
+  expect(b.catalog.flags.history(ns, 'pay').map(({ reason }) => reason)).toContain('incident')
+})
+
+test('a switch-off in an environment survives the concurrent removal of its settings', async () => {
+  const { a, b, heal } = await separated({ enabled: true, ...inProduction(true) })
+  await patch(a, inProduction(false)).then(later)
+  await patch(b, { environments: null })
+  await heal()
+  expect([isOn(b), isOn(b, 'production')]).toEqual([true, false])
+})
+
+test('a switch-off of default leaves an environment with its own switch on', async () => {
+  const { a, b, heal } = await separated({ enabled: true, ...inProduction(true) })
+  await patch(a, { enabled: false }).then(later)
+  await b.catalog.flags.put(ns, 'pay', withoutProvenance(flagOf(b)), b)
+  await heal()
+  expect([isOn(b), isOn(b, 'production')]).toEqual([false, true])
+})
+
+test('a flag has another version while a stop overrides its switch, and settling stores the result once', async () => {
+  const { a, b, heal } = await separated({ enabled: true })
+  await patch(a, { enabled: false }).then(later)
+  const { value: unaware } = await b.catalog.flags.put(ns, 'pay', withoutProvenance(flagOf(b)), b)
+  await heal()
+  expect(flagOf(b).version > unaware.version).toBe(true)
+  for (const node of [a, b]) await node.catalog.stopSettler.settle(ns, 'pay', node.actor).then(heal)
+  const [newest, previous] = b.catalog.flags.history(ns, 'pay')
+  expect([newest?.reason, previous?.version]).toEqual([
+    expect.stringContaining('person 0 turned it off'),
+    unaware.version,
+  ])
+  // An earlier release ignores stops.
+  const earlier = createRuleset()
+  earlier.apply([...b.rules.records()].filter(({ key }) => !key.startsWith('stop|')))
+  expect(earlier.flag(ns, 'pay')).toEqual(flagOf(b))
+  expect([flagOf(b).enabled, b.catalog.stopSettler.isDue(ns, 'pay')]).toEqual([false, false])
+})
+
+test.each([
+  ['has seen the switch-off', true],
+  ['has not seen it', false],
+])('a write of an earlier release that %s leaves the flag on: %s', async (_, hasSeen) => {
+  const { a } = await separated({ enabled: true })
+  const created = a.rules.get('flag|default|pay|switch|default')!
+  const { value: off } = await patch(a, { enabled: false })
+  const { ends: _ends, ...envelope } = JSON.parse(new TextDecoder().decode(created.value!))
+  const value = new TextEncoder().encode(JSON.stringify({ ...envelope, birth: created.stamp }))
+  const ruleset = createRuleset()
+  ruleset.apply(a.rules.records())
+  ruleset.apply([{ key: created.key, stamp: `f${off.version.slice(1)}`, seen: hasSeen ? off.version : noStamp, value }])
+  expect(ruleset.flag(ns, 'pay')?.enabled).toBe(hasSeen)
+})
+
+test('repeated switch-offs leave one stop', async () => {
+  const { a } = await separated({ enabled: true })
+  for (let i = 0; i < 3; i++) await patch(a, { enabled: false })
+  expect(a.catalog.ruleset.stops(ns, 'pay')).toMatchObject([{ stamp: flagOf(a).version }])
+})

@@ -1,0 +1,36 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { createNodeToAsk } from './mesh-to-ask.ts'
+import { temporaryFolder } from './temporary-folder.ts'
+
+async function stopped() {
+  const node = await createNodeToAsk()
+  const file = join(temporaryFolder(), 'pay.json')
+  writeFileSync(file, JSON.stringify({ key: 'pay', enabled: true, rolloutPercentage: 30 }))
+  await node.run('apply', '-f', file, '--yes')
+  expect(await node.run('off', 'pay', '--hold', '--reason', 'errors')).toMatchObject({ code: 0 })
+  return { ...node, file }
+}
+
+test('apply leaves a held flag off and says why, unless it has --turn-on', async () => {
+  const { run, flag, file } = await stopped()
+  const kept = await run('apply', '-f', file, '--yes')
+  expect([kept.code, kept.out + kept.err]).toEqual([0, expect.stringMatching(/stays off, because admin turned it off/)])
+  expect(await flag('pay')).toMatchObject({ enabled: false })
+  await run('apply', '-f', file, '--yes', '--turn-on')
+  expect(await flag('pay')).toMatchObject({ enabled: true })
+})
+
+test.each([['list'], ['get', 'pay'], ['why', 'pay'], ['guards', 'pay']])('%s names a held stop', async (...command) => {
+  const { run } = await stopped()
+  expect((await run(...command)).err).toMatch(/^pay is stopped: admin turned it off at 2\S+ \(errors\)\.$/m)
+})
+
+test('on names the stop that it ends, and the percentage that users then get', async () => {
+  const { run } = await stopped()
+  expect((await run('on', 'pay', '--yes')).out).toMatch(
+    /This ends a stop: admin .*\(errors\)\. pay resumes with .*30 ?%/,
+  )
+  expect((await run('get', 'pay')).err).toBe('')
+})
