@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { changeKinds, resourceKinds } from '../catalog/audit-log/log-entry.ts'
+import { stopActions } from '../evaluation/model/stop.ts'
 import { instant, version } from './common.ts'
 import { approval } from './planned-changes.ts'
 
@@ -15,6 +16,10 @@ const summaryShape = {
   requestId: z.string().optional(),
   explains: z.string().optional().describe('The version to which this entry adds a reason'),
   approval: approval.optional().describe('Only for changes of protected environments'),
+  stops: z
+    .array(z.object({ environment: z.string(), action: z.enum(stopActions), held: z.boolean() }))
+    .optional()
+    .describe('The switch-offs and stopped rollouts of this change. See GET /stops'),
   conflict: z.boolean().optional().describe('True if a concurrent change overwrote this one'),
 }
 export const history = z.object({ versions: z.array(z.object(summaryShape)) })

@@ -127,3 +127,17 @@ test('repeated switch-offs leave one stop', async () => {
   for (let i = 0; i < 3; i++) await patch(a, { enabled: false })
   expect(a.catalog.ruleset.stops(ns, 'pay')).toMatchObject([{ stamp: flagOf(a).version }])
 })
+
+test('the history marks the change of a deleted flag as lost, but neither its switch-off nor the restoration', async () => {
+  const { a, b, heal } = await separated({ enabled: true })
+  const { version } = flagOf(b)
+  await b.catalog.flags.remove(ns, 'pay', b)
+  await b.catalog.flags.rollback(ns, 'pay', version, b).then(later)
+  await patch(a, { description: 'lost' })
+  await patch(a, { enabled: false })
+  await heal()
+  expect(flagOf(b)).toMatchObject({ enabled: false })
+  expect(flagOf(b)).not.toHaveProperty('description')
+  const marks = b.catalog.flags.history(ns, 'pay').map(({ conflict }) => conflict)
+  expect(marks).toEqual([false, true, false, false, false])
+})

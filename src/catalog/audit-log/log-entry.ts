@@ -3,6 +3,7 @@ import { wallMsOf } from '../../base/register.ts'
 import { isLogKey, parseLogKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp, type Stamp, stampWallMsMax } from '../../crdt/stamp.ts'
+import type { LoggedStop } from '../../evaluation/model/stop.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import { type Compression, openEntry, packEntry } from './entry-form.ts'
 
@@ -59,6 +60,8 @@ export interface LoggedChange {
   readonly approval?: Approval | undefined
   /** The earlier change to which this entry adds a reason. Such an entry changes nothing, so it has no `registers`. */
   readonly explains?: Pick<LogEntry, 'version' | 'registers'>
+  /** The stops that the change has left. */
+  readonly stops?: readonly LoggedStop[] | undefined
   /** Identifies the request in the logs of all nodes that receive the change. */
   readonly requestId?: string
   /** The version that the change replaced, or null if there was none. */
@@ -89,7 +92,7 @@ export interface LogEntry extends LoggedChange {
   readonly prev: { readonly version: string; readonly hash: string } | null
   /** 16 random hex digits, which distinguish entries with equal content. */
   readonly nonce: string
-  /** True if a later author wrote one of the same registers without having seen this change. */
+  /** True if a concurrent change of one of the same registers has won. */
   readonly conflict: boolean
   /** The changed part, if `key` is a long segment. See `long-segments.ts`. */
   readonly part?: string
@@ -155,18 +158,37 @@ export function decodeEntry(
 /** Milliseconds for which nodes remember a deletion. */
 export const deletionKeptMs = 30 * 86_400_000
 
-/** Marks each entry that a later author overwrote without having seen it. Takes the newest entries first. */
+/** Marks each entry that lost against a concurrent one. Takes the newest entries first. */
 export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
+  const late = ofEndedLives(entries)
   /** Maps each register to the lowest version that a later author had seen. */
   const leastSeen = new Map<string, string>()
   return entries.map((entry) => {
-    const conflict = entry.registers.some((name) => (leastSeen.get(name) ?? entry.version) < entry.version)
+    // A switch-off never loses.
+    const offs = (entry.stops ?? []).filter(({ action }) => action === 'off')
+    const contested = entry.registers.filter(
+      (name) => !offs.some(({ environment }) => name === `switch|${environment}`),
+    )
+    if (late.has(entry)) return contested.length > 0 ? { ...entry, conflict: true } : entry
+    const conflict = contested.some((name) => (leastSeen.get(name) ?? entry.version) < entry.version)
     for (const name of entry.registers) {
       const [least, seen] = [leastSeen.get(name), seenOf(entry, name)]
       if (least === undefined || seen < least) leastSeen.set(name, seen)
     }
     return conflict ? { ...entry, conflict } : entry
   })
+}
+
+/** Returns the changes of a flag or segment that another node had deleted and created again before (decision 5). */
+function ofEndedLives(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
+  const late = new Set<LogEntry>()
+  let ended = ''
+  for (const entry of entries.toReversed()) {
+    if (!entry.life) continue
+    if ((entry.life.birth || entry.version) <= ended) late.add(entry)
+    if (entry.life.ended > ended) ended = entry.life.ended
+  }
+  return late
 }
 
 /** Returns the newest write to a register that the author of an entry had seen, as text that sorts like its stamp. */

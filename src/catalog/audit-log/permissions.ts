@@ -138,7 +138,8 @@ export class Permissions {
     if (this.authors) return entry
     const { approval } = entry
     const isByPeople = approval && 'by' in approval
-    return { ...entry, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
+    const stops = entry.stops?.filter(({ environment }) => this.seesEnvironment(environment))
+    return { ...entry, stops, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
   }
 
   /** Returns whether the key sees the subject of a fault or warning, such as `environments.qa.rules[0]`. */

@@ -10,7 +10,7 @@ import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
 import type { Definitions } from '../writes/pending-write.ts'
 import { checkWrite, logged } from '../writes/resource-writer.ts'
-import type { PlanStops } from '../writes/stops/stop-planner.ts'
+import type { PlanStops, StopPlan } from '../writes/stops/stop-planner.ts'
 import type { BatchOptions } from '../writes/types.ts'
 import type { WriteChecker } from '../writes/write-checker.ts'
 import type { Replication, WriteOptions } from '../writes/write-options.ts'
@@ -39,7 +39,7 @@ export interface Planned<D, T> extends Definition {
   readonly life: Generation
   /** The registers to write. */
   readonly own: readonly RegisterChange[]
-  readonly stops: readonly RegisterChange[]
+  readonly stops: StopPlan
 }
 
 /** A write of several flags and segments whose versions and rights are checked. */
@@ -108,8 +108,9 @@ export function planOne<D extends Definition, T extends D & Stored>(
 ): Planned<D, T> | undefined {
   const life = model.generation(namespace, key)
   const change = { kind: model.kind, namespace, key, before: before ?? null, after }
-  const { registers: stops, ...ofStops } = planStops(change, options)
-  const own = registersOf(model, before, after, { ...life, ...ofStops, by: options.actor.name })
+  const stops = planStops(change, options)
+  const { ends, rewritten } = stops
+  const own = registersOf(model, before, after, { ...life, by: options.actor.name, ends, rewritten })
   if (own.length === 0) return undefined
   checkWrite(model, { namespace, key, after }, own, options)
   return { namespace, key, before, after, life, own, stops }
@@ -156,7 +157,11 @@ async function loggedRegisters<D extends Definition, T extends D & Stored>(
     const own = others === undefined ? one.own : registersOf(model, before, after, authorship)
     const change = after === null ? 'deleted' : before || options.change !== 'updated' ? options.change : 'created'
     const entry = { change, namespace, key, before: before?.version ?? null, after, life, resources: options.resources }
-    for (const register of [...one.stops, ...logged(log, model, entry, own, options)]) registers.push(register)
+    for (const register of [
+      ...one.stops.registers,
+      ...logged(log, model, { ...entry, stops: one.stops.logged }, own, options),
+    ])
+      registers.push(register)
   }
   return registers
 }

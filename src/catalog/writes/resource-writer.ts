@@ -25,6 +25,8 @@ export interface Change<D> {
   readonly resources?: number
   /** See `LoggedChange`. */
   readonly explains?: LogEntry['explains']
+  /** See `LoggedChange`. */
+  readonly stops?: LogEntry['stops']
 }
 
 /** A write that is visible on this node, and is being sent to the peers. */
@@ -143,8 +145,8 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const life = model.generation(namespace, key)
     const plan = (after: D) => {
       const resource = { kind: model.kind, namespace, key, before: before ?? null, after }
-      const { registers: stops, ...ofStops } = this.#planStops(resource, options)
-      const authorship = { ...life, ...ofStops, by: options.actor.name }
+      const stops = this.#planStops(resource, options)
+      const authorship = { ...life, by: options.actor.name, ends: stops.ends, rewritten: stops.rewritten }
       return { resource, authorship, stops, registers: registersOf(after, authorship) }
     }
     const planned = plan(requested)
@@ -155,9 +157,9 @@ export class ResourceWriter<D extends { key: string; namespace: string }, T exte
     const after = checked.change.after as D
     const { authorship, stops, registers } = after === requested ? planned : plan(after)
     if (before && registers.length === 0) return this.#unchanged(before, checked.warnings)
-    const entry = { change, namespace, key, before: before?.version ?? null, after, life }
+    const entry = { change, namespace, key, before: before?.version ?? null, after, life, stops: stops.logged }
     const { stamp, replication } = await this.#writes.write(
-      [...stops, ...logged(this.#log, model, entry, registers, checked.options)],
+      [...stops.registers, ...logged(this.#log, model, entry, registers, checked.options)],
       options.ack,
     )
     // A newer deletion by a peer can arrive during the write. The write is in the history in any case.

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
+import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
 import { differences, inWords } from '../changes/lines.ts'
 import { isolated } from '../changes/sentences.ts'
@@ -36,6 +37,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const isUpdate = entry.before !== null && entry.after !== null
   const grant = entry.kind === 'grant' ? grantText(entry) : undefined
   const change = entry.kind === 'proposal' ? proposalWords(entry) : isUpdate && first ? inWords(first) : undefined
+  const stops = loggedStopTexts(entry.stops, first !== undefined)
   return (
     <li id={entry.version} class={entry.conflict ? 'event odd' : 'event'}>
       <Moment at={entry.at} />
@@ -45,6 +47,12 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
           {grant ?? change ?? (entry.explains ? t.reasonAdded : t.changes[entry.change])}
           {isUpdate && more.length > 0 && <span class="quiet"> {t.more(more.length)}</span>}{' '}
           {isUpdate && first?.environment && <EnvironmentBadge name={first.environment} />}
+          {stops.map((text) => (
+            <>
+              {' '}
+              <span class="badge bad">{text}</span>
+            </>
+          ))}
         </p>
         <Who entry={entry} />
         {hasDetails && isUpdate && first && (

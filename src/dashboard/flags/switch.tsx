@@ -89,11 +89,11 @@ export function SwitchOffDialog() {
     <ReasonDialog
       heading={texts.switchOff.heading(flag.key)}
       environment={environment}
-      text={texts.switchOff.text(flag.offVariation ?? texts.switchOff.noValue)}
+      text={`${texts.switchOff.text(flag.offVariation ?? texts.switchOff.noValue)} ${texts.switchOff.holds}`}
       action={texts.switchOff.go}
       isGrave
       onClose={close}
-      onGo={(reason) => flip(flag, environment, false, reason)}
+      onGo={(reason) => flip(flag, environment, false, { reason, hold: true })}
     />
   )
 }

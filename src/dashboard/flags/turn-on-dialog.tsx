@@ -5,6 +5,7 @@ import { flip } from '../state/flip.ts'
 import { isProduction } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { Audience } from './audience.tsx'
+import { Stops } from './stops.tsx'
 import { Unsaved } from './unsaved.tsx'
 
 const t = texts.switchOn
@@ -34,8 +35,9 @@ export function TurnOnDialog({ flag, environment, affected, onClose }: TurnOnDia
       action={t.go}
       isProposed={affected.some((name) => protections.value.has(name))}
       onClose={onClose}
-      onGo={(reason) => void flip(flag, environment, true, reason)}
+      onGo={(reason) => void flip(flag, environment, true, { reason })}
     >
+      <Stops flag={flag} environment={environment} />
       {(production.length > 0 ? production : affected).map((name) => (
         <Audience flag={flag} environment={name} />
       ))}

@@ -34,11 +34,22 @@ export function environmentsServed(flag: Flag, environment: string, fallthrough:
 /** Pending switches by `key|environment`, with their new state. */
 export const flipping = signal<ReadonlyMap<string, boolean>>(new Map())
 
-export async function flip(flag: Flag, environment: string, enabled: boolean, reason?: string): Promise<void> {
+interface FlipOptions {
+  readonly reason?: string | undefined
+  /** Leaves a held stop, which an undo does not end. */
+  readonly hold?: boolean
+}
+
+export async function flip(
+  flag: Flag,
+  environment: string,
+  enabled: boolean,
+  { reason, hold }: FlipOptions = {},
+): Promise<void> {
   const name = `${flag.key}|${environment}`
   flipping.value = new Map(flipping.peek()).set(name, enabled)
   try {
-    await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason } })
+    await patchFlag(flag.key, patchIn(environment, { enabled }), { query: { reason, hold: hold ? 'true' : undefined } })
     const text = enabled ? texts.switchOff.switchedOn : texts.switchOff.switchedOff
     const names = environmentsSwitched(flag, environment, enabled)
     const travel = lastWrite.peek()
@@ -47,10 +58,10 @@ export async function flip(flag: Flag, environment: string, enabled: boolean, re
     const isExplained = reason !== undefined || version === undefined
     const next = settingsIn(flag, environment).switchSchedule.find(({ at }) => Date.parse(at) > Date.now())
     const ended = next ? texts.switchOff.scheduleEnded(exactTime(next.at)) : ''
-    showWritten(
-      text(flag.key, names.length > 0 ? names : [environment]) + ended,
-      isExplained ? {} : { explain: (given) => void explain(flag, version, given) },
-    )
+    showWritten(text(flag.key, names.length > 0 ? names : [environment]) + ended, {
+      ...(!isExplained && { explain: (given) => void explain(flag, version, given) }),
+      ...(hold && { undo: undefined }),
+    })
   } catch (error) {
     showProblem(error)
   } finally {

@@ -34,7 +34,7 @@ export function redo(entry: AuditEntry): Promise<void> {
 }
 
 /** Shows the result of the last write with its progress and an Undo button. */
-export function showWritten(text: string, more: Pick<Toast, 'explain'> = {}): void {
+export function showWritten(text: string, more: Pick<Toast, 'explain' | 'undo'> = {}): void {
   const travel = lastWrite.peek()
   const undo = travel && (() => void undoWrite({ version: travel.version }))
   show({ text, travel, undo, ...more })

@@ -26,6 +26,7 @@ export const commonTexts = {
     omitted: 'Cannot check which SDKs receive the flag.',
     preview: 'Cannot preview the change.',
     segments: 'Cannot load the segments.',
+    stops: 'Cannot check which flags are stopped.',
     stale: 'Cannot check which flags are stale.',
   },
 

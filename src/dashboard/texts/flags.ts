@@ -47,6 +47,7 @@ export const flagsTexts = {
   switchOff: {
     heading: (key: string) => `Turn off ${key}?`,
     text: (variation: string) => `All users get ${variation}.`,
+    holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until somebody turns it on.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
@@ -55,6 +56,13 @@ export const flagsTexts = {
     switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
     switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
     scheduleEnded: (time: string) => `. This ended the schedule, whose next step was on ${time}`,
+  },
+
+  stops: {
+    stopped: 'Stopped',
+    somebody: 'Somebody',
+    deeds: { off: 'turned off', back: 'set back the rollout of', pause: 'paused the rollout of' },
+    more: (count: number) => counted(count, 'earlier stop'),
   },
 
   switchOn: {

@@ -34,3 +34,16 @@ export function stopText({ environment, action, at, by = 'somebody', reason }: S
   const place = environment === 'default' ? '' : ` in ${environment}`
   return printable(`${by} ${deeds[action]}${place} at ${time}${reason ? ` (${reason})` : ''}`)
 }
+
+/** A stop in the audit log, whose entry has its author, time and reason. */
+export type LoggedStop = Pick<Stop, 'environment' | 'action' | 'held'>
+
+const states: Readonly<Record<StopAction, string>> = { off: 'off', back: 'at 0 %', pause: 'paused' }
+
+/** Describes what the differences of a write do not show: an emergency, or a switch-off that found the flag off. */
+export function loggedStopTexts(stops: readonly LoggedStop[] = [], hasDifferences = true): readonly string[] {
+  return stops.flatMap(({ environment, action, held }) => {
+    if (held) return `held ${states[action]} in ${environment}`
+    return hasDifferences ? [] : `turned off again in ${environment}`
+  })
+}

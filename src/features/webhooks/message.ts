@@ -3,6 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { changeText, describeChanges } from '../../evaluation/model/description/describe-changes.ts'
+import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import { bodyFor } from './chat.ts'
 import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
@@ -27,14 +28,15 @@ const changesCharactersMax = 4_000
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
 export function bodyOf(type: WebhookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
-  const { namespace, kind, key, change, version, actor, reason, approval, node } = entry
-  const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, node }
+  const { namespace, kind, key, change, version, actor, reason, approval, stops, node } = entry
+  const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, stops, node }
   return JSON.stringify({ type, timestamp: entry.at, data: { ...data, ...changesIn(entry, definitions) } })
 }
 
-function changesIn({ kind }: LogEntry, { before, after }: ChangedDefinitions) {
+function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
   if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
-  const texts = describeChanges(before, after).map(changeText)
+  const differences = describeChanges(before, after).map(changeText)
+  const texts = [...differences, ...loggedStopTexts(stops, differences.length > 0)]
   let left = changesCharactersMax
   const changes = texts.filter((text) => {
     left -= text.length

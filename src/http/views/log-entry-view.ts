@@ -4,8 +4,8 @@ import type { Catalog } from '../../catalog/ports.ts'
 
 /** Returns one line of a history. */
 export function summaryOf(entry: LogEntry): object {
-  const { version, at, actor, node, change, reason, requestId, approval, explains, conflict } = entry
-  const common = { version, at, actor, node, change, reason, requestId, approval }
+  const { version, at, actor, node, change, reason, requestId, approval, stops, explains, conflict } = entry
+  const common = { version, at, actor, node, change, reason, requestId, approval, stops }
   return { ...common, explains: explains?.version, conflict: conflict || undefined }
 }
 

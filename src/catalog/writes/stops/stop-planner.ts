@@ -3,6 +3,7 @@ import type { RegisterChange } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import type { LoggedStop } from '../../../evaluation/model/stop.ts'
 import { settingsPart } from '../../../evaluation/ruleset/flag-version.ts'
 import type { Authorship } from '../../../evaluation/ruleset/registers.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
@@ -17,6 +18,8 @@ import { withFormerPercentages } from './percentages.ts'
 export interface StopPlan extends Pick<Authorship, 'ends' | 'rewritten'> {
   /** New stops, and the tombstones of those that end. */
   readonly registers: readonly RegisterChange[]
+  /** The new stops for the audit log. Missing if there are none. */
+  readonly logged?: readonly LoggedStop[]
 }
 
 /** Plans the stops for a change that has passed `checkStops`. */
@@ -62,6 +65,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
         // The stop that overrides these switches can end with this write.
         ...ruleset.overridden(namespace, key).map((environment) => settingsPart('switch', environment)),
       ],
+      ...(requested.length > 0 && { logged: requested }),
       registers: [
         ...added.map((stop) => stopRegister(stop, stop.data)),
         ...[...replaced, ...ended].map((stop) => stopRegister(stop, null)),

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
+import { loggedStopTexts } from '../../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -62,7 +63,7 @@ async function historyOf({ api, namespace }: Session, key: string, before?: stri
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
   const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
-  const changes = new Map(log.entries.map(({ version, before, after }) => [version, changeOf(before, after)]))
+  const changes = new Map(log.entries.map((entry) => [entry.version, changeOf(entry)]))
   return { answer, versions, table: tableOf(versions, changes) }
 }
 
@@ -82,8 +83,9 @@ function ignoreMissing(error: unknown): undefined {
 const entriesMax = 100
 
 /** Describes an update: `enabled: false -> true`. */
-function changeOf(before: object | null, after: object | null): string {
-  return before && after ? describeChanges(before, after).map(changeText).join(', ') : ''
+function changeOf({ before, after, stops }: ApiResponse<'audit'>['entries'][number]): string {
+  const differences = before && after ? describeChanges(before, after).map(changeText) : []
+  return [...differences, ...loggedStopTexts(stops, differences.length > 0)].join(', ')
 }
 
 function tableOf(versions: readonly Version[], changes: ReadonlyMap<string, string>): string {

@@ -4,6 +4,7 @@ import type { Flag } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
+import { Stops } from '../../flags/stops.tsx'
 import { KillSwitch, switchingOff } from '../../flags/switch.tsx'
 import { Division } from '../../flags/variation.tsx'
 import { Panels } from '../../frame/panels.tsx'
@@ -47,6 +48,7 @@ export function RolloutScreen() {
         {running && <Steps running={running} />}
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
+      {flag && <Stops flag={flag} environment={environment.value} />}
       {flag && running ? <Watched flag={flag} running={running} /> : <Over name={key} />}
     </section>
   )

@@ -1,4 +1,3 @@
-import './approvals.css'
 import type { PageFeature } from '../../../dashboard/page-feature.ts'
 import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { hasApprovals, proposals } from './state.ts'
