@@ -12,6 +12,7 @@ import { addPeopleCommands } from './sign-in/cli.ts'
 import { unleashSource } from './unleash/cli.ts'
 import { addStaleCommand } from './usage/cli/stale.ts'
 import { addUsageCommand } from './usage/cli/usage.ts'
+import { addUserCommand } from './user-removal/cli.ts'
 import { addWebhookCommands } from './webhooks/cli.ts'
 
 /** The commands of features, in the order of `--help`. */
@@ -24,6 +25,7 @@ export const featureCommands: readonly AddCommands[] = [
   addFreezeCommand,
   addKeyPatternCommand,
   addPeopleCommands,
+  addUserCommand,
   addWebhookCommands,
   addTypesCommand,
   addFloodCommand,

@@ -12,6 +12,7 @@ import { mcp } from './mcp/index.ts'
 import { signInFeature } from './sign-in/index.ts'
 import { unleash } from './unleash/index.ts'
 import { usageFeature } from './usage/index.ts'
+import { userRemoval } from './user-removal/index.ts'
 import { webhooks } from './webhooks/index.ts'
 
 /** Creates the features of a node. A feature that needs another one receives it as an argument. */
@@ -31,6 +32,7 @@ export function createFeatures(node: NodeServices) {
       staleFlags: usage.staleFlags,
     }),
     alerts,
+    userRemoval,
     codegen,
     mcp,
     flagd: flagd(node),

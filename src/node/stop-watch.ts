@@ -1,6 +1,7 @@
 import { resourceKey } from '../base/register-keys.ts'
 import type { CatalogCore } from '../catalog/catalog.ts'
-import { forEachYielding } from '../http/transport/yield-every.ts'
+import { renamedTo } from '../evaluation/model/former-key.ts'
+import { forEachYielding, yieldEvery } from '../http/transport/yield-every.ts'
 import type { NodeServices } from './feature.ts'
 
 /** Milliseconds that each node leaves to the one before it, and the first one to the rest of a write. */
@@ -10,16 +11,24 @@ const turnsMax = 10
 /** Interval of the search in all flags, which repeats failed writes and finds the stops of deleted flags. */
 const searchEveryMs = 600_000
 
+export interface StopWatch {
+  /** Checks all flags. Call it after they are compiled, because it reads their definitions. */
+  search(): void
+  stop(): void
+}
+
 export interface StopWatchDeps extends Pick<NodeServices, 'logger' | 'rank'> {
   readonly catalog: Pick<CatalogCore, 'onChange' | 'ruleset' | 'stopSettler'>
   readonly nodeName: string
 }
 
-/** Settles the stops of flags after merges. Usually only one node does it. Returns a function that ends this. */
-export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): () => void {
+/** Settles the stops and former keys of flags after changes. Usually only one node does it. */
+export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): StopWatch {
   const { stopSettler } = catalog
   const actor = { id: 'stop', name: 'stop', from: nodeName }
   const timers = new Map<string, NodeJS.Timeout>()
+  /** By the result of `resourceKey` for the new key. */
+  const formerKeys = new Map<string, Set<string>>()
   let isEnded = false
 
   function check(namespace: string, key: string): void {
@@ -34,17 +43,38 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
     timers.set(id, setTimeout(settle, turnMs * Math.min(rank() + 1, turnsMax)).unref())
   }
 
-  const search = () => void forEachYielding(catalog.ruleset.allStops(), ({ namespace, key }) => check(namespace, key))
+  /** Checks a changed flag and its former keys. */
+  function take(namespace: string, key: string): void {
+    const to = renamedTo(catalog.ruleset.flag(namespace, key))
+    if (to !== undefined) formerKeys.getOrInsertComputed(resourceKey('flag', namespace, to), () => new Set()).add(key)
+    check(namespace, key)
+    for (const former of formerKeys.get(resourceKey('flag', namespace, key)) ?? []) check(namespace, former)
+  }
+
+  function* searchAll(): Generator<undefined, void> {
+    const { ruleset } = catalog
+    const flags = ruleset.namespaces().flatMap((namespace) => ruleset.flags(namespace))
+    for (const { namespace, key } of [...flags, ...ruleset.allStops()]) {
+      take(namespace, key)
+      yield
+    }
+  }
+
+  const logFailure = (error: unknown) => logger.error({ err: error }, 'failed to check the stops of flags')
+  const search = () => void yieldEvery(searchAll()).catch(logFailure)
   const searches = setInterval(search, searchEveryMs).unref()
-  search()
   const unsubscribe = catalog.onChange(({ namespaces }) => {
-    for (const [namespace, { flags }] of namespaces) for (const key of flags.keys()) check(namespace, key)
+    for (const [namespace, { flags }] of namespaces)
+      forEachYielding(flags.keys(), (key) => take(namespace, key)).catch(logFailure)
   })
 
-  return () => {
-    isEnded = true
-    unsubscribe()
-    clearInterval(searches)
-    for (const timer of timers.values()) clearTimeout(timer)
+  return {
+    search,
+    stop() {
+      isEnded = true
+      unsubscribe()
+      clearInterval(searches)
+      for (const timer of timers.values()) clearTimeout(timer)
+    },
   }
 }

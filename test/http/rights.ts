@@ -263,6 +263,8 @@ export const rights: readonly Right[] = [
       'DELETE /segments/:key': none,
       'PATCH /segments/:key': ['user ids', 'descriptions'],
       'POST /flags': none,
+      'POST /flags/:key/rename': none,
+      'POST /users/remove': none,
       'POST /segments': none,
       'POST /segments/:key/history/:version/reason': ['user ids', 'descriptions'],
       'POST /segments/:key/rollback': ['user ids', 'descriptions'],

@@ -3,10 +3,14 @@ import { wallMsOf } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { currentKey, forwarding } from '../../evaluation/model/former-key.ts'
+import type { Flag, FlagDefinition } from '../../evaluation/model/model.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
+import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type FlagStop, stopRegister } from '../../evaluation/ruleset/stops.ts'
 import { type Actor, deletionKeptMs } from '../audit-log/log-entry.ts'
+import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import type { DurableWrites } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
 import type { ApplyBatch } from '../writes/types.ts'
@@ -21,7 +25,7 @@ export interface StopSettlerDeps {
 
 /**
  * Brings the registers of a flag into line with its stops after a merge. Evaluations on this node do not wait for it,
- * but the history and the nodes of earlier releases know only the switches.
+ * but the history and the nodes of earlier releases know only the switches. Does the same for a former key and its flag.
  */
 export class StopSettler {
   readonly #deps: StopSettlerDeps
@@ -31,12 +35,14 @@ export class StopSettler {
   }
 
   isDue(namespace: string, key: string): boolean {
+    if (this.#renamed(namespace, key)) return this.#isOutdatedName(namespace, key)
     return this.#deps.ruleset.overridden(namespace, key).length + this.#obsolete(namespace, key).length > 0
   }
 
   /** Stores the switches that stops override, and deletes stops without effect. Does nothing if another node has. */
   async settle(namespace: string, key: string, actor: Actor): Promise<void> {
     const { ruleset, applyBatch, writes, locks } = this.#deps
+    if (this.#renamed(namespace, key)) return this.#settleFormerKey(namespace, key, actor)
     const isOverridden = () => ruleset.overridden(namespace, key).length > 0
     const stop = ruleset.stops(namespace, key).findLast(({ action }) => action === 'off')
     if (stop && isOverridden()) {
@@ -47,6 +53,47 @@ export class StopSettler {
     await locks.run([resourceKey('flag', namespace, key)], async () => {
       const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))
       if (tombstones.length > 0) await writes.write(tombstones, undefined)
+    })
+  }
+
+  /** Returns the flag that a former key names, and undefined for other keys. */
+  #renamed(namespace: string, key: string): Flag | undefined {
+    const find = (name: string) => this.#deps.ruleset.flag(namespace, name)
+    const current = currentKey(key, find)
+    return current === key ? undefined : find(current)
+  }
+
+  #forwarding(namespace: string, key: string): FlagDefinition | undefined {
+    const { ruleset } = this.#deps
+    const [former, flag] = [ruleset.flag(namespace, key), this.#renamed(namespace, key)]
+    return former && flag && forwarding(former, flag, ruleset.startingOff(namespace))
+  }
+
+  #isOutdatedName(namespace: string, key: string): boolean {
+    const { ruleset } = this.#deps
+    const [held, wanted] = [ruleset.flag(namespace, key), this.#forwarding(namespace, key)]
+    if (!held || !wanted) return false
+    return ruleset.stops(namespace, key).length > 0 || canonicalJson(withoutProvenance(held)) !== canonicalJson(wanted)
+  }
+
+  /** Moves the stops of a former key to its flag, and lets it serve that flag again. */
+  async #settleFormerKey(namespace: string, key: string, actor: Actor): Promise<void> {
+    const { ruleset, applyBatch } = this.#deps
+    const current = this.#renamed(namespace, key)?.key
+    if (current === undefined) return
+    const stop = ruleset.stops(namespace, key).at(-1)
+    const isDue = () => this.#renamed(namespace, key)?.key === current && this.#isOutdatedName(namespace, key)
+    const revisions: Revision[] = [
+      { kind: 'flag', namespace, key: current, revise: (held) => (isDue() ? held : undefined) },
+      { kind: 'flag', namespace, key, revise: () => (isDue() ? this.#forwarding(namespace, key) : undefined) },
+    ]
+    await applyBatch(revisions, {
+      actor,
+      change: 'updated',
+      reason: `${key} is a former key of ${current}${stop ? `, and ${stopText(stop)}` : ''}.`,
+      // It serves what the flag serves, whose changes have passed the policies.
+      approval: { because: 'automatic' },
+      intentOf: () => ({ takesStopsOf: [key], decide: (other) => (other.key === key ? 'keep' : undefined) }),
     })
   }
 

@@ -10,6 +10,7 @@ import { newIssues } from '../../evaluation/compile/check/edited-flag.ts'
 import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
+import { checkFormerKeys } from './former-keys.ts'
 import { checkPageDependents } from './page-dependents.ts'
 import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
 import { checkStops } from './stops/check-stops.ts'
@@ -22,6 +23,7 @@ export const checks: readonly Check[] = [
   checkReferences,
   checkDeletions,
   checkPageDependents,
+  checkFormerKeys,
   checkStops,
   checkPolicies,
 ]

@@ -18,9 +18,11 @@ import type { StoredRegister } from './stored-register.ts'
 export interface StopData extends Pick<Stop, 'action' | 'held' | 'by' | 'reason'> {
   /** For a stop of `default`: the environments that had their own switch, and that the author left as they were. */
   readonly except: readonly string[]
+  /** Set after a rename has moved the stop. Default: the time of the stamp. */
+  readonly at?: string
 }
 
-export interface StoredStop extends Stop, StopData, StopName {
+export interface StoredStop extends Stop, Omit<StopData, 'at'>, StopName {
   readonly stamp: string
 }
 
@@ -48,11 +50,14 @@ export function stopRegister(name: StopName, data: StopData | null): RegisterCha
 export function readStop(name: StopName, stamp: string, value: Uint8Array | null): StoredStop | undefined {
   if (!value) return undefined
   try {
-    const { action, held, by, reason, except } = (parseJson(decoder.decode(value)) as { data: StopData }).data
-    if (!stopActions.includes(action) || ![by ?? '', reason ?? '', ...except].every((text) => typeof text === 'string'))
+    const { data } = parseJson(decoder.decode(value)) as { data: StopData }
+    const { action, held, by, reason, except, at = formatInstant(wallMsOf(stamp)) } = data
+    if (
+      !stopActions.includes(action) ||
+      ![at, by ?? '', reason ?? '', ...except].every((text) => typeof text === 'string')
+    )
       return undefined
     const { namespace, key, environment, id } = name
-    const at = formatInstant(wallMsOf(stamp))
     return { namespace, key, environment, id, stamp, at, action, held: held === true, by, reason, except: [...except] }
   } catch {
     return undefined

@@ -43,7 +43,7 @@ export async function applyAlert(
   const { action, confined } = key.alert
   const [namespace = 'default'] = key.namespaces ?? []
   const [environment = defaultEnvironment] = key.environments ?? []
-  const flagKey = key.alert.flag
+  const flagKey = catalog.currentKey(namespace, key.alert.flag)
   const change = (flag: Flag) =>
     action === 'back' ? setBack(flag, environment, nowMs) : withSettingsIn(flag, environment, off)
   const held = catalog.flags.get(namespace, flagKey)

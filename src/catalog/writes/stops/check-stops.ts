@@ -10,6 +10,7 @@ import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { verdictOf } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
+import { stopsOf } from './stops-of.ts'
 
 const advice = 'To end this, turn the flag on, or use apply --turn-on'
 
@@ -17,10 +18,12 @@ const advice = 'To end this, turn the flag on, or use apply --turn-on'
 export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> {
   for (const change of write.changes) {
     if (change.kind !== 'flag' || !change.after) continue
-    const stops = write.stops(change.namespace, change.key)
-    if (stops.length === 0 && !write.options.intentOf?.(change)?.stop?.held) continue
     const before = change.before as FlagDefinition | null
-    const adjust = (after: object) => respecting(write, stops, before, after as FlagDefinition)
+    const intent = write.options.intentOf?.(change)
+    const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
+    if (stopsFor(change.after).length === 0 && !intent?.stop?.held) continue
+    // An earlier check can have adjusted the definition.
+    const adjust = (after: object) => respecting(write, stopsFor(after), before, after as FlagDefinition)
     const { flag, warnings } = adjust(change.after)
     if (flag !== change.after) yield { change, faults: [], adjust: (after) => adjust(after).flag }
     for (const warning of warnings) yield { change, faults: [], warning }

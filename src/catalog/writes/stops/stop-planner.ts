@@ -13,6 +13,7 @@ import type { WriteOptions } from '../write-options.ts'
 import { hasOwnSwitch } from './check-stops.ts'
 import { type SwitchIntent, verdictOf } from './intent.ts'
 import { withFormerPercentages } from './percentages.ts'
+import { stopsOf } from './stops-of.ts'
 
 /** What a write of a flag does to its stops. */
 export interface StopPlan extends Pick<Authorship, 'ends' | 'rewritten'> {
@@ -40,7 +41,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
     const nowMs = now().wallMs
     const intent = options.intentOf?.(change)
-    const stops = ruleset.stops(namespace, key)
+    const stops = stopsOf(ruleset.stops, before, after, intent)
     const requested = before ? requestedStops(before, after, intent, nowMs) : []
     if (stops.length + requested.length === 0) return unaffected
 
@@ -54,8 +55,9 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
       return { namespace, key, environment, id: newId(), data }
     })
     const ended = stops.filter((stop) => !replaced.has(stop) && isEnded(stop, { before, after, intent, nowMs }))
+    const moved = stops.filter((stop) => stop.key !== key && !replaced.has(stop) && !ended.includes(stop))
     // The audit log shows a stop as a write of the register that it concerns.
-    const announced = [...requested, ...ended.filter(({ action }) => action !== 'off')]
+    const announced = [...requested, ...moved, ...ended.filter(({ action }) => action !== 'off')]
     return {
       ends: [...stops, ...added],
       rewritten: [
@@ -68,7 +70,10 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
       ...(requested.length > 0 && { logged: requested }),
       registers: [
         ...added.map((stop) => stopRegister(stop, stop.data)),
-        ...[...replaced, ...ended].map((stop) => stopRegister(stop, null)),
+        ...moved.map(({ action, held, at, by, reason, exempt, ...name }) =>
+          stopRegister({ ...name, key }, { action, held, at, by, reason, except: exempt }),
+        ),
+        ...[...replaced, ...ended, ...moved].map((stop) => stopRegister(stop, null)),
       ],
     }
   }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
+import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
 import { loggedStopTexts } from '../../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
@@ -23,7 +24,7 @@ export function addHistoryCommands(program: Command, start: Start): void {
       const { answer, versions, table } = await historyOf(session, key)
       const [earlier, tables] = [[] as object[], [table]]
       let oldest = versions.at(-1)
-      for (let former = formerKeyIn(oldest); former !== undefined; former = formerKeyIn(oldest)) {
+      for (let former = formerKeyIn(oldest?.reason); former !== undefined; former = formerKeyIn(oldest?.reason)) {
         // The former key can still exist, with later changes of its own.
         const before = await historyOf(session, former, oldest?.at).catch(ignoreMissing)
         if (!before) break
@@ -65,13 +66,6 @@ async function historyOf({ api, namespace }: Session, key: string, before?: stri
   const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
   const changes = new Map(log.entries.map((entry) => [entry.version, changeOf(entry)]))
   return { answer, versions, table: tableOf(versions, changes) }
-}
-
-/** The reason of a rename, which links the histories of both keys. */
-export const renamedFrom = 'Renamed from '
-
-function formerKeyIn({ reason = '' }: Partial<Version> = {}): string | undefined {
-  return reason.startsWith(renamedFrom) ? reason.slice(renamedFrom.length).split(': ')[0] : undefined
 }
 
 /** The audit log can have dropped the history of a deleted key. */

@@ -92,6 +92,10 @@ export type WarningCode =
   | 'STOP_HOLDS'
   /** A write that did not ask for it turns on what somebody had turned off. */
   | 'SWITCH_OFF_ENDED'
+  /** A write names the former key of a renamed flag. */
+  | 'FORMER_KEY'
+  /** A rename can give users another variation. */
+  | 'USERS_REASSIGNED'
   /** There are many warnings with the same codes. */
   | 'WARNINGS_LEFT_OUT'
 

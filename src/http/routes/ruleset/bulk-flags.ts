@@ -7,6 +7,7 @@ import { type ResourceChange, withoutProvenance } from '../../../catalog/model/r
 import { type IntentOf, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import { copied } from '../../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { warnings } from '../../../schemas/common.ts'
@@ -17,6 +18,7 @@ import { key, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { environmentPatch } from '../../writes/environment-writes.ts'
+import { followRename } from '../../writes/follow-rename.ts'
 import { sendChanges, writeOptions } from '../../writes/writing.ts'
 import { flagPatchQuery } from './flag-writes.ts'
 
@@ -76,8 +78,9 @@ export function bulkFlagsRoute(
     },
     schema: { querystring: bulkQuery, body: patches },
     async handler(request, reply) {
-      const { query, body, view } = request
+      const { query, view } = request
       const { namespace, environment, from, dryRun } = query
+      const body = byCurrentKeys(request.body, (key) => followRename(reply, catalog, namespace, key))
       const ignored: Warning[] = []
       const copy = from === undefined ? undefined : copier(query, body)
       if (copy && from !== defaultEnvironment) {
@@ -86,7 +89,10 @@ export function bulkFlagsRoute(
       }
       const to = environment ?? defaultEnvironment
       const isNew = to !== catalog.ruleset.environment(namespace, to)
-      const all = copy && Object.keys(body).length === 0 ? catalog.ruleset.flags(namespace) : undefined
+      const all =
+        copy && Object.keys(body).length === 0
+          ? catalog.ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
+          : undefined
       const changed = all ? all.map(({ key }) => [key, {}] as const) : Object.entries(body)
       /** Flags that were deleted while the copy waited for their locks. */
       const gone = new Set<string>()
@@ -117,6 +123,17 @@ export function bulkFlagsRoute(
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
+}
+
+/** Moves the patches of former keys to their flags. A deletion removes only the name. */
+function byCurrentKeys(body: z.infer<typeof patches>, current: (key: string) => string): z.infer<typeof patches> {
+  const named = new Map<string, z.infer<typeof patches>[string]>()
+  for (const [sent, patch] of Object.entries(body)) {
+    const key = patch === null ? sent : current(sent)
+    // The patch of the new key wins.
+    if (key === sent || !Object.hasOwn(body, key)) named.set(key, patch)
+  }
+  return Object.fromEntries(named)
 }
 
 /** Returns the changes for the report of a dry run, the deletions first. */

@@ -12,6 +12,7 @@ import { key, keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../writes/environment-writes.ts'
+import { followRename } from '../../writes/follow-rename.ts'
 import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
 export const flagWriteQuery = writeQuery.extend({
@@ -31,7 +32,8 @@ export interface FlagWriteDeps {
 }
 
 /** Adds the routes that replace or change a flag, whole or in one environment. */
-export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWriteDeps): void {
+export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): void {
+  const { flags } = catalog
   const schema = { params: keyParams, querystring: flagWriteQuery, body: z.unknown() }
 
   app.route({
@@ -58,7 +60,8 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
       const intent = environment === undefined ? intentOfDefinition(body) : intentIn(environment, body)
       const options = { ...writeOptions(request, query), intentOf: () => intent }
       if (environment !== undefined) {
-        const written = await flags.revise(namespace, params.key, environmentReplaced(environment, body), options)
+        const key = followRename(reply, catalog, namespace, params.key)
+        const written = await flags.revise(namespace, key, environmentReplaced(environment, body), options)
         return sendWritten(reply, written, warn, environment)
       }
       const written = await (view.environments && flags.get(namespace, params.key)
@@ -88,7 +91,8 @@ export function flagWriteRoutes(app: App, { catalog: { flags }, warn }: FlagWrit
       const { namespace, environment } = request.query
       const patch = environmentPatch(environment, request.body)
       const options = { ...writeOptions(request, request.query), intentOf: () => intentOfPatch(patch, request.query) }
-      const written = await flags.patch(namespace, request.params.key, patch, options)
+      const key = followRename(reply, catalog, namespace, request.params.key)
+      const written = await flags.patch(namespace, key, patch, options)
       return sendWritten(reply, written, warn, environment)
     },
   })

@@ -7,6 +7,7 @@ import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { key, keyParams, reason } from '../../schemas.ts'
 import type { App } from '../../types.ts'
+import { followRename } from '../../writes/follow-rename.ts'
 import { rolloutPatch } from '../../writes/rollout-patch.ts'
 import { sendWritten, writeOptions } from '../../writes/writing.ts'
 
@@ -60,7 +61,7 @@ const anyRolloutBody = z.preprocess((body) => {
   return { percentage, ...rest }
 }, rolloutBody)
 
-export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteDeps): void {
+export function rolloutRoute(app: App, { catalog, warn }: FlagWriteDeps): void {
   app.route({
     method: 'POST',
     url: '/flags/:key/rollout',
@@ -81,9 +82,9 @@ export function rolloutRoute(app: App, { catalog: { flags }, warn }: FlagWriteDe
       const { namespace, environment: asked = 'default' } = request.query
       const { reason, environment = asked, ...rollout } = request.body
       const options = { ...writeOptions(request, request.query, reason), intentOf: () => ({ isDirect: true }) }
-      const written = await flags.revise(
+      const written = await catalog.flags.revise(
         namespace,
-        request.params.key,
+        followRename(reply, catalog, namespace, request.params.key),
         (held) => applyMergePatch(held, rolloutPatch(held, { ...rollout, environment }, nodeTime.now().wallMs)),
         options,
       )

@@ -18,7 +18,7 @@ const stopsQuery = z.strictObject({
 })
 
 /** Adds `GET /stops`, which says who has turned flags off or stopped their rollouts, when and why. */
-export function stopsRoute(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
+export function stopsRoute(app: App, { catalog: { ruleset, currentKey } }: Pick<RouteServices, 'catalog'>): void {
   app.route({
     method: 'GET',
     url: '/stops',
@@ -30,11 +30,13 @@ export function stopsRoute(app: App, { catalog: { ruleset } }: Pick<RouteService
     handler({ query, view }) {
       const nowMs = nodeTime.wallMs()
       const asked = query.environment === undefined ? view.environments : [query.environment]
-      const inForce = ruleset.stops(query.namespace, query.key).filter((stop) => {
-        const flag = ruleset.flag(stop.namespace, stop.key)
-        if (!flag || (query.held && !stop.held)) return false
-        return (asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))
-      })
+      const inForce = ruleset
+        .stops(query.namespace, query.key && currentKey(query.namespace, query.key))
+        .filter((stop) => {
+          const flag = ruleset.flag(stop.namespace, stop.key)
+          if (!flag || (query.held && !stop.held)) return false
+          return (asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))
+        })
       const stops = inForce
         .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
         .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { adminKey } from '../http/access-keys.ts'
-import { createMeshToAsk } from './mesh-to-ask.ts'
+import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
+import { adminKey } from '../../http/access-keys.ts'
 
 const ann = 'ann@example.org'
 const rule = (...values: string[]) => ({ if: { attribute: 'email', op: 'in', values }, serve: { variation: 'on' } })

@@ -1,0 +1,81 @@
+import { FlagsError } from '../../base/errors.ts'
+import { withRenamedReferences, withSalt } from '../../evaluation/model/edits/renamed.ts'
+import { forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { renameReason } from '../../evaluation/model/rename-reason.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { type Revision, withoutProvenance } from '../model/resource-change.ts'
+import { type Pause, runWithPauses } from '../run-with-pauses.ts'
+import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
+import { notThere } from '../writes/resource-writer.ts'
+import type { ApplyBatch, BatchOptions, BatchWritten } from '../writes/types.ts'
+
+export interface Renaming {
+  readonly namespace: string
+  readonly key: string
+  readonly to: string
+}
+
+export interface RenameDeps {
+  readonly ruleset: Ruleset
+  readonly applyBatch: ApplyBatch
+  readonly pause: Pause
+}
+
+/**
+ * Gives a flag a new key in one write. All users keep their variation, references and stops follow it, and the former
+ * key stays a name of the flag. Throws FLAG_NOT_FOUND, ALREADY_EXISTS and the errors of `applyBatch`.
+ */
+export async function renameFlag(
+  { ruleset, applyBatch, pause }: RenameDeps,
+  { namespace, key, to }: Renaming,
+  options: Omit<BatchOptions, 'change'>,
+): Promise<BatchWritten> {
+  options.view?.checkWrite(namespace, ['definition'])
+
+  /** Runs again under the locks. */
+  function renamed(): FlagDefinition {
+    const flag = ruleset.flag(namespace, key)
+    if (!flag) throw notThere('flag', key)
+    checkPreconditions({ kind: 'flag', key, before: flag }, options)
+    const current = renamedTo(flag)
+    if (current !== undefined)
+      throw new FlagsError(
+        'INVALID',
+        `"${key}" is a former key of "${current}". Nothing was changed. Rename that flag.`,
+      )
+    // A flag can get its former key back.
+    if (ruleset.flag(namespace, to) && renamedTo(ruleset.flag(namespace, to)) !== key)
+      throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
+    return { ...(withRenamedReferences(withSalt(withoutProvenance(flag), key), key, to) as FlagDefinition), key: to }
+  }
+
+  const forward = (held: object | undefined) =>
+    held && forwarding(held as FlagDefinition, renamed(), ruleset.startingOff(namespace))
+  const follow = (held: object | undefined) =>
+    renamedTo(held as FlagDefinition) === key ? forward(held) : held && withRenamedReferences(held, key, to)
+  renamed()
+  const revisions: Revision[] = [
+    { kind: 'flag', namespace, key: to, revise: renamed },
+    { kind: 'flag', namespace, key, revise: forward },
+  ]
+  // A dependent that arrives later still works, through the former key.
+  function* findDependents(): Iterable<undefined> {
+    for (const kind of ['flag', 'segment'] as const) {
+      for (const other of kind === 'flag' ? ruleset.flags(namespace) : ruleset.segments(namespace)) {
+        const isRenamed = kind === 'flag' && (other.key === key || other.key === to)
+        if (!isRenamed && !sameJson(other, withRenamedReferences(other, key, to)))
+          revisions.push({ kind, namespace, key: other.key, revise: follow })
+        yield
+      }
+    }
+  }
+  await runWithPauses(findDependents(), pause)
+  return applyBatch(revisions, {
+    ...withoutPreconditions(options),
+    change: 'updated',
+    reason: renameReason(key, options.reason),
+    intentOf: (flag) => (flag.key === to ? { takesStopsOf: [key], decide: () => 'keep' } : undefined),
+  })
+}

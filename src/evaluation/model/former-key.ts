@@ -1,0 +1,85 @@
+import { defaultEnvironment, settingsIn } from './effective-settings.ts'
+import type { FlagDefinition } from './model.ts'
+import { withoutUndefined } from './values/well-formed.ts'
+
+/*
+ * The former key of a renamed flag is a name of that flag. It is stored as a flag that is always on and serves the
+ * variation of the renamed one, so that all clients and earlier releases evaluate it. Nodes keep this flag up to date,
+ * and pass changes of it on to the renamed one.
+ */
+
+/** The entry in `metadata` with the new key. */
+const mark = 'flags:renamedTo'
+/** Longer than any real series of renames. Ends a circle that concurrent renames can form. */
+const renamesMax = 10
+
+/** Returns the new key if the flag is a former key. */
+export function renamedTo(flag: Pick<FlagDefinition, 'metadata'> | null | undefined): string | undefined {
+  const key = flag?.metadata?.[mark]
+  return typeof key === 'string' ? key : undefined
+}
+
+/** Returns the key of the flag that a key names: the new one for a former key, and otherwise the same. */
+export function currentKey(key: string, find: (key: string) => Pick<FlagDefinition, 'metadata'> | undefined): string {
+  let current = key
+  for (let step = 0; step < renamesMax; step++) {
+    const next = renamedTo(find(current))
+    if (next === undefined || !find(next)) return current
+    current = next
+  }
+  return key
+}
+
+/**
+ * Returns the flag that serves `flag` under the key of `former`, whose texts it keeps. `startingOff` are the
+ * environments in which a flag without a switch would be off.
+ */
+export function forwarding(
+  former: FlagDefinition,
+  flag: FlagDefinition,
+  startingOff: readonly string[],
+): FlagDefinition {
+  const { namespace, key, name, description, tags, owner, lifecycle, expectedUntil } = former
+  const { type, variations, availableTo } = flag
+  return withoutUndefined({
+    namespace,
+    key,
+    name,
+    description,
+    tags,
+    owner,
+    lifecycle,
+    expectedUntil,
+    type,
+    variations,
+    availableTo,
+    metadata: { ...flag.metadata, [mark]: flag.key },
+    enabled: true,
+    ...targetingFor(flag),
+    environments:
+      startingOff.length > 0 ? Object.fromEntries(startingOff.map((place) => [place, { enabled: true }])) : undefined,
+  })
+}
+
+function targetingFor(
+  flag: FlagDefinition,
+): Pick<FlagDefinition, 'fallthrough' | 'offVariation' | 'prerequisites' | 'rules'> {
+  const names = Object.keys(flag.variations)
+  const rulesFor = (served: readonly string[]) =>
+    served.map((variation) => ({ if: { flag: flag.key, variations: [variation] }, serve: { variation } }))
+  const { offVariation: off } = flag
+  const alwaysServes = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].every(
+    (name) => settingsIn(flag, name).targeting.fallthrough !== undefined,
+  )
+  // Programs must get their own default where the flag serves nothing.
+  if (off === undefined || !alwaysServes) return { rules: rulesFor(names) }
+  const others = names.filter((name) => name !== off)
+  if (others.length > 1) return { offVariation: off, rules: rulesFor(others), fallthrough: { variation: off } }
+  // SDKs of other servers know prerequisites, but no conditions on flags.
+  const [only = off] = others
+  return {
+    offVariation: off,
+    prerequisites: [{ flag: flag.key, variations: [only] }],
+    fallthrough: { variation: only },
+  }
+}

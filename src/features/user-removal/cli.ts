@@ -1,0 +1,76 @@
+import type { Command } from 'commander'
+import { parseList } from '../../base/list-text.ts'
+import { reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
+import { confirmed } from '../../cli/input/confirm.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { type Place, type User, withoutUser } from './model/find-user.ts'
+import type { Removal } from './schemas.ts'
+
+interface UserOptions {
+  readonly remove?: boolean
+  readonly attribute?: readonly string[]
+  readonly yes?: boolean
+  readonly reason: string
+}
+
+/** `user`. */
+export function addUserCommand(program: Command, start: Start): void {
+  const command = program
+    .command('user')
+    .description(
+      'find a user in all flags and segments, and remove them, for example after a request to delete their data',
+    )
+    .argument('<id>', 'id, email address or any other value that identifies the user')
+    .option('--remove', 'remove the user')
+    .option(
+      '--attribute <names...>',
+      'attributes that name users, in addition to the usual ones such as userId and email',
+    )
+    .option('--yes', 'skip the confirmation')
+    .addOption(reasonOption().default('Remove a user'))
+  talking(command, 'namespace').action(
+    start(async (session, id: string, { remove, attribute, yes, reason }: UserOptions) => {
+      const { api, namespace, print, terminal } = session
+      const user = { id, attributes: attribute?.flatMap(parseList) }
+      const places = await placesOf(session, user)
+      const removable = places.filter(({ isRemovable }) => isRemovable)
+      if (!remove || removable.length === 0) {
+        const isLeft = remove && places.length > 0
+        return print({ places }, () => (isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places)))
+      }
+      terminal.err(tableOf(id, removable))
+      await confirmed(`Remove ${id} from these places?`, terminal, yes)
+      const request = { path: '/users/remove', query: { namespace, reason }, body: JSON.stringify(user) }
+      const { removed, left } = (await api.request({ method: 'POST', ...request })) as Removal
+      const rest = left.length === 0 ? '' : `\n${byHand(id, left)}`
+      await print({ removed, left }, () => `Removed ${id} from ${removed.length} places.${rest}\n`)
+    }),
+  )
+}
+
+/** Searches the export, so that keys that only read can do it. */
+async function placesOf({ api, namespace }: Session, user: User): Promise<readonly Place[]> {
+  const { flags, segments } = (await api.request({ method: 'GET', path: '/export', query: { namespace } })) as {
+    readonly flags: readonly FlagDefinition[]
+    readonly segments: readonly SegmentDefinition[]
+  }
+  const places: Place[] = []
+  for (const resource of flags) withoutUser(user, { kind: 'flag', resource }, places)
+  for (const resource of segments) withoutUser(user, { kind: 'segment', resource }, places)
+  return places
+}
+
+function byHand(id: string, places: readonly Place[]): string {
+  const hasAttribute = places.some(({ attribute }) => attribute !== undefined)
+  const advice = hasAttribute ? 'If one of these attributes names users, add it with --attribute.\n' : ''
+  return `Change these places by hand:\n${tableOf(id, places)}${advice}`
+}
+
+function tableOf(id: string, places: readonly Place[]): string {
+  if (places.length === 0) return `No flag or segment names ${id}.\n`
+  return formatTable([
+    ['KIND', 'NAMESPACE', 'KEY', 'PLACE', 'ATTRIBUTE'],
+    ...places.map(({ kind, namespace, key, path, attribute = '' }) => [kind, namespace, key, path, attribute]),
+  ])
+}

@@ -1,0 +1,105 @@
+import { isObject } from '../../../base/is-object.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+
+export interface User {
+  /** An id, an email address or any other value that identifies the user. */
+  readonly id: string
+  /** Further attributes whose values name users. */
+  readonly attributes?: readonly string[] | undefined
+}
+
+/** A place that names a user. */
+export interface Place {
+  readonly kind: 'flag' | 'segment'
+  readonly namespace: string
+  readonly key: string
+  readonly path: string
+  /** The attribute of a condition or target. */
+  readonly attribute?: string
+  /** False if other users could get another variation without it: only a person can decide what replaces it. */
+  readonly isRemovable: boolean
+}
+
+type Named = Pick<FlagDefinition, 'namespace' | 'key'>
+
+const listOperators = new Set(['eq', 'neq', 'in', 'notIn'])
+/** Attributes that name one user. The same value of another one, such as `companyId`, means something else. */
+const userAttribute = /^(?:targetingKey|(?:user[._]?)?(?:id|key|e?mail|name)|user|login)$/i
+
+/** Shorter ids are parts of too many texts. */
+const idCharactersMin = 3
+
+/** The end of a text before an id, and the beginning of a text after it, that belong to a longer id. */
+const [longerBefore, longerAfter] = [/[\p{L}\p{N}_.@+-]$/u, /^(?:[\p{L}\p{N}_@+-]|\.[\p{L}\p{N}])/u]
+
+/**
+ * Returns a function that finds an id within a text, such as a description, and in another case. Such a text can mean
+ * another user, so only a person can change it.
+ */
+function findMention(id: string): (value: unknown) => boolean {
+  if (id.length < idCharactersMin) return (value) => value === id
+  const wanted = id.toLowerCase()
+  return (value) => {
+    const text = typeof value === 'string' ? value.toLowerCase() : ''
+    for (let at = text.indexOf(wanted); at >= 0; at = text.indexOf(wanted, at + 1)) {
+      const end = at + wanted.length
+      if (!longerBefore.test(text.slice(Math.max(0, at - 2), at)) && !longerAfter.test(text.slice(end, end + 3)))
+        return true
+    }
+    return false
+  }
+}
+
+/** Returns a definition without the user, and adds the places that name them. */
+export function withoutUser<T extends Named>(
+  { id, attributes = [] }: User,
+  { kind, resource }: { readonly kind: Place['kind']; readonly resource: T },
+  places: Place[],
+): T {
+  const { namespace, key } = resource
+  const note = (path: string, isRemovable: boolean, attribute?: string) =>
+    places.push({ kind, namespace, key, path, isRemovable, ...(attribute !== undefined && { attribute }) })
+  const namesUsers = (attribute: string) => userAttribute.test(attribute) || attributes.includes(attribute)
+  const isMentioned = findMention(id)
+
+  function strip(value: unknown, path: string, attribute?: string): unknown {
+    if (Array.isArray(value)) {
+      if (!value.some((one) => String(one) === id && !isObject(one)))
+        return value.map((one, i) => strip(one, `${path}[${i}]`))
+      const rest = value.filter((one) => String(one) !== id)
+      // A condition without values is invalid, and a rule without its condition would match everyone. Other lists, such
+      // as tags and the values of variations, are not about users.
+      const isRemovable =
+        /^(?:included|excluded)$/.test(path) || (isCondition(path) && rest.length > 0 && namesUsers(attribute ?? ''))
+      note(path, isRemovable, attribute)
+      if (isRemovable && rest.some(isMentioned)) note(path, false, attribute)
+      return isRemovable ? rest : value
+    }
+    if (!isObject(value)) {
+      if (isMentioned(value)) note(path, false)
+      return value
+    }
+    const compared = typeof value.attribute === 'string' ? value.attribute : undefined
+    // Only these operators accept a list of any length.
+    if (typeof value.op === 'string' && !listOperators.has(value.op)) {
+      if (JSON.stringify(value).includes(JSON.stringify(id))) note(path, false, compared)
+      return value
+    }
+    // Targets are grouped by their attribute.
+    const [, targeted] = /(?:^|\.)overrides\.(.+)$/.exec(path) ?? []
+    const isTarget = targeted !== undefined && Object.hasOwn(value, id)
+    if (isTarget) note(path, namesUsers(targeted), targeted)
+    const kept = Object.entries(value).filter(([name]) => !(isTarget && name === id && namesUsers(targeted)))
+    if (kept.some(([name]) => !(isTarget && name === id) && isMentioned(name))) note(path, false)
+    return Object.fromEntries(
+      kept.map(([name, one]) => [name, strip(one, path === '' ? name : `${path}.${name}`, compared)]),
+    )
+  }
+
+  return strip(resource, '') as T
+}
+
+/** True for the values of a condition, also within `all`, `any` and `not`. */
+function isCondition(path: string): boolean {
+  return path.endsWith('.values') && /(?:^|\.)if[.[]/.test(path) && !path.startsWith('variations.')
+}

@@ -1,0 +1,25 @@
+import { z } from 'zod'
+import { warnings } from '../../schemas/common.ts'
+import { requiredApprovals } from '../../schemas/planned-changes.ts'
+
+const places = () =>
+  z.array(
+    z.object({
+      kind: z.enum(['flag', 'segment']),
+      namespace: z.string(),
+      key: z.string(),
+      path: z.string(),
+      attribute: z.string().optional(),
+      isRemovable: z.boolean(),
+    }),
+  )
+
+/** The response to `POST /users/remove`. */
+export const removalResponse = () =>
+  z.object({
+    removed: places(),
+    left: places().describe('Places that a person must change, because the value can mean others'),
+    warnings,
+    approvals: requiredApprovals,
+  })
+export type Removal = z.infer<ReturnType<typeof removalResponse>>

@@ -1,0 +1,71 @@
+import { z } from 'zod'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import { flagKeySchema } from '../../../evaluation/model/schema.ts'
+import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
+import { renamedResponse } from '../../../schemas/renamed.ts'
+import { writing } from '../../access/access.ts'
+import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
+import { keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
+import type { App } from '../../types.ts'
+import { sendChanges, writeOptions } from '../../writes/writing.ts'
+
+const renameQuery = writeQuery.extend({ dryRun: trueOrFalse.describe('Return the report without writing') })
+const renameBody = z.strictObject({ to: flagKeySchema.describe('The new key') })
+
+/** Adds `POST /flags/:key/rename`. */
+export function renameRoute(
+  app: App,
+  { catalog, warningCollector }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+): void {
+  app.route({
+    method: 'POST',
+    url: '/flags/:key/rename',
+    config: {
+      access: writing,
+      operation: {
+        tag: 'Flags',
+        summary: 'Give a flag a new key. The former one stays a name of the flag',
+        headers: ifMatch,
+        example: { to: 'checkout-v2' },
+        errorResponses: { ...missing, ...exists, ...stale, ...invalid },
+        responses: { 200: renamedResponse },
+      },
+    },
+    schema: { params: keyParams, querystring: renameQuery, body: renameBody },
+    async handler(request, reply) {
+      const {
+        params: { key },
+        body: { to },
+        query,
+      } = request
+      const { namespace, dryRun } = query
+      const flag = catalog.flags.get(namespace, key)
+      const written = await catalog.rename({ namespace, key, to }, { ...writeOptions(request, query), dryRun })
+      const { warnings = [], approvals } = written.value
+      const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
+      const value = {
+        key: to,
+        formerKey: key,
+        references: others.length,
+        approvals,
+        warnings: [...warnings, ...renameWarnings(flag, to)],
+      }
+      // Both keys keep what the flag had, so only the others can have new mistakes.
+      return sendChanges(reply, { ...written, changes: others, value }, warningCollector)
+    },
+  })
+}
+
+function renameWarnings(flag: Flag | undefined, to: string): readonly Warning[] {
+  const warnings: Warning[] = []
+  if (flag && JSON.stringify(flag).includes('"fractional"')) {
+    const message = `JsonLogic with "fractional" can assign users by the key. Compare ${flag.key} and ${to}.`
+    warnings.push({ code: 'USERS_REASSIGNED', path: '', message })
+  }
+  if (flag?.experiment) {
+    const message = `The experiment of ${flag.key} starts again, with the users of ${to}.`
+    warnings.push({ code: 'EXPERIMENT_RESTARTED', path: '', message })
+  }
+  return warnings
+}
