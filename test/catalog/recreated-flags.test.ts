@@ -22,31 +22,32 @@ async function recreated(change: (b: TestNode) => Promise<unknown>) {
 
 const patch = (change: object) => (b: TestNode) => b.catalog.flags.patch(ns, 'x', change, b)
 const remove = (b: TestNode) => b.catalog.flags.remove(ns, 'x', b)
+const replace = (b: TestNode) => b.catalog.flags.put(ns, 'x', { ...flag, enabled: false }, b)
+const [off, on] = [patch({ enabled: false }), patch({ enabled: true })]
 
+// Only a switch-off outlives the deleted flag, because the author of the new one has not seen it.
 test.each([
-  ['changes the switch', [patch({ enabled: false }), patch({ enabled: true }), patch({ enabled: false })]],
-  ['changes the rules', [patch({ fallthrough: { variation: 'off' } })]],
-  ['changes the description', [patch({ description: 'outdated' })]],
-  ['deletes the flag', [remove]],
-  ['changes and deletes the flag', [patch({ enabled: false }), remove]],
-  [
-    'replaces and deletes the flag',
-    [(b: TestNode) => b.catalog.flags.put(ns, 'x', { ...flag, enabled: false }, b), remove],
-  ],
-  ['replaces the flag', [(b: TestNode) => b.catalog.flags.put(ns, 'x', { ...flag, enabled: false }, b)]],
-])('a recreated flag keeps its settings if another node %s meanwhile', async (_, changes) => {
+  ['turns it off and on', [off, on], true],
+  ['turns it off, on and off', [off, on, off], false],
+  ['changes the rules', [patch({ fallthrough: { variation: 'off' } })], true],
+  ['changes the description', [patch({ description: 'outdated' })], true],
+  ['deletes the flag', [remove], true],
+  ['turns off and deletes the flag', [off, remove], false],
+  ['replaces and deletes the flag', [replace, remove], false],
+  ['replaces the flag', [replace], false],
+])('a recreated flag keeps its settings if another node %s meanwhile', async (_, changes, enabled) => {
   const { mesh, a } = await recreated(async (b) => {
     for (const change of changes) await change(b)
   })
   for (const { catalog } of mesh.nodes) {
-    expect(catalog.flags.get(ns, 'x')).toMatchObject(again)
+    expect(catalog.flags.get(ns, 'x')).toMatchObject({ ...again, enabled })
     expect(catalog.ruleset.flag(ns, 'x')).toEqual(a.catalog.ruleset.flag(ns, 'x'))
-    expect(catalog.ruleset.all(ns, 'default').map((one) => one.evaluate({}, 0).value)).toEqual([true])
+    expect(catalog.ruleset.all(ns, 'default').map((one) => one.evaluate({}, 0).value)).toEqual([enabled])
   }
   // Later changes apply.
-  await a.catalog.flags.patch(ns, 'x', { enabled: false }, a)
+  await a.catalog.flags.patch(ns, 'x', { enabled: !enabled }, a)
   await mesh.converged()
-  for (const { catalog } of mesh.nodes) expect(catalog.flags.get(ns, 'x')?.enabled).toBe(false)
+  for (const { catalog } of mesh.nodes) expect(catalog.flags.get(ns, 'x')?.enabled).toBe(!enabled)
 })
 
 test.each([false, true])(

@@ -101,7 +101,7 @@ test('an unknown subcommand is named', async () => {
 test('on and environments work with a node that has no route for environments', async () => {
   const flag = { key: 'f', enabled: false, environments: { production: {} } }
   const node = await startFakeServer(({ url = '' }) => {
-    if (url.includes('/environments'))
+    if (/\/(environments|stops)/.test(url))
       return [404, { status: 404, title: 'Not found', detail: 'There is no such route.' }]
     return [200, url.includes('/flags/f') ? flag : { flags: [flag] }]
   })

@@ -51,13 +51,44 @@ test('a renamed flag keeps the variations of all users, and its former key serve
   expect(new Set(await variations('banner'))).toEqual(new Set(['on']))
 })
 
-test('rename names the alerts that turn off only the former key', async () => {
+test('the former key keeps serving in a created environment', async () => {
+  const { run, variations } = await startShop()
+  await run('environments', 'create', 'live')
+  await run('on', 'btn', '-e', 'live')
+  const before = await variations('btn', 'live')
+  await run('rename', 'btn', 'color')
+  await run('environments', 'create', 'later')
+  await run('on', 'color', '-e', 'later')
+  expect(new Set(before).size).toBe(3)
+  expect([await variations('btn', 'live'), await variations('btn', 'later')]).toEqual([before, before])
+})
+
+test('off of the former key turns off the flag, and a file from before the rename does not separate the keys', async () => {
+  const { run, as, variations } = await startShop()
+  const file = (await as(adminKey, 'GET', '/export')).json
+  await run('rename', 'chk', 'checkout')
+  expect((await run('off', 'chk')).err).toContain('chk was renamed, so the change applies to checkout')
+  const { json } = await as(adminKey, 'POST', '/import', file)
+  expect(json).toMatchObject({ warnings: expect.arrayContaining([expect.objectContaining({ code: 'FORMER_KEY' })]) })
+  for (const key of ['chk', 'checkout', 'banner']) expect(new Set(await variations(key))).toEqual(new Set(['off']))
+})
+
+test('an alert for the former key turns off the renamed flag', async () => {
+  const { run, as, variations } = await startShop()
+  const alert = { flag: 'chk', environment: 'production', action: 'off' }
+  const { secret } = (await as(adminKey, 'POST', '/keys', { name: 'pager', role: 'alert', alert })).json as never
+  await run('rename', 'chk', 'checkout')
+  expect((await as(undefined, 'POST', `/alerts/${secret}`, { status: 'firing' })).status).toBe(200)
+  for (const key of ['chk', 'checkout']) expect(new Set(await variations(key, 'production'))).toEqual(new Set(['off']))
+})
+
+test('a held stop moves to the new key, and back', async () => {
   const { run } = await startShop()
-  await run('keys', 'create', 'prometheus', '--role', 'alert', '--flag', 'chk', '--environment', 'production')
-  expect((await run('rename', 'btn', 'button-color')).err).not.toContain('alert')
-  expect((await run('rename', 'chk', 'checkout')).err).toContain(
-    'warning: the alert prometheus still turns off only chk. Create a key for checkout in its place\n',
-  )
+  await run('off', 'chk', '--hold', '--reason', 'errors')
+  await run('rename', 'chk', 'checkout')
+  expect((await run('get', 'checkout')).err).toMatch(/^checkout is stopped: admin .*\(errors\)/)
+  expect(await run('rename', 'checkout', 'chk')).toMatchObject({ code: 0 })
+  expect((await run('get', 'chk')).err).toMatch(/^chk is stopped: admin .*\(errors\)/)
 })
 
 test('the history of a renamed flag continues with those of its former keys', async () => {
@@ -82,10 +113,10 @@ test('a rename says that an experiment starts again', async () => {
 
 test('a rename needs an existing flag and a free key', async () => {
   const { run } = await startShop()
-  expect(await run('rename', 'none', 'new')).toMatchObject({ code: 1, err: expect.stringContaining('no flag none') })
+  expect(await run('rename', 'none', 'new')).toMatchObject({ code: 1, err: expect.stringContaining('no flag "none"') })
   expect(await run('rename', 'btn', 'chk')).toMatchObject({
     code: 1,
-    err: expect.stringContaining('already a flag chk'),
+    err: expect.stringContaining('already a flag "chk"'),
   })
   expect((await run('list')).out).toMatch(/btn.*\n.*chk/)
 })

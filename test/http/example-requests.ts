@@ -26,6 +26,7 @@ export const fixed: Readonly<Record<string, Sent>> = {
   'POST /evaluate': { body: { flagKey: 'vip', context } },
   'POST /evaluate/batch': { body: { requests: [{ flagKey: 'vip', context }] } },
   'POST /flags': { body: { key: 'new' } },
+  'POST /flags/:key/rename': { query: 'dryRun=true', body: { to: 'renamed' } },
   'POST /flags/:key/rollout': { body: { percentage: 10, environment: 'qa' } },
   'POST /grants': { body: { claim: 'groups', value: 'shop', role: 'read' } },
   'POST /hooks': { body: { url: 'https://ci.example/', events: ['flag.changed'] } },
@@ -40,6 +41,7 @@ export const fixed: Readonly<Record<string, Sent>> = {
   'PATCH /flags': { body: {} },
   'POST /undo': { body: { version: 'x' } },
   'POST /usage': { body: { client: 'c', sequence: 1, counts: [{ flag: 'vip', reason: 'STATIC', count: 1 }] } },
+  'POST /users/remove': { body: { id: 'nobody' } },
   'POST /whatif': { body: { flag: { key: 'vip' }, contexts: [context] } },
 }
 

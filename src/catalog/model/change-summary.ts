@@ -1,5 +1,6 @@
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { BatchReport, ResourceChange } from './resource-change.ts'
 import { withoutProvenance } from './resource-change.ts'
 import { joinParts, type ReadSegment, wholeKeyOf } from './segment-parts.ts'
@@ -44,7 +45,7 @@ export class ChangeSummary {
 
   /** Counts the changes. `named` are the flags and segments of the request, which can be unchanged. */
   count(named: readonly Resource[]): BatchReport {
-    const changes = this.list()
+    const changes = this.list().filter((change) => !recordsOnly(change))
     const created = changes.filter(({ before }) => before === null).length
     const deleted = changes.filter(({ after }) => after === null).length
     const idOf = (one: Resource) => resourceKey(one.kind, one.namespace, this.#keyOf(one))
@@ -61,4 +62,9 @@ export class ChangeSummary {
     const change = this.#changes.get(resourceKey('segment', namespace, key))
     return change ? ((change.after ?? undefined) as Segment | undefined) : this.#stored(namespace, key)
   }
+}
+
+/** Returns whether a change keeps the definition, as the switch-off of a flag that is already off does. */
+function recordsOnly({ kind, before, after }: ResourceChange): boolean {
+  return kind === 'flag' && before !== null && sameJson(withoutProvenance(before as Flag), after)
 }

@@ -30,7 +30,7 @@ const deeds: Readonly<Record<StopAction, string>> = {
 }
 
 /** Returns one line such as "ann turned it off in qa at 2027-01-31T10:00:00Z (slow queries)". */
-export function stopText({ environment, action, at, by = 'somebody', reason }: Stop, time = at): string {
+export function stopText({ environment, action, at, by = 'a user', reason }: Stop, time = at): string {
   const place = environment === 'default' ? '' : ` in ${environment}`
   return printable(`${by} ${deeds[action]}${place} at ${time}${reason ? ` (${reason})` : ''}`)
 }

@@ -30,9 +30,9 @@ test('a flag is a register for its definition, and a switch and a targeting for 
       ...header,
       data: { type: 'boolean', tags: ['x'], variations: { on: true, off: false } },
     },
-    'flag|default|f|switch|default': { ...header, data: { enabled: true } },
+    'flag|default|f|switch|default': { ...header, ends: [], data: { enabled: true } },
     'flag|default|f|targeting|default': { ...header, data: { offVariation: 'off', fallthrough: { variation: 'on' } } },
-    'flag|default|f|switch|qa': { ...header, data: { enabled: false } },
+    'flag|default|f|switch|qa': { ...header, ends: [], data: { enabled: false } },
     'flag|default|f|targeting|qa': { ...header, data: {} },
     'flag|default|f|targeting|eu': { ...header, data: { rules: [] } },
   })

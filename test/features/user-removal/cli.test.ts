@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
+import { runCli } from '../../../src/cli/cli.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
+import { recordingTerminal } from '../../cli/recording-terminal.ts'
 import { adminKey } from '../../http/access-keys.ts'
 
 const ann = 'ann@example.org'
 const rule = (...values: string[]) => ({ if: { attribute: 'email', op: 'in', values }, serve: { variation: 'on' } })
 
 async function meshWithAnn() {
-  const { run, beds } = await createMeshToAsk()
+  const { run, beds, env } = await createMeshToAsk()
   const [{ as }] = beds as [(typeof beds)[number]]
   const flag = {
     key: 'checkout',
@@ -18,7 +20,7 @@ async function meshWithAnn() {
   await as(adminKey, 'POST', '/flags', flag)
   await as(adminKey, 'POST', '/flags', { key: 'others', description: 'for bob' })
   await as(adminKey, 'POST', '/segments', { key: 'testers', included: [ann], excluded: ['bob'] })
-  return { run, exported: async () => JSON.parse((await run('export')).out) }
+  return { run, env, exported: async () => JSON.parse((await run('export')).out) }
 }
 
 test('a user is found in targets, rules and segments', async () => {
@@ -79,4 +81,28 @@ test('a user is also found in another case and within texts, which only a person
     /^Nothing was removed\. Change these places by hand:\n.*\n.* a +description\n.* a +rules\[0\]\.if\.values\[0\]\n$/,
   )
   expect((await run('export')).out).toBe(before)
+})
+
+test('a removal keeps what others change while it waits for the confirmation', async () => {
+  const { run, env } = await meshWithAnn()
+  const confirm = async () => (await run('off', 'checkout')).code === 0
+  const { terminal } = recordingTerminal()
+  expect(await runCli(['user', ann, '--remove'], env, async () => undefined, { ...terminal, confirm })).toBe(0)
+  const { enabled, overrides } = JSON.parse((await run('get', 'checkout', '--json')).out)
+  expect({ enabled, overrides }).toEqual({ enabled: false, overrides: { targetingKey: { bob: 'off' } } })
+})
+
+test('a value of an attribute that names no users stays, unless --attribute names it', async () => {
+  const { run, beds } = await createMeshToAsk()
+  const rules = ['storeId', 'userId'].map((attribute) => ({
+    if: { attribute, op: 'in', values: ['17', '18'] },
+    serve: { variation: 'on' },
+  }))
+  await beds[0]!.as(adminKey, 'POST', '/flags', { key: 'a', rules })
+  const lists = async () =>
+    JSON.parse((await run('get', 'a', '--json')).out).rules.map((one: { if: { values: string[] } }) => one.if.values)
+  expect((await run('user', '17', '--remove', '--yes')).out).toMatch(/by hand:.*storeId.*--attribute/s)
+  expect(await lists()).toEqual([['17', '18'], ['18']])
+  await run('user', '17', '--remove', '--yes', '--attribute', 'storeId')
+  expect(await lists()).toEqual([['18'], ['18']])
 })

@@ -42,7 +42,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const nowMs = now().wallMs
     const intent = options.intentOf?.(change)
     const stops = stopsOf(ruleset.stops, before, after, intent)
-    const requested = before ? requestedStops(before, after, intent, nowMs) : []
+    const requested = before && !intent?.isFirstSwitch ? requestedStops(before, after, intent, nowMs) : []
     if (stops.length + requested.length === 0) return unaffected
 
     const replaced = new Set<FlagStop>()

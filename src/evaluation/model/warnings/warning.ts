@@ -90,7 +90,7 @@ export type WarningCode =
   | 'TOO_MANY_STEPS'
   /** A stop keeps the flag off, or keeps its percentages, against the write. */
   | 'STOP_HOLDS'
-  /** A write that did not ask for it turns on what somebody had turned off. */
+  /** A write ends a switch-off without asking for that. */
   | 'SWITCH_OFF_ENDED'
   /** A write names the former key of a renamed flag. */
   | 'FORMER_KEY'

@@ -76,7 +76,8 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
           }),
         )
         const { ifNoneMatch: _, ...unconditional } = options
-        await catalog.applyBatch(revisions, { ...unconditional, change: 'updated' })
+        const intentOf = () => ({ isFirstSwitch: true })
+        await catalog.applyBatch(revisions, { ...unconditional, intentOf, change: 'updated' })
       }
       noteFeature(request, 'environments')
       await environments.create({ namespace, name }, options)
