@@ -1,6 +1,7 @@
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
-import { ApprovedChanges, advance } from './approved-changes.ts'
+import { ApprovedChanges } from './approved-changes.ts'
 import { type FaultName, Faults } from './faults.ts'
+import { advance } from './sim-catalogs.ts'
 import { Simulation } from './simulation.ts'
 
 /** Simulated milliseconds between two actions of people. */

@@ -1,18 +1,15 @@
-import { createHash } from 'node:crypto'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, randomHex, sample, unit } from '../../src/base/random.ts'
 import { Permissions } from '../../src/catalog/audit-log/permissions.ts'
-import { type CatalogCore, createCatalog } from '../../src/catalog/catalog.ts'
+import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import type { ResourceChange } from '../../src/catalog/model/resource-change.ts'
 import type { WriteOptions } from '../../src/catalog/writes/write-options.ts'
 import { describeChanges } from '../../src/evaluation/model/description/describe-changes.ts'
 import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { ApprovalRequired } from '../../src/features/approvals/write-check.ts'
-import { compression } from '../../src/node/compression.ts'
-import type { Collection } from '../../src/replica/ports.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
-import type { SimNode } from './sim-node.ts'
+import { finished, SimCatalogs } from './sim-catalogs.ts'
 import type { Simulation } from './simulation.ts'
 
 const namespace = 'default'
@@ -50,7 +47,7 @@ export class ApprovedChanges {
   readonly counters = { free: 0, proposed: 0, applied: 0, unprotected: 0, checked: 0 }
   readonly #simulation: Simulation
   readonly #required: number
-  readonly #catalogs = new Map<SimNode, { readonly life: number; readonly catalog: CatalogCore }>()
+  readonly #catalogs: SimCatalogs
   /** The changes of each proposal, by its id. */
   readonly #proposed = new Map<string, readonly ResourceChange[]>()
   /** The people who approved a proposal, by its id. */
@@ -69,8 +66,12 @@ export class ApprovedChanges {
   constructor(simulation: Simulation, required: number) {
     this.#simulation = simulation
     this.#required = required
+    this.#catalogs = new SimCatalogs(simulation, {
+      onLoaded: (node, catalog) =>
+        approvalsOf(catalog, { now: () => node.now(), newId: () => randomHex(simulation.random, 8) }),
+    })
     simulation.onEvent((node, event) => {
-      const catalog = this.#catalogOf(node)
+      const catalog = this.#catalogs.of(node)
       // The catalog still has the definitions that the write replaces.
       if (event.type === 'changed' && event.local) this.#checkWrite(catalog, event.keys)
       catalog.onReplicaEvent(event)
@@ -85,7 +86,7 @@ export class ApprovedChanges {
 
   /** Creates the flags and protects the environment. */
   async begin(): Promise<void> {
-    const catalog = this.#catalogOf(this.#simulation.node(0))
+    const catalog = this.#catalogs.of(this.#simulation.node(0))
     const { flags, segments } = catalog
     const { grants, protections } = approvalsOf(catalog)
     const options = { actor: admin }
@@ -95,10 +96,10 @@ export class ApprovedChanges {
       segments.create(namespace, { key: 'beta', included: ['u1'] }, options),
       grants.create({ claim: 'groups', value: 'staff', role: 'write' }, options),
     ])
-    await this.#finished(made)
+    await finished(this.#simulation, made)
     const rules = [{ if: { segment: 'beta' }, serve: on }]
-    await this.#finished(flags.create(namespace, { key: 'user-of-beta', enabled: true, rules }, options))
-    await this.#finished(protections.set({ namespace, environment, approvals: this.#required }, options))
+    await finished(this.#simulation, flags.create(namespace, { key: 'user-of-beta', enabled: true, rules }, options))
+    await finished(this.#simulation, protections.set({ namespace, environment, approvals: this.#required }, options))
     this.#simulation.converge()
   }
 
@@ -108,7 +109,7 @@ export class ApprovedChanges {
     const [node] = sample(random, running, 1)
     const [person] = sample(random, people, 1)
     if (!node || !person || node.isPaused) return
-    const catalog = this.#catalogOf(node)
+    const catalog = this.#catalogs.of(node)
     const requestId = randomHex(random, 8)
     const knows =
       approvalsOf(catalog).protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
@@ -202,56 +203,6 @@ export class ApprovedChanges {
   #see(found: readonly string[]): void {
     for (const role of found) this.#seen.add(role)
   }
-
-  /** Runs the simulation until the promise is settled. */
-  async #finished<T>(promise: Promise<T>): Promise<T> {
-    let isSettled = false
-    const settle = () => {
-      isSettled = true
-    }
-    promise.then(settle, settle)
-    while (!isSettled) await advance(this.#simulation, 10)
-    return promise
-  }
-
-  #catalogOf(node: SimNode): CatalogCore {
-    const held = this.#catalogs.get(node)
-    if (held?.life === node.life) return held.catalog
-    const { random, queue } = this.#simulation
-    const { life, rules } = node
-    const collection = {
-      get: (key) => rules.get(key),
-      records: () => rules.records(),
-      root: () => rules.root(),
-      peers: () => rules.peers(),
-      write(...request) {
-        // A crash ends all work of the catalog.
-        if (node.life !== life) throw new FlagsError('NOT_READY', 'The machine is off.')
-        return rules.write(...request)
-      },
-    } as Collection
-    const sha256 = (input: string | Uint8Array) => createHash('sha256').update(input).digest('hex')
-    const catalog = createCatalog({
-      collection,
-      nodeId: node.id,
-      compression,
-      logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
-      rulesetBytesMax: 1e8,
-      now: () => node.now(),
-      delay: (ms) => new Promise((resolve) => queue.after(ms, () => node.life === life && resolve())),
-      secrets: { newId: () => randomHex(random, 8), newSecret: () => '', sha256, equal: (a, b) => a === b },
-    })
-    this.#catalogs.set(node, { life, catalog })
-    catalog.load()
-    approvalsOf(catalog, { now: () => node.now(), newId: () => randomHex(random, 8) })
-    return catalog
-  }
-}
-
-/** Runs the simulation, and then the catalogs, whose promises settle between its steps. */
-export async function advance(simulation: Simulation, ms: number): Promise<void> {
-  simulation.run(ms)
-  await new Promise((resolve) => setImmediate(resolve))
 }
 
 /** Returns the served value of a flag without rules, or undefined if it is off or missing. */

@@ -1,0 +1,76 @@
+import { createHash } from 'node:crypto'
+import { FlagsError } from '../../src/base/errors.ts'
+import { randomHex } from '../../src/base/random.ts'
+import { type CatalogCore, createCatalog } from '../../src/catalog/catalog.ts'
+import { compression } from '../../src/node/compression.ts'
+import type { Collection } from '../../src/replica/ports.ts'
+import type { SimNode } from './sim-node.ts'
+import type { Simulation } from './simulation.ts'
+
+export interface CatalogOptions {
+  /** Returns the collection that the catalog of a node uses in place of its own. */
+  wrap?(node: SimNode, collection: Collection): Collection
+  onLoaded?(node: SimNode, catalog: CatalogCore): void
+}
+
+/** The real catalog of each life of a node. The caller passes the events of the replica on to it. */
+export class SimCatalogs {
+  readonly #simulation: Simulation
+  readonly #options: CatalogOptions
+  readonly #catalogs = new Map<SimNode, { readonly life: number; readonly catalog: CatalogCore }>()
+
+  constructor(simulation: Simulation, options: CatalogOptions) {
+    this.#simulation = simulation
+    this.#options = options
+  }
+
+  of(node: SimNode): CatalogCore {
+    const held = this.#catalogs.get(node)
+    if (held?.life === node.life) return held.catalog
+    const { random, queue } = this.#simulation
+    const { life, rules } = node
+    const collection = {
+      get: (key) => rules.get(key),
+      records: () => rules.records(),
+      root: () => rules.root(),
+      peers: () => rules.peers(),
+      write(...request) {
+        // A crash ends all work of the catalog.
+        if (node.life !== life) throw new FlagsError('NOT_READY', 'The machine is off.')
+        return rules.write(...request)
+      },
+    } as Collection
+    const sha256 = (input: string | Uint8Array) => createHash('sha256').update(input).digest('hex')
+    const catalog = createCatalog({
+      collection: this.#options.wrap?.(node, collection) ?? collection,
+      nodeId: node.id,
+      compression,
+      logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
+      rulesetBytesMax: 1e8,
+      now: () => node.now(),
+      delay: (ms) => new Promise((resolve) => queue.after(ms, () => node.life === life && resolve())),
+      secrets: { newId: () => randomHex(random, 8), newSecret: () => '', sha256, equal: (a, b) => a === b },
+    })
+    this.#catalogs.set(node, { life, catalog })
+    catalog.load()
+    this.#options.onLoaded?.(node, catalog)
+    return catalog
+  }
+}
+
+/** Runs the simulation, and then the catalogs, whose promises settle between its steps. */
+export async function advance(simulation: Simulation, ms: number): Promise<void> {
+  simulation.run(ms)
+  await new Promise((resolve) => setImmediate(resolve))
+}
+
+/** Runs the simulation until the promise is settled. */
+export async function finished<T>(simulation: Simulation, promise: Promise<T>): Promise<T> {
+  let isSettled = false
+  const settle = () => {
+    isSettled = true
+  }
+  promise.then(settle, settle)
+  while (!isSettled) await advance(simulation, 10)
+  return promise
+}
