@@ -34,3 +34,24 @@ test('on names the stop that it ends, and the percentage that users then get', a
   )
   expect((await run('get', 'pay')).err).toBe('')
 })
+
+test('the weights of a file are no difference while its bandit is unchanged', async () => {
+  const { run, flag } = await createNodeToAsk()
+  const file = join(temporaryFolder(), 'headline.json')
+  const weightsOf = (on: number) => [
+    { variation: 'on', weight: on },
+    { variation: 'off', weight: 10_000 - on },
+  ]
+  const save = (floor: number) => {
+    const rollout = { weights: weightsOf(5_000), bandit: { event: 'buy', floor, every: '1h' } }
+    writeFileSync(file, JSON.stringify({ key: 'headline', enabled: true, fallthrough: { rollout } }))
+  }
+  save(0.05)
+  await run('apply', '-f', file, '--yes')
+  await run('set', 'headline', `fallthrough.rollout.weights=${JSON.stringify(weightsOf(9_000))}`)
+  expect(await flag('headline')).toMatchObject({ fallthrough: { rollout: { weights: weightsOf(9_000) } } })
+  for (const options of [[], ['--keep-unset']]) expect((await run('diff', '-f', file, ...options)).code).toBe(0)
+  save(0.1)
+  await run('apply', '-f', file, '--yes')
+  expect(await flag('headline')).toMatchObject({ fallthrough: { rollout: { weights: weightsOf(5_000) } } })
+})

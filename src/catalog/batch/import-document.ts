@@ -3,6 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { keepUnset } from '../../evaluation/model/edits/keep-unset.ts'
+import { withLearnedWeights } from '../../evaluation/model/edits/learned-weights.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
@@ -85,7 +86,11 @@ export function createImporter(deps: ImporterDeps): Importer {
         const whole = { flags: flagBodies, segments: segmentBodies, namespace, keys: options.skippedKeys, written }
         const kept = isPartial ? keptBy(whole, deps.ruleset) : undefined
         const to = { pause: deps.pause, planStops: deps.planStops, replaced, kept, options }
-        const flags = await plan(deps.flags, flagDefinitions, to)
+        const learned = flagDefinitions.map((flag) => {
+          const stored = deps.flags.get(flag.namespace, flag.key)
+          return stored ? withLearnedWeights(flag, stored) : flag
+        })
+        const flags = await plan(deps.flags, learned, to)
         const segments = await plan(deps.segments, segmentDefinitions, to)
         const report = async (changes: readonly ResourceChange[]): Promise<ImportReport> => {
           const counts = {
