@@ -78,7 +78,7 @@ test('an alert for the former key turns off the renamed flag', async () => {
   const alert = { flag: 'chk', environment: 'production', action: 'off' }
   const { secret } = (await as(adminKey, 'POST', '/keys', { name: 'pager', role: 'alert', alert })).json as never
   await run('rename', 'chk', 'checkout')
-  expect((await as(undefined, 'POST', `/alerts/${secret}`, { status: 'firing' })).status).toBe(200)
+  expect((await as('', 'POST', `/alerts/${secret}`, { status: 'firing' })).status).toBe(200)
   for (const key of ['chk', 'checkout']) expect(new Set(await variations(key, 'production'))).toEqual(new Set(['off']))
 })
 

@@ -18,6 +18,8 @@ test('several flags change and disappear in one write, which the history shows a
   const own = entries.filter((entry) => entry.version === version)
   expect(own.map(({ key, change, reason }) => [key, change, reason]).sort()).toEqual([
     ['a', 'updated', 'launch'],
+    // A switch-off is recorded even if the flag is off.
+    ['b', 'updated', 'launch'],
     ['c', 'deleted', 'launch'],
   ])
   expect(keysIn(await send('GET', '/flags'))).toEqual(['a', 'b'])

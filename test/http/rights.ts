@@ -218,7 +218,7 @@ export const rights: readonly Right[] = [
       'GET /environments': none,
       'GET /protections': none,
       'GET /freezes': none,
-      'GET /stops': none,
+      'GET /stops': ['authors', 'other environments'],
       'GET /key-patterns': none,
       'GET /reports/changes': ['authors', 'other environments', 'other namespaces'],
       'GET /reports/diff': none,
@@ -246,7 +246,7 @@ export const rights: readonly Right[] = [
     requests: {
       'PATCH /flags': none,
       'PATCH /flags/:key': definition,
-      'POST /flags/:key/rollback': definition,
+      'POST /flags/:key/rollback': whole,
       'POST /flags/:key/rollout': definition,
       'POST /flags/:key/history/:version/reason': definition,
       'POST /import': none,

@@ -26,9 +26,9 @@ async function meshWithAnn() {
 test('a user is found in targets, rules and segments', async () => {
   const { run } = await meshWithAnn()
   const { out } = await run('user', ann)
-  expect(out).toMatch(/flag +default +checkout +overrides\.targetingKey\n/)
-  expect(out).toMatch(/flag +default +checkout +rules\[0\]\.if\.values\n/)
-  expect(out).toMatch(/flag +default +checkout +environments\.production\.rules\[0\]\.if\.values\n/)
+  expect(out).toMatch(/flag +default +checkout +overrides\.targetingKey +targetingKey\n/)
+  expect(out).toMatch(/flag +default +checkout +rules\[0\]\.if\.values +email\n/)
+  expect(out).toMatch(/flag +default +checkout +environments\.production\.rules\[0\]\.if\.values +email\n/)
   expect(out).toMatch(/segment +default +testers +included\n/)
   expect((await run('user', 'nobody')).out).toBe('No flag or segment names nobody.\n')
 })

@@ -14,8 +14,6 @@ export type Verdict =
 export interface SwitchIntent {
   /** The stops to record, even if the flag does not change. A flag that goes off gets a plain one in any case. */
   readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
-  /** True if the write gives flags their first switch in a new environment, which is no switch-off. */
-  readonly isFirstSwitch?: boolean
   /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
   readonly isDirect?: boolean
   /** Former keys of the flag, whose stops move to it. */

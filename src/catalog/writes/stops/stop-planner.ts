@@ -27,7 +27,7 @@ export interface StopPlan extends Pick<Authorship, 'ends' | 'rewritten'> {
 export type PlanStops = (change: ResourceChange, options: WriteOptions) => StopPlan
 
 export interface StopPlannerDeps {
-  readonly ruleset: Pick<Ruleset, 'overridden' | 'stops'>
+  readonly ruleset: Pick<Ruleset, 'environment' | 'overridden' | 'stops'>
   readonly now: () => Now
   readonly newId: () => string
 }
@@ -42,7 +42,9 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const nowMs = now().wallMs
     const intent = options.intentOf?.(change)
     const stops = stopsOf(ruleset.stops, before, after, intent)
-    const requested = before && !intent?.isFirstSwitch ? requestedStops(before, after, intent, nowMs) : []
+    // A new environment starts with its flags off, which is no switch-off.
+    const isInUse = (name: string) => intent?.isDirect || ruleset.environment(namespace, name) === name
+    const requested = before ? requestedStops({ before, after, intent, nowMs }, isInUse) : []
     if (stops.length + requested.length === 0) return unaffected
 
     const replaced = new Set<FlagStop>()
@@ -81,17 +83,16 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
 
 /** Returns the stops that the author asks for, and a plain one wherever the flag goes off. */
 function requestedStops(
-  before: FlagDefinition,
-  after: FlagDefinition,
-  intent: SwitchIntent | undefined,
-  nowMs: number,
+  { before, after, intent, nowMs }: Write & { readonly before: FlagDefinition },
+  isInUse: (environment: string) => boolean,
 ) {
   const { action = 'off', held = false, environments = [] } = intent?.stop ?? {}
   const goingOff = [defaultEnvironment, ...environmentsWith(after, 'enabled', 'switchSchedule')].filter(
     (name) =>
       !(action === 'off' && environments.includes(name)) &&
       isOnAt(settingsIn(before, name), nowMs) &&
-      !isOnAt(settingsIn(after, name), nowMs),
+      !isOnAt(settingsIn(after, name), nowMs) &&
+      isInUse(name),
   )
   return [
     ...environments.map((environment) => ({ environment, action, held })),

@@ -1,4 +1,5 @@
 import { type EffectiveSettings, settingsIn } from '../effective-settings.ts'
+import { renamedTo } from '../former-key.ts'
 import type { FlagDefinition } from '../model.ts'
 import { sameJson } from '../values/same-json.ts'
 import { createMergePatch, withPart } from './merge-edits.ts'
@@ -40,7 +41,8 @@ export function copyPatch(flag: FlagDefinition, from: string, to: string): objec
  * there, so that later changes of `default` do not turn it on.
  */
 export function firstSettings(flag: FlagDefinition, from: string | undefined): object {
-  if (from === undefined) return { enabled: false }
+  // A former key is always on, and serves what its flag serves.
+  if (from === undefined) return { enabled: renamedTo(flag) !== undefined }
   const { enabled, switchSchedule } = settingsIn(flag, from)
   return { ...flag.environments?.[from], enabled, ...(switchSchedule.length > 0 && { switchSchedule }) }
 }

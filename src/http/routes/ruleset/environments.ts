@@ -76,8 +76,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
           }),
         )
         const { ifNoneMatch: _, ...unconditional } = options
-        const intentOf = () => ({ isFirstSwitch: true })
-        await catalog.applyBatch(revisions, { ...unconditional, intentOf, change: 'updated' })
+        await catalog.applyBatch(revisions, { ...unconditional, change: 'updated' })
       }
       noteFeature(request, 'environments')
       await environments.create({ namespace, name }, options)
