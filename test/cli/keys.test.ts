@@ -71,7 +71,7 @@ test('rights get a warning on a node without sign-in, and for misspelled names',
   })
 })
 
-test('people are asked before they remove the rights that make them administrators', async () => {
+test('people are warned when they remove the rights that make them administrators', async () => {
   const { run, env, beds } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
   await run('people', 'allow', 'groups=admins', '--role', 'admin')
   const [{ id }] = JSON.parse((await run('people', 'list', '--json')).out).grants
@@ -79,7 +79,6 @@ test('people are asked before they remove the rights that make them administrato
   const own = { ...env, FLAGS_API_KEY: sessionsOf(catalog)('eve', ['admins']) }
   const { terminal, output } = recordingTerminal()
   const confirm = async () => false
-  expect(await runCli(['people', 'remove', id], own, async () => undefined, { ...terminal, confirm })).toBe(1)
-  expect(output.err).toContain('Nothing was changed.')
-  expect((await run('people', 'remove', id)).out).toBe(`Removed ${id}.\n`)
+  expect(await runCli(['people', 'remove', id], own, async () => undefined, { ...terminal, confirm })).toBe(0)
+  expect(output).toEqual({ out: `Removed ${id}.\n`, err: expect.stringContaining('you are no administrator') })
 })
