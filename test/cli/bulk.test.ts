@@ -46,7 +46,9 @@ test('a new environment starts with all flags off or like another one, and setti
   )
   const enabledIn = async (name: string) => JSON.parse((await run('get', 'a', '-e', name, '--json')).out).enabled
   expect([await enabledIn('staging'), await enabledIn('qa')]).toEqual([false, true])
-  expect((await run('copy', 'a', '-e', 'qa', '--to', 'staging')).out).toBe('Copied a from qa to staging.\n')
+  expect((await run('copy', 'a', '-e', 'qa', '--to', 'staging')).out).toMatch(
+    /^Copied a from qa to staging\.\nwarning: .* although admin turned it off in staging .*\n$/,
+  )
   expect(await enabledIn('staging')).toBe(true)
   expect(await run('copy', 'none', '--to', 'qa')).toMatchObject({
     code: 1,

@@ -73,15 +73,6 @@ test('off of the former key turns off the flag, and a file from before the renam
   for (const key of ['chk', 'checkout', 'banner']) expect(new Set(await variations(key))).toEqual(new Set(['off']))
 })
 
-test('an alert for the former key turns off the renamed flag', async () => {
-  const { run, as, variations } = await startShop()
-  const alert = { flag: 'chk', environment: 'production', action: 'off' }
-  const { secret } = (await as(adminKey, 'POST', '/keys', { name: 'pager', role: 'alert', alert })).json as never
-  await run('rename', 'chk', 'checkout')
-  expect((await as('', 'POST', `/alerts/${secret}`, { status: 'firing' })).status).toBe(200)
-  for (const key of ['chk', 'checkout']) expect(new Set(await variations(key, 'production'))).toEqual(new Set(['off']))
-})
-
 test('a held stop moves to the new key, and back', async () => {
   const { run } = await startShop()
   await run('off', 'chk', '--hold', '--reason', 'errors')

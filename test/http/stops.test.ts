@@ -228,3 +228,11 @@ test('an earlier proposal leaves a flag off, and a later one that asks for it tu
   await node.as(node.bob, 'POST', `/proposals/${await proposed(node, node.ada, on)}/approve`)
   expect(await served(node)).toBe(true)
 })
+
+test('an alert for a former key stops the renamed flag', async () => {
+  const bed = await withFlag()
+  await bed.call('POST', '/flags/pay/rename', { to: 'payment' })
+  await bed.alert('off')
+  expect(await bed.call('GET', '/flags/payment?environment=production')).toMatchObject({ enabled: false })
+  expect((await bed.call('GET', '/stops?key=pay')).stops).toMatchObject([{ key: 'payment', held: true }])
+})

@@ -6,8 +6,8 @@ import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evalu
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { followRenames } from '../../connection/follow-renames.ts'
 import { inheriting } from '../../connection/read-environments.ts'
-import { flagsNamed } from '../../connection/read-pages.ts'
 import { readHeldStops } from '../../connection/read-stops.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
 import { endedSchedule, inheritedText } from '../../output/change-text.ts'
@@ -34,12 +34,12 @@ export function addSwitchCommands(program: Command, start: Start): void {
     const hold = 'an emergency: also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
-      start(async (session, keys: readonly string[], { at, yes, ...options }: SwitchOptions) => {
+      start(async (session, named: readonly string[], { at, yes, ...options }: SwitchOptions) => {
         const { environment } = session
+        const { keys, flags } = await followRenames(session, named)
         const patches = new Map<string, object>()
         for (const key of keys)
           patches.set(key, at === undefined ? { enabled } : await withStep(session, key, { at, enabled }))
-        const flags = await flagsNamed(session, keys)
         const inherited = await inheriting(session, flags)
         const missed = enabled || at !== undefined ? [] : missedEnvironments(flags, environment)
         const message =
