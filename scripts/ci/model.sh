@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# Checks all states of the model of writes (test/model) with Spin, and that it rejects two wrong rules. Prints the
+# Checks all states of the models (test/model) with Spin, and that each rejects two wrong rules. Prints the
 # shortest trace of each failure. Skips the check without Spin or a C compiler.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 for program in spin gcc; do
-  command -v "$program" >/dev/null || { echo "Skipped the model of writes: $program is missing" >&2 && exit 0; }
+  command -v "$program" >/dev/null || { echo "Skipped the models: $program is missing" >&2 && exit 0; }
 done
-model=whole-writes.pml
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
-cp "test/model/$model" "$work"
+cp test/model/*.pml "$work"
 cd "$work"
 
 # check TITLE ERRORS OPTION…: fails if Spin finds another number of errors.
@@ -28,6 +27,12 @@ check() {
   grep -q "errors: $errors\$" result
 }
 
-check 'The rules' 0
+model=whole-writes.pml
+check 'The rules for writes' 0
 check 'A timer that merges incomplete writes' 1 -DTIMER
 check 'Registers that merge by stamp alone' 1 -DSTAMPS -DWRITES=4
+
+model=switch-off.pml
+check 'The rules for switch-offs' 0
+check 'A switch-off that is only a value' 1 -DVALUE
+check 'A switch-off that is dropped if the flag is off' 1 -DSKIP

@@ -8,7 +8,7 @@ import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
 
 export interface CatalogOptions {
-  /** Returns the collection that the catalog of a node uses in place of its own. */
+  /** Returns the collection that the catalog of a node uses. */
   wrap?(node: SimNode, collection: Collection): Collection
   onLoaded?(node: SimNode, catalog: CatalogCore): void
 }
