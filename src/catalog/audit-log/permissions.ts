@@ -114,12 +114,20 @@ export class Permissions {
    */
   flag<T extends object>(flag: T): T {
     if (!this.environments) return flag
-    const { updatedBy: _, ...shown } = flag as T & { readonly updatedBy?: string }
+    const shown = this.authored(flag)
     // API keys in the audit log have a list of environments.
     const { environments } = shown as { readonly environments?: unknown }
-    if (!isObject(environments)) return shown as unknown as T
+    if (!isObject(environments)) return shown
     const own = Object.entries(environments).filter(([name]) => this.seesEnvironment(name))
     return { ...shown, environments: Object.fromEntries(own) } as unknown as T
+  }
+
+  /** Returns a segment, an API key or a policy, without names for keys that see no authors. */
+  authored<T extends object>(stored: T): T {
+    if (this.authors) return stored
+    const { updatedBy: _, ...shown } = stored as T & { readonly updatedBy?: string }
+    // Responses require this property.
+    return ('createdBy' in shown ? { ...shown, createdBy: '' } : shown) as unknown as T
   }
 
   /** Returns the other flags as warnings may name them. */

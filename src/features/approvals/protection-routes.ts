@@ -47,7 +47,7 @@ export function protectionRoutes(
         const isAsked = query.environment === undefined || query.environment === one.environment
         return isAsked && (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment)
       })
-      return { protections: seen }
+      return { protections: seen.map((protection) => view.authored(protection)) }
     },
   })
 

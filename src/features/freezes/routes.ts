@@ -15,7 +15,10 @@ import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { Freeze, Freezes } from './freezes.ts'
 
-const listQuery = z.strictObject({ namespace: key.optional().describe('Default: all') })
+const listQuery = z.strictObject({
+  namespace: key.optional().describe('Default: all'),
+  environment: key.optional().describe('Default: all'),
+})
 const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
 const body = z.strictObject({ from: instant.optional().describe('Default: now'), until: instant })
 const params = z.object({ environment: key })
@@ -49,7 +52,8 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       const seen = freezes
         .list()
         .filter((one) => (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment))
-      return { freezes: seen }
+        .filter((one) => (query.environment ?? one.environment) === one.environment)
+      return { freezes: seen.map((freeze) => view.authored(freeze)) }
     },
   })
 

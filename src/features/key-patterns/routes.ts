@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { administeringAll, overviewing } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
@@ -30,7 +30,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
     method: 'GET',
     url: '/key-patterns',
     config: {
-      access: readingOverview,
+      access: overviewing,
       operation: {
         tag: 'Flags',
         summary: 'List the patterns for new keys',
@@ -40,7 +40,8 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
     schema: { querystring: z.strictObject({ namespace: key.optional().describe('Default: all') }) },
     handler({ view, query }) {
       const namespaces = view.namespacesAsked(query.namespace)
-      return { patterns: keyPatterns.list().filter((one) => namespaces?.includes(one.namespace) ?? true) }
+      const seen = keyPatterns.list().filter((one) => namespaces?.includes(one.namespace) ?? true)
+      return { patterns: seen.map((pattern) => view.authored(pattern)) }
     },
   })
 

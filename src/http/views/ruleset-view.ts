@@ -1,4 +1,4 @@
-import type { Flag, Segment } from '../../evaluation/model/model.ts'
+import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
 import type { Scope } from '../schemas.ts'
@@ -94,13 +94,13 @@ function selectedChange(ruleset: Ruleset, scope: ViewedScope, change: ChangedVer
 
 /** Creates each item when it is written. */
 function viewed(flags: readonly Flag[], segments: readonly Segment[], scope: ViewedScope): RulesetView {
-  const own = (flag: Flag) => {
-    const view = readableFlag(inEnvironment(flag, scope.environment), scope.schema)
-    if (scope.authors) return view
-    const { updatedBy: _, ...shown } = view
-    return shown
+  const authored = <T extends Provenance>(stored: T) => {
+    if (scope.authors) return stored
+    const { updatedBy: _, ...shown } = stored
+    return shown as T
   }
-  if (!scope.private) return { flags: flags.values().map(own), segments }
+  const own = (flag: Flag) => authored(readableFlag(inEnvironment(flag, scope.environment), scope.schema))
+  if (!scope.private) return { flags: flags.values().map(own), segments: segments.values().map(authored) }
   return {
     flags: flags.values().map(own).map(privateFlag),
     segments: privateSegments(flags.values().map(own), segments),

@@ -82,7 +82,10 @@ export function keyRoutes(
       operation: { tag: 'Keys', summary: 'List API keys', responses: { 200: 'keys' } },
     },
     handler(request) {
-      const listed = keys.list().filter((held) => request.view.covers(held))
+      const listed = keys
+        .list()
+        .filter((held) => request.view.covers(held))
+        .map((held) => request.view.authored(held))
       const nowMs = nodeTime.wallMs()
       return {
         keys: listed.map((held) => {

@@ -31,7 +31,7 @@ export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void
     async handler(request) {
       const { namespace, ...query } = request.query
       const { items, nextCursor } = catalog.segments.list(namespace, query)
-      return { segments: items, nextCursor }
+      return { segments: items.map((segment) => request.view.authored(segment)), nextCursor }
     },
   })
 
@@ -52,7 +52,7 @@ export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void
     async handler(request, reply) {
       const segment = catalog.segments.get(request.query.namespace, request.params.key)
       if (!segment) throw new FlagsError('NOT_FOUND', `There is no segment "${request.params.key}".`)
-      return sendRead(request, reply, segment)
+      return sendRead(request, reply, request.view.authored(segment))
     },
   })
 

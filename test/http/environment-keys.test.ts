@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest'
+import { adminKey } from './access-keys.ts'
+import { createNode, proposed, rollout } from './protected-node.ts'
+
+test('a key for one environment lists its freezes and the patterns for keys, and sees no authors', async () => {
+  const { as, makeKey } = await createNode()
+  const included = Array.from({ length: 5_500 }, (_, i) => `${i}`.padEnd(200, 'x'))
+  await as(adminKey, 'PUT', '/segments/long', { included })
+  await as(adminKey, 'PUT', '/key-patterns/default', { pattern: '^[a-z]+$' })
+  for (const name of ['production', 'qa'])
+    await as(adminKey, 'PUT', `/freezes/${name}`, { until: '2099-01-01T00:00:00Z' })
+  const own = await makeKey({ role: 'admin', environments: ['production'] })
+
+  expect((await as(own, 'GET', '/freezes')).json).toMatchObject({ freezes: [{ environment: 'production' }] })
+  for (const path of [
+    'freezes',
+    'key-patterns',
+    'protections',
+    'keys',
+    'segments',
+    'segments/long',
+    'ruleset',
+    'export',
+  ]) {
+    const { status, text } = await as(own, 'GET', `/${path}`)
+    expect([path, status, /By":"admin"/.test(text)]).toEqual([path, 200, false])
+  }
+})
+
+test('the hints of the mesh name no other environment to a key for one', async () => {
+  const { as, makeKey } = await createNode()
+  await as(await makeKey({ role: 'evaluate' }), 'GET', '/flags/checkout/evaluate?environment=secret-launch')
+  expect((await as(adminKey, 'GET', '/mesh')).text).toContain('secret-launch')
+  expect((await as(await makeKey({ environments: ['qa'] }), 'GET', '/mesh')).text).not.toContain('secret-launch')
+})
