@@ -33,3 +33,15 @@ test('the hints of the mesh name no other environment to a key for one', async (
   expect((await as(adminKey, 'GET', '/mesh')).text).toContain('secret-launch')
   expect((await as(await makeKey({ environments: ['qa'] }), 'GET', '/mesh')).text).not.toContain('secret-launch')
 })
+
+test('a proposal stays hidden from keys for other environments after an emergency has made its change', async () => {
+  const node = await createNode()
+  const id = await proposed(node, node.ada)
+  await node.as(adminKey, 'PATCH', '/flags/checkout?emergency=true&reason=urgent', rollout)
+  const [other, own] = await Promise.all(
+    ['dev', 'production'].map((name) => node.makeKey({ role: 'admin', environments: [name] })),
+  )
+  for (const method of ['GET', 'DELETE'] as const)
+    expect(await node.as(other as string, method, `/proposals/${id}`)).toMatchObject({ status: 404 })
+  expect(await node.as(own as string, 'GET', `/proposals/${id}`)).toMatchObject({ status: 200 })
+})

@@ -139,13 +139,16 @@ function stepTimesOf(flag: FlagDefinition): readonly number[] {
   return scheduledInstants(flag).flatMap(({ atMs, registers }) => (registers.length > 0 ? atMs : []))
 }
 
-/** Throws FORBIDDEN if the view does not include the change. */
+/**
+ * Throws FORBIDDEN if the view does not include the change as it was proposed. A comparison with the current flag would
+ * find no difference after another write has made the same change.
+ */
 function checkChange<D, T extends D & (Flag | Segment)>(
   model: ResourceModel<D, T>,
-  { namespace, key, after }: ResourceChange,
+  { namespace, key, ...change }: ResourceChange,
   view: Permissions,
 ): void {
-  const definition = after as D | null
-  const changes = registersOf(model, model.get(namespace, key), definition, model.generation(namespace, key))
-  checkWrite(model, { namespace, key, after: definition }, changes, { view })
+  const [before, after] = [(change.before ?? undefined) as T | undefined, change.after as D | null]
+  const changes = registersOf(model, before, after, model.generation(namespace, key))
+  checkWrite({ ...model, get: () => before }, { namespace, key, after }, changes, { view })
 }
