@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { printable } from '../../base/printable.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
@@ -29,7 +30,10 @@ export function addKeyPatternCommand(program: Command, start: Start): void {
         return print(response, () => tableOf(response as PatternList))
       }
       const made = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ pattern }) })
-      await print(made, () => `The keys of new flags and segments must match ${pattern}. Existing ones stay valid.\n`)
+      await print(
+        made,
+        () => `The keys of new flags and segments must match ${printable(pattern)}. Existing ones stay valid.\n`,
+      )
     }),
   )
 }

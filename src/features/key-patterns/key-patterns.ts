@@ -21,8 +21,8 @@ export interface KeyPatterns {
   remove(namespace: string, options: WriteOptions): Promise<void>
 }
 
-/** Adds the policy that new flags and segments match the pattern. Existing ones stay valid. */
-export function createKeyPatterns(catalog: Pick<Catalog, 'policies' | 'table'>): KeyPatterns {
+/** Adds the policy that new keys match the pattern. Existing ones stay valid and restorable. */
+export function createKeyPatterns(catalog: Pick<Catalog, 'log' | 'policies' | 'table'>): KeyPatterns {
   const table = catalog.table<KeyPattern, { readonly pattern: string }>({
     // Administrators manage both.
     kind: 'protection',
@@ -40,6 +40,8 @@ export function createKeyPatterns(catalog: Pick<Catalog, 'policies' | 'table'>):
       if (!row || key.includes(partMark)) return
       const { pattern } = row
       if (expressions.getOrInsertComputed(row, () => compiled(pattern))?.test(key)) return
+      // Undo, rollbacks and the import of an earlier export restore a deleted flag under its key.
+      if (catalog.log.history(namespace, kind, key, 1).length > 0) return
       const faults = [{ path: 'key', message: `must match ${pattern}, the pattern of the namespace ${namespace}` }]
       throw new FlagsError('INVALID', `The key of the ${kind} "${key}" must match ${pattern}. Nothing was stored.`, {
         faults,
