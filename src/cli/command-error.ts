@@ -1,4 +1,5 @@
 import { FlagsError, type InputIssue } from '../base/errors.ts'
+import { printable } from '../base/printable.ts'
 import { withoutRequestAdvice } from '../base/request-advice.ts'
 import { UsageError } from '../config/option-parser.ts'
 
@@ -25,7 +26,7 @@ export class RejectedError extends CommandError {
     const issues = errors.map((issue) => ({ ...issue, message: withoutRequestAdvice(issue.message) }))
     // The detail of a single fault contains it.
     const others = issues.filter(({ path, message }) => !(detail.includes(path) && detail.includes(message)))
-    super([detail, ...others.map(({ path, message }) => `  ${path}: ${message}`)].join('\n'))
+    super([detail, ...others.map(({ path, message }) => `  ${path}: ${message}`)].map(printable).join('\n'))
     this.status = status
     this.faults = issues
     this.detail = detail
@@ -39,7 +40,8 @@ export class RejectedError extends CommandError {
 }
 /** Returns the text for users. Unexpected errors keep their stack trace. */
 export function explain(error: unknown): string {
-  if (error instanceof CommandError || error instanceof UsageError || error instanceof FlagsError) return error.message
+  if (error instanceof CommandError || error instanceof UsageError || error instanceof FlagsError)
+    return error.message.split('\n').map(printable).join('\n')
   if (!(error instanceof Error)) return String(error)
   // The user has ended a question with Ctrl-C or Ctrl-D.
   if (error.name === 'AbortError') return 'Nothing was changed.'

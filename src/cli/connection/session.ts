@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { z } from 'zod'
+import { printable } from '../../base/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
@@ -93,7 +94,7 @@ export async function openSession(
   const warned = new Set<string>()
   const warn = (message: string) => {
     // Each request of a command can return the same warning.
-    if (!warned.has(message)) terminal.err(`warning: ${message}\n`)
+    if (!warned.has(message)) terminal.err(`warning: ${printable(message)}\n`)
     warned.add(message)
   }
   // Administrators have their own key in a variable, and the profile of an agent must not get its rights. The key of a

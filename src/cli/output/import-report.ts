@@ -97,7 +97,7 @@ export function describeReport(report: ImportReport): string {
     ...changes.map(describeChange),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
     warningLines([...warnings, ...approvals.map(needsApproval)]),
-    ...skipped.map(({ path, message }) => `skipped: ${path} ${message}\n`),
+    ...skipped.map(({ path, message }) => `skipped: ${printable(`${path} ${message}`)}\n`),
     table,
   ].join('')
 }

@@ -1,3 +1,4 @@
+import { printable } from '../../base/printable.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 
@@ -20,7 +21,7 @@ export function warningLines(warnings: readonly Pick<Warning, 'path' | 'message'
       const paths = found.slice(0, placesNamed).map(({ path }) => path)
       const others = found.length - paths.length
       const places = `${paths.join(', ')}${others > 0 ? ` and ${others} more` : ''}`
-      return `warning: ${[places, message].filter(Boolean).join(' ')}\n`
+      return `warning: ${printable([places, message].filter(Boolean).join(' '))}\n`
     })
     .join('')
 }
