@@ -31,7 +31,11 @@ const otherExtension = /\.(json5|jsonc|jsonl|ndjson|toml|json\.txt|ya?ml\.txt)$/
  * Reads a file, or all JSON and YAML files in a folder: documents, lists of flags, single flags and segments, documents
  * of other servers, and YAML files with several documents. Throws CommandError.
  */
-export async function readDefinitions(path: string, namespace = 'default'): Promise<DefinitionFiles> {
+export async function readDefinitions(
+  path: string,
+  namespace = 'default',
+  { prune = false } = {},
+): Promise<DefinitionFiles> {
   const { files, ignored } = filesBelow(path)
   const document: Record<Section, unknown[]> = { flags: [], segments: [] }
   const origins: Record<Section, string[]> = { flags: [], segments: [] }
@@ -40,6 +44,13 @@ export async function readDefinitions(path: string, namespace = 'default'): Prom
   let isPartial = false
   for (const file of files) {
     const content = await readText(file, { mayBeEmpty: files.length > 1 })
+    // A failed step of a pipeline leaves such a file.
+    if (prune && content.trim() === '') {
+      const advice = 'Restore the file, or write {"flags": []} into it'
+      throw new CommandError(
+        `${sourceName(file)} is empty, so --prune would delete its flags. Nothing was changed. ${advice}.`,
+      )
+    }
     const warn = (warning: string) => warnings.push(`${sourceName(file)}: ${warning}`)
     const { documents: parts, ambiguous: numbers } = await parseText(content, file, warn)
     for (const number of numbers) ambiguous.push(number)

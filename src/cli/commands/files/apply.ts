@@ -52,8 +52,8 @@ export function addApplyCommands(program: Command, start: Start): void {
     )
 }
 
-async function definitionsIn(session: Session, { file }: ApplyOptions): Promise<DefinitionFiles> {
-  const files = await readDefinitions(file, session.namespace)
+async function definitionsIn(session: Session, { file, prune }: ApplyOptions): Promise<DefinitionFiles> {
+  const files = await readDefinitions(file, session.namespace, { prune })
   files.warnings.forEach(session.warn)
   await useStoredForms(session, files.document, files.ambiguous)
   return files
