@@ -22,3 +22,14 @@ test('apply --prune deletes nothing because of an empty file, and accepts an emp
   expect(await apply('{"flags": []}', '--prune')).toMatchObject({ code: 0 })
   expect(await flag('pay')).toMatchObject({ code: 'FLAG_NOT_FOUND' })
 })
+
+test('the second of two jobs with the same plan succeeds without a write', async () => {
+  const { as } = await createNodeToAsk()
+  const document = { flags: [{ key: 'pay', enabled: true }] }
+  const { plan } = (await as(adminKey, 'POST', '/import?dryRun=true', document)).json as { plan: string }
+  const apply = () => as(adminKey, 'POST', '/import', document, { 'if-match': `"${plan}"` })
+  await apply()
+  expect(await apply()).toMatchObject({ status: 200, json: { flags: { created: 0, updated: 0, unchanged: 1 } } })
+  await as(adminKey, 'PATCH', '/flags/pay', { owner: 'web' })
+  expect(await apply()).toMatchObject({ status: 412 })
+})

@@ -100,7 +100,8 @@ export function createImporter(deps: ImporterDeps): Importer {
             ...(ignored.length > 0 && { warnings: ignored }),
           }
           const planId = options.dryRun || options.ifMatch !== undefined ? await planIdOf(deps, changes) : undefined
-          if (options.ifMatch !== undefined && options.ifMatch !== planId) throw planOutdated()
+          // Without changes, another job has applied the same document.
+          if (options.ifMatch !== undefined && options.ifMatch !== planId && changes.length > 0) throw planOutdated()
           if (!options.dryRun) return counts
           const shown = await planShown(new ChangeSummary(changes, deps.segments.get), view, deps.pause)
           return { ...counts, dryRun: true, plan: planId, ...shown }
