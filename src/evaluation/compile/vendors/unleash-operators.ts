@@ -2,6 +2,7 @@ import type ipaddr from 'ipaddr.js'
 import type { RE2JS } from 're2js'
 import type SemVer from 'semver/classes/semver.js'
 import type { Json, UnleashOperator } from '../../model/model.ts'
+import { parseLooseDate } from '../../model/values/loose-date.ts'
 import type { Compare, Compile } from '../compilation.ts'
 import { library } from '../libraries.ts'
 
@@ -76,14 +77,9 @@ function numeric(holds: (number: number, value: number) => boolean): Compile {
 /** Compares the time in the context, or the current time. Invalid dates never match. */
 function temporal(holds: (instantMs: number, valueMs: number) => boolean): Compile {
   return ([value]) => {
-    const wantedMs = toMs(value)
-    return (actual, nowMs) => holds(actual ? toMs(actual) : nowMs, wantedMs)
+    const wantedMs = parseLooseDate(value)
+    return (actual, nowMs) => holds(actual ? parseLooseDate(actual) : nowMs, wantedMs)
   }
-}
-
-/** Parses a date like `new Date(value)`. Returns NaN if it is invalid. */
-function toMs(value: unknown): number {
-  return typeof value === 'string' ? Date.parse(value) : Number(value)
 }
 
 function versioned(holds: (order: -1 | 0 | 1) => boolean): Compile {

@@ -1,5 +1,7 @@
 import type { Condition } from '../model.ts'
+import { unleashClockOperators } from '../names.ts'
 import { isInSeconds } from '../relative-time.ts'
+import { lacksZone } from '../values/loose-date.ts'
 import { conditionsOf } from '../walk-conditions.ts'
 import type { Warning } from './warning.ts'
 
@@ -20,6 +22,7 @@ export function valueWarnings(condition: Condition, path: string): Warning[] {
     ...patterns(conditions, path),
     ...versionsAsNumbers(conditions, path),
     ...timesInSeconds(conditions, path),
+    ...timesWithoutZone(conditions, path),
     ...emptyWindows(conditions, path),
     ...conditions.flatMap((one) => ('attribute' in one ? attributeWarnings(one.attribute, path) : [])).slice(0, 1),
   ]
@@ -155,6 +158,17 @@ function timesInSeconds(conditions: readonly Condition[], path: string): Warning
     return [{ code: 'TIME_IN_SECONDS', path, message }]
   }
   return []
+}
+
+/** Warns about the first imported time without a zone, which the original server read in the zone of each client. */
+function timesWithoutZone(conditions: readonly Condition[], path: string): Warning[] {
+  const times = conditions.flatMap((one) =>
+    'op' in one && unleashClockOperators.has(one.op) ? (one.values ?? []) : [],
+  )
+  const time = times.find((value) => typeof value === 'string' && lacksZone(value))
+  if (time === undefined) return []
+  const message = `${JSON.stringify(String(time).slice(0, 100))} has no time zone, so it means UTC. Append Z or an offset, such as +09:00.`
+  return [{ code: 'TIME_WITHOUT_ZONE', path, message }]
 }
 
 /** Warns about the first weekly window that ends when it begins, because people can mean the whole day. */

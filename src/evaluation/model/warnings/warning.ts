@@ -58,6 +58,8 @@ export type WarningCode =
   | 'VERSION_AS_NUMBER'
   /** A time in seconds that is compared as milliseconds. */
   | 'TIME_IN_SECONDS'
+  /** An imported time without a zone, which means UTC. */
+  | 'TIME_WITHOUT_ZONE'
   /** Weekly hours that contain no time. */
   | 'HOURS_EMPTY'
   /** A new flag is on, but not in the environments in which flags start disabled. */

@@ -1,5 +1,6 @@
 import { referenceDepthMax } from '../../../base/limits.ts'
 import type { BucketCondition, Condition, Json, SegmentDefinition } from '../../../evaluation/model/model.ts'
+import { lacksZone, parseLooseDate } from '../../../evaluation/model/values/loose-date.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import type { UnleashConstraint } from './unleash-document.ts'
 
@@ -127,6 +128,11 @@ const listed: Readonly<Record<string, boolean>> = { eq: false, in: false, neq: t
 /** Operators that accept a single value in Unleash. */
 const numeric: Readonly<Record<string, string>> = { lt: 'NUM_LT', lte: 'NUM_LTE', gt: 'NUM_GT', gte: 'NUM_GTE' }
 
+/** SDKs would read a time without a zone in that of their machine. */
+function withZone(value: Json): Json {
+  return typeof value === 'string' && lacksZone(value) ? (new Date(parseLooseDate(value)).toJSON() ?? value) : value
+}
+
 function comparison({ attribute, op, values = [], caseInsensitive }: Comparison, holds: boolean): readonly Clause[] {
   // The JavaScript clients would find the properties of every object.
   if (attribute in {}) throw new Inexpressible(`it reads an attribute named ${attribute}`)
@@ -136,6 +142,8 @@ function comparison({ attribute, op, values = [], caseInsensitive }: Comparison,
   const one = (constraint: Partial<UnleashConstraint> & { operator: string }, inverted = false): Clause => ({
     constraints: [{ contextName, ...constraint, ...(inverted === holds && { inverted: true }) }],
   })
+  if (op.startsWith('unleash:DATE_'))
+    return [one(ownConstraint(op.slice('unleash:'.length), values.map(withZone), caseInsensitive))]
   if (op.startsWith('unleash:')) return [one(ownConstraint(op.slice('unleash:'.length), values, caseInsensitive))]
   if (attribute.includes('.')) throw new Inexpressible(`it reads ${attribute}, which is part of another attribute`)
   if (Object.hasOwn(listed, op) && !caseInsensitive) {
