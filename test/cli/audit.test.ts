@@ -80,6 +80,24 @@ test('a saved audit log stays verifiable, alone or with those before and after i
   expect(await run('audit', 'verify', join(folder, 'none'))).toMatchObject({ code: 1 })
 })
 
+test('a saved audit log is rejected without any one of its lines, also within a write of several flags', async () => {
+  const { run, beds } = await createMeshToAsk()
+  const [{ as }] = beds as [(typeof beds)[number]]
+  const importing = (keys: string) => as(adminKey, 'POST', '/import', { flags: [...keys].map((key) => ({ key })) })
+  for (const keys of ['abc', 'def', 'g']) await importing(keys)
+  const lines = (await as(adminKey, 'GET', '/audit/export')).text.split('\n').slice(0, -1)
+  const file = join(temporaryFolder(), 'log.jsonl')
+  const verify = async (kept: readonly string[]) => {
+    writeFileSync(file, kept.join('\n'))
+    return (await run('audit', 'verify', file)).code
+  }
+  expect([lines.length, await verify(lines)]).toEqual([7, 0])
+  for (const index of lines.keys()) expect(await verify(lines.toSpliced(index, 1)), `line ${index}`).toBe(1)
+  // Each entry states the size of its write, which also protects the files of earlier releases.
+  const earlier = lines.map((line) => JSON.stringify(JSON.parse(line)))
+  for (const index of [3, 4, 5]) expect(await verify(earlier.toSpliced(index, 1)), `line ${index}`).toBe(1)
+})
+
 test('a log that was saved by an earlier release is accepted, with a warning that its end is not checked', async () => {
   const { run, beds } = await createMeshToAsk()
   const [{ as, url }] = beds as [(typeof beds)[number]]

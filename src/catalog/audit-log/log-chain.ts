@@ -4,7 +4,7 @@ import type { LogEntry, Sha256 } from './log-entry.ts'
 /** The result of verifying the whole log. */
 export interface Verification {
   readonly entries: number
-  /** Entries whose `prev` is missing or was changed. */
+  /** Entries whose `prev` is missing or was changed, and one entry of each write that lacks another. */
   readonly broken: readonly LogEntry[]
   /** Register keys without a valid entry. */
   readonly unreadable: readonly string[]
@@ -78,11 +78,24 @@ export function createLogChain({ sha256, pause, read }: LogChainDeps): LogChain 
       }
       const oldest = entries.reduce((least, { version }) => (version < least ? version : least), '~')
       const isMissed = (version: string) => (isFull ? version > oldest : version >= oldest)
-      const broken = entries.filter(({ prev }) => prev && isMissed(prev.version) && !hashes.has(prev.hash))
+      const incomplete = incompleteWrites(entries)
+      const broken = entries.filter((entry) => {
+        const { prev, version } = entry
+        return (
+          (prev && isMissed(prev.version) && !hashes.has(prev.hash)) || (isMissed(version) && incomplete.has(entry))
+        )
+      })
       const digest = sha256([...hashes].sort().join('\n'))
       const times = entries.map(({ at }) => at).sort()
       const [from, to] = [times[0], times.at(-1)]
       return { entries: records.length, broken, unreadable, digest, ...(from && to && { from, to }) }
     },
   }
+}
+
+/** Returns one entry of each write with fewer entries than it states. A later entry refers to only one of them. */
+function incompleteWrites(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
+  const counting = entries.filter(({ resources }) => resources !== undefined)
+  const writes = Map.groupBy(counting, ({ version }) => version).values()
+  return new Set(writes.flatMap((own) => own.slice(0, own.length < (own[0]?.resources ?? 0) ? 1 : 0)))
 }

@@ -20,6 +20,14 @@ interface Evidence {
  */
 const [beginning, end] = [' ', '\t']
 
+/**
+ * Returns the number of lines of a file as white space for the end of its last line, in binary with a tab for 1. It
+ * reveals missing entries that no other entry refers to. Earlier releases reject additional lines and properties.
+ */
+function countMark(lines: number): string {
+  return lines.toString(2).replaceAll('0', ' ').replaceAll('1', '\t')
+}
+
 /** Each takes about 20 us to read. */
 const linesPerPart = 100
 
@@ -30,11 +38,14 @@ export async function* savedLines(
   pause: () => Promise<void>,
 ): AsyncIterable<string> {
   const markOf = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
+  const endOf = (index: number) => (index === records.length - 1 ? countMark(records.length) : '')
+  const lineOf = (record: RegisterRecord, index: number) =>
+    `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${endOf(index)}}\n`
   for (let at = 0; at < records.length; at += linesPerPart) {
     await pause()
     yield records
       .slice(at, at + linesPerPart)
-      .map((record, i) => `{${markOf(at + i)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1)}\n`)
+      .map((record, i) => lineOf(record, at + i))
       .join('')
   }
 }
@@ -48,6 +59,8 @@ export interface SavedVerification extends Verification {
   readonly changed: readonly number[]
   /** The last lines of files that lack their end. */
   readonly cut: readonly number[]
+  /** The last lines of files that have another number of lines than they state, or lack their beginning. */
+  readonly miscounted: readonly number[]
   /** False if the files have no marks, so that missing entries at the end are not found. */
   readonly isMarked: boolean
 }
@@ -63,17 +76,24 @@ export async function verifySavedLog(
   const records = new Map<string, RegisterRecord>()
   const changed: number[] = []
   const cut: number[] = []
-  let [number, isMarked, isOpen] = [0, false, false]
+  const miscounted: number[] = []
+  let [number, linesOfFile, isMarked, isOpen] = [0, 0, false, false]
   for await (const line of lines) {
     const [, marks = ''] = /^\{(\s*)/.exec(line) ?? []
     if (marks.startsWith(beginning)) {
       if (isOpen) cut.push(number)
       isMarked = isOpen = true
+      linesOfFile = 0
     }
-    if (marks.endsWith(end)) isOpen = false
     number++
     // Editors and mail programs add empty lines.
     if (line.trim() === '') continue
+    linesOfFile++
+    if (marks.endsWith(end)) {
+      const [, count] = /"([ \t]+)\}$/.exec(line) ?? []
+      if (!isOpen || (count !== undefined && count !== countMark(linesOfFile))) miscounted.push(number)
+      isOpen = false
+    }
     const record = readLine(line, sha256, inflate)
     if (record) records.set(record.key, record)
     else changed.push(number)
@@ -82,7 +102,7 @@ export async function verifySavedLog(
   const chain = createLogChain({ sha256, pause: async () => undefined, read: (one) => decodeEntry(one, { inflate }) })
   // The node can have dropped a part of its oldest write.
   const found = await chain.verify([...records.values()], true)
-  return { ...found, changed, cut, isMarked }
+  return { ...found, changed, cut, miscounted, isMarked }
 }
 
 /** Returns undefined for a line that is no entry, or that differs from its register. */

@@ -37,11 +37,12 @@ export async function verifySavedAudit({ print, warn }: Session, files: readonly
   const found = await verifySavedLog(lines(), { sha256: (input) => hash('sha256', input), inflate }).catch((error) => {
     throw new CommandError(`The saved log cannot be read. ${error.message}`)
   })
-  const { entries, changed, broken, cut, isMarked, from, to, digest } = found
+  const { entries, changed, broken, cut, miscounted, isMarked, from, to, digest } = found
   const faults = [
     ...changed.map((number) => `${places[number - 1]}: the line was changed`),
     ...broken.map(missingBefore),
     ...cut.map((number) => `${places[number - 1]}: entries are missing after this line`),
+    ...miscounted.map((number) => `${places[number - 1]}: entries are missing before this line`),
   ]
   const intact = faults.length === 0 && entries > 0
   await print({ intact, entries, from, to, digest, faults }, () =>
