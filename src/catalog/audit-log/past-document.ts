@@ -9,7 +9,7 @@ import { type PastDeps, registersAt } from './past-ruleset.ts'
 
 export interface PastDocumentDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>
   extends PastDeps<F, S> {
-  readonly log: Pick<ChangeLog, 'history' | 'oldest' | 'query'>
+  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs' | 'query'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces'>
 }
@@ -23,9 +23,9 @@ export async function wholeRulesetAt<F extends FlagDefinition & Stored, S extend
   atMs: number,
 ): Promise<Ruleset> {
   const { flags, segments, log, pause } = deps
-  const oldest = log.oldest()
-  if (oldest && oldest.prev !== null && Date.parse(oldest.at) > atMs) {
-    const message = `The audit log begins on ${oldest.at}, so it does not have the flags of an earlier time.`
+  const sinceMs = log.completeSinceMs()
+  if (sinceMs > atMs) {
+    const message = `The audit log begins on ${new Date(sinceMs).toISOString()}, so it does not have the flags of an earlier time.`
     throw new FlagsError('NOT_FOUND', message)
   }
   const changed = await changedSince(deps, atMs)

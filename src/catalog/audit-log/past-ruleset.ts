@@ -15,7 +15,7 @@ import type { LogEntry } from './log-entry.ts'
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'oldest'>
+  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs'>
   readonly collection: Pick<Collection, 'get'>
   /** Yields to other work. */
   readonly pause: () => Promise<void>
@@ -86,8 +86,7 @@ export function registersAt<D, T extends D & Stored>(
   const isLater = ({ at }: LogEntry) => Date.parse(at) > atMs
   const [then, since] = [history.filter((entry) => !isLater(entry)), history.filter(isLater)]
   const held = model.get(namespace, key)
-  const oldest = log.oldest()
-  const isComplete = oldest !== undefined && (oldest.prev === null || Date.parse(oldest.at) <= atMs)
+  const isComplete = log.completeSinceMs() <= atMs
   const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))
   if (then.length === 0 && !isUnchanged) {
     if (isFirstLife(since[0], atMs, isComplete)) return []

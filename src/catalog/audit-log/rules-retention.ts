@@ -2,7 +2,8 @@ import { isLogKey } from '../../base/register-keys.ts'
 import { keepAll, type Retention } from '../../replica/retention.ts'
 import { deletionKeptMs, isGenuine, type Sha256 } from './log-entry.ts'
 
-const dayMs = 86_400_000
+/** 90 days. */
+export const defaultLogMs = 90 * 86_400_000
 
 export interface RulesRetentionOptions {
   /**
@@ -26,7 +27,7 @@ export interface RulesRetentionOptions {
 export function rulesRetention(options: RulesRetentionOptions): Retention {
   const {
     tombstoneMs = deletionKeptMs,
-    logMs = 90 * dayMs,
+    logMs = defaultLogMs,
     logEntriesMax = 100_000,
     logBytesMax = 1e8,
     sha256,

@@ -1,0 +1,26 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { rulesRetention } from '../../src/catalog/audit-log/rules-retention.ts'
+import { secrets } from '../../src/node/crypto.ts'
+import { createNewTestbed } from './testbed.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+const day = (number: number) => new Date(Date.UTC(2031, 0, 1 + number)).toISOString()
+
+test('an export of a day whose entries have expired fails, also if the log is empty or has begun again', async () => {
+  vi.setSystemTime(day(0))
+  const { send, replica, catalog } = await createNewTestbed()
+  const exportAt = (number: number) => send('GET', `/export?at=${day(number)}`)
+  await send('POST', '/import', { flags: [{ key: 'pay' }, { key: 'gone' }] })
+  vi.setSystemTime(day(2))
+  await send('PATCH', '/flags', { pay: { enabled: true }, gone: null })
+  vi.setSystemTime(day(100))
+  catalog.onForgotten(replica.forgetExpired(rulesRetention(secrets), Date.now()))
+
+  expect(await exportAt(1)).toMatchObject({ status: 404 })
+  expect(await exportAt(50)).toMatchObject({ status: 200, json: { flags: [{ key: 'pay', enabled: true }] } })
+  await send('POST', '/flags', { key: 'later' })
+  expect(await exportAt(1)).toMatchObject({ status: 404 })
+  expect(await send('POST', `/evaluate?at=${day(1)}`, { flagKey: 'pay', context: {} })).toMatchObject({ status: 404 })
+  expect(await exportAt(50)).toMatchObject({ status: 200, json: { flags: [{ key: 'pay' }] } })
+})
