@@ -24,3 +24,28 @@ test('an export of a day whose entries have expired fails, also if the log is em
   expect(await send('POST', `/evaluate?at=${day(1)}`, { flagKey: 'pay', context: {} })).toMatchObject({ status: 404 })
   expect(await exportAt(50)).toMatchObject({ status: 200, json: { flags: [{ key: 'pay' }] } })
 })
+
+test('a flag from before an environment was off there from its creation until its deletion', async () => {
+  vi.setSystemTime(day(0))
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  const valuesAt = async (number: number) => {
+    const { json } = await send('POST', `/evaluate?environment=qa&at=${day(number)}`, { flagKey: 'pay', context: {} })
+    const { text } = await send('GET', `/export?at=${day(number)}`)
+    return [(json as { value: boolean }).value, !text.includes('"qa":{"enabled":false}')]
+  }
+  vi.setSystemTime(day(2))
+  await send('PUT', '/environments/qa')
+  vi.setSystemTime(day(4))
+  expect([await valuesAt(1), await valuesAt(3)].flat()).toEqual([true, true, false, false])
+  await send('DELETE', '/environments/qa')
+  vi.setSystemTime(day(6))
+  expect([await valuesAt(1), await valuesAt(3), await valuesAt(5)].flat()).toEqual([
+    true,
+    true,
+    false,
+    false,
+    true,
+    true,
+  ])
+})

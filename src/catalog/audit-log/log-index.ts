@@ -17,6 +17,8 @@ interface About {
 /** An index of the log entries by resource and by time. */
 export class LogIndex {
   readonly #resources = new Map<string, About>()
+  /** By resource. */
+  readonly #environments = new Map<string, { readonly namespace: string; readonly key: string }>()
   readonly #timeline = new Timeline()
   #newest: { readonly place: Place; readonly record: RegisterRecord } | undefined
 
@@ -32,6 +34,11 @@ export class LogIndex {
 
   about(resource: string): Readonly<About> {
     return this.#resources.get(resource) ?? { registerKeys: new Set(), newest: '' }
+  }
+
+  /** Returns the environments with entries. */
+  environments(): Iterable<{ readonly namespace: string; readonly key: string }> {
+    return this.#environments.values()
   }
 
   newestFirst(query: TimelineQuery): Iterable<Place> {
@@ -52,10 +59,11 @@ export class LogIndex {
   /** Ignores known entries, because entries never change. */
   add(record: RegisterRecord): void {
     const { key: registerKey, stamp } = record
-    const { resource, id } = parseLogKey(registerKey)
+    const { resource, id, kind, namespace, key } = parseLogKey(registerKey)
     const about = this.#resources.get(resource) ?? { registerKeys: new Set(), newest: '' }
     if (about.registerKeys.has(registerKey)) return
     this.#resources.set(resource, about)
+    if (kind === 'environment') this.#environments.set(resource, { namespace, key })
     about.registerKeys.add(registerKey)
     if (stamp > about.newest) about.newest = stamp
     const place = { atMs: writtenAtMs(record), stamp, id, registerKey }
@@ -67,6 +75,8 @@ export class LogIndex {
     const { resource } = parseLogKey(registerKey)
     const about = this.#resources.get(resource)
     if (about?.registerKeys.delete(registerKey)) this.#timeline.remove(registerKey)
-    if (about?.registerKeys.size === 0) this.#resources.delete(resource)
+    if (about?.registerKeys.size !== 0) return
+    this.#resources.delete(resource)
+    this.#environments.delete(resource)
   }
 }

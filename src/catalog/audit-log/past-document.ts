@@ -5,13 +5,11 @@ import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluatio
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
-import { type PastDeps, registersAt } from './past-ruleset.ts'
+import { environmentsAt, type PastDeps, registersAt } from './past-ruleset.ts'
 
 export interface PastDocumentDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>
   extends PastDeps<F, S> {
-  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs' | 'query'>
-  /** The current flags and segments. */
-  readonly ruleset: Pick<Ruleset, 'namespaces'>
+  readonly log: PastDeps<F, S>['log'] & Pick<ChangeLog, 'query'>
 }
 
 /**
@@ -37,6 +35,7 @@ export async function wholeRulesetAt<F extends FlagDefinition & Stored, S extend
   }
   const past = createRuleset()
   past.apply(registers)
+  past.apply(past.namespaces().flatMap((namespace) => environmentsAt(deps, namespace, atMs)))
   return past
 }
 

@@ -3,6 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { partName, resourceKey } from '../../base/register-keys.ts'
+import { noStamp } from '../../crdt/stamp.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, type References, segmentReferences } from '../../evaluation/model/references.ts'
 import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
@@ -15,7 +16,9 @@ import type { LogEntry } from './log-entry.ts'
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs'>
+  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs' | 'environments'>
+  /** The current flags and segments. */
+  readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
   /** Yields to other work. */
   readonly pause: () => Promise<void>
@@ -39,6 +42,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
   { namespace, key, atMs }: PastQuestion,
 ): Promise<Ruleset> {
   const past = createRuleset()
+  past.apply(environmentsAt(deps, namespace, atMs))
   const reached = new Map([[`flag ${key}`, { kind: 'flag', name: key }]])
 
   function note(kind: 'flag' | 'segment', names: Iterable<string>): void {
@@ -61,6 +65,22 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
     await deps.pause()
   }
   return past
+}
+
+/** Returns the registers of the created environments of that time. Flags without a switch of their own were off there. */
+export function environmentsAt(
+  { log, ruleset }: Pick<PastDeps<never, never>, 'log' | 'ruleset'>,
+  namespace: string,
+  atMs: number,
+): readonly RegisterValue[] {
+  const current = ruleset.startingOff(namespace)
+  const logged = [...log.environments()].flatMap((one) => (one.namespace === namespace ? one.key : []))
+  return [...new Set([...current, ...logged])].flatMap((name) => {
+    const next = log.history(namespace, 'environment', name).findLast(({ at }) => Date.parse(at) > atMs)
+    const existed = next ? next.before !== null : current.includes(name)
+    // The ruleset reads only whether the register has a value.
+    return existed ? { key: `environment|${namespace}|${name}`, stamp: noStamp, value: new Uint8Array() } : []
+  })
 }
 
 function namedByFlag(flag: FlagDefinition | undefined): References[] {
