@@ -102,7 +102,8 @@ export function describeReport(report: ImportReport): string {
   ].join('')
 }
 
-function needsApproval({ environment }: { readonly environment: string }) {
+/** Returns the warning of a dry run about a protected environment. */
+export function needsApproval({ environment }: { readonly environment: string }) {
   const message = 'requires approval: apply and import propose these changes'
   return { path: joinPath('environments', environment), message }
 }

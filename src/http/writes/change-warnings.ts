@@ -65,14 +65,21 @@ export function createWarningCollector({
 
   function* steps(changes: readonly ResourceChange[], view: Permissions): Generator<undefined, readonly Warning[]> {
     const found = [...brokenByAll(ruleset, changes, view)]
-    // Each search for dependents reads all flags.
-    const ofChange: Warn<FlagDefinition> = (...change) =>
-      changes.length > searchesMax ? ofRollouts(...change) : [...ofRollouts(...change), ...ofTurnOff(...change)]
+    const written = new Map<string, ReadonlyMap<string, FlagDefinition | null>>()
+    const ofChange = (after: FlagDefinition, before: FlagDefinition) => [
+      ...ofRollouts(after, view, before),
+      // Each search for dependents reads all flags.
+      ...(changes.length > searchesMax
+        ? []
+        : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
+    ]
     const result = resultOf(ruleset, changes)
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
       const flags = own.flatMap(({ kind, key, after }) => (kind === 'flag' ? [[key, after] as const] : []))
-      others.set(name, othersAfter(ruleset.others(name), new Map(flags as [string, FlagDefinition | null][])))
+      const byKey = new Map(flags as [string, FlagDefinition | null][])
+      written.set(name, byKey)
+      others.set(name, othersAfter(ruleset.others(name), byKey))
     }
     for (const { kind, namespace, key, before, after } of changes) {
       if (after === null) continue
@@ -83,7 +90,7 @@ export function createWarningCollector({
           ? ofOne(view.flag(definition as FlagDefinition), view, around, result)
           : segmentWarningsOf(definition as SegmentDefinition)
       if (kind === 'flag' && before)
-        found.push(...placed('flags', key, ofChange(after as FlagDefinition, view, before as FlagDefinition)))
+        found.push(...placed('flags', key, ofChange(after as FlagDefinition, before as FlagDefinition)))
       found.push(
         ...placed(
           `${kind}s`,

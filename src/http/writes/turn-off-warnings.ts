@@ -14,13 +14,18 @@ export function turnOffWarnings(
   ruleset: Catalog['ruleset'],
   view: Permissions,
   { before, after }: { readonly before: FlagDefinition; readonly after: FlagDefinition },
+  /** All flags of the same write, by key. Null means a deletion. The ruleset lacks them during a dry run. */
+  written: ReadonlyMap<string, FlagDefinition | null> = new Map(),
 ): readonly Warning[] {
-  const environments = [defaultEnvironment, ...ruleset.others(after.namespace).environments.keys()]
+  const named = [before, after].flatMap(({ environments = {} }) => Object.keys(environments))
+  const environments = [defaultEnvironment, ...named, ...ruleset.others(after.namespace).environments.keys()]
   const off = environments.filter(
     (name) => view.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
   )
   if (off.length === 0) return []
-  const stopped = flagsThatName(ruleset, after.namespace, after.key).filter((flag) =>
+  const unwritten = flagsThatName(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
+  const candidates = [...unwritten, ...written.values().filter((flag) => flag !== null)]
+  const stopped = candidates.filter((flag) =>
     off.some((name) => {
       const { enabled, targeting } = settingsIn(view.flag(flag), name)
       const { offVariation = '' } = settingsIn(after, name).targeting

@@ -6,8 +6,8 @@ import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
-import { describeReport } from '../../output/import-report.ts'
-import { warningsOf } from '../../output/warnings-of.ts'
+import { describeReport, needsApproval } from '../../output/import-report.ts'
+import { warningLines, warningsOf } from '../../output/warnings-of.ts'
 
 interface Reasoned {
   readonly reason?: string
@@ -20,6 +20,8 @@ interface Report {
   readonly deleted: number
   readonly kept?: readonly { readonly path: string; readonly message: string }[]
   readonly warnings?: readonly Warning[]
+  /** Only for a dry run. */
+  readonly approvals?: readonly { readonly environment: string }[]
   /** Only for a dry run. */
   readonly changes?: readonly { readonly key: string }[]
 }
@@ -93,7 +95,13 @@ export async function copySettings(
   const none = { created: 0, updated: 0, unchanged: 0, deleted: 0 }
   await session.print(report, () =>
     dryRun
-      ? describeReport({ flags: report, segments: none, changes, warnings: report.warnings ?? [] })
+      ? describeReport({
+          flags: report,
+          segments: none,
+          changes,
+          warnings: report.warnings ?? [],
+          approvals: report.approvals ?? [],
+        })
       : `Copied ${keys.join(', ') || 'all flags'} from ${from} to ${to}${created}.\n${warningsOf(report, to)}`,
   )
 }
@@ -136,8 +144,8 @@ async function undo({ api, namespace }: Session, body: object): Promise<Report> 
 }
 
 function textOf(report: Report, isDryRun: boolean): string {
-  const { created, updated, deleted, kept = [] } = report
+  const { created, updated, deleted, kept = [], approvals = [] } = report
   const stays = kept.map(({ path, message }) => `${path} stays: it ${message}\n`).join('')
   const start = isDryRun ? 'An undo would have this effect' : 'Undone'
-  return `${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}`
+  return `${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`
 }

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { adminKey } from '../http/access-keys.ts'
+import { signIn, signInMeshKeyring } from '../http/signed-in.ts'
+import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
+
+test('the dry run of a batch warns about dependents as they are after the batch', async () => {
+  const { as } = await createNodeToAsk()
+  const cart = { key: 'cart', enabled: true, prerequisites: [{ flag: 'pay', variations: ['on'] }] }
+  await as(adminKey, 'POST', '/import', { flags: [{ key: 'pay', enabled: true }, cart] })
+  const preview = async (patch: object) =>
+    (await as(adminKey, 'PATCH', '/flags?dryRun=true', { pay: { enabled: false }, cart: patch })).text
+  expect(await preview({ owner: 'web' })).toContain('DEPENDENTS_OFF')
+  expect(await preview({ prerequisites: null })).not.toContain('DEPENDENTS_OFF')
+})
+
+test('the dry runs of copy and undo name the environments that require approval', async () => {
+  const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  await run('create', 'pay', '--on')
+  const { version } = JSON.parse((await run('off', 'pay', '-e', 'live', '--json')).out)
+  await run('protect', 'live')
+  for (const command of [
+    ['copy', 'pay', '--to', 'live'],
+    ['undo', version],
+  ])
+    expect((await run(...command, '--dry-run')).out).toContain('environments.live requires approval')
+})
