@@ -36,6 +36,7 @@ import { requestIds } from './transport/request-ids.ts'
 import { createTlsIdentity } from './transport/tls-identity.ts'
 import { withoutPrefix } from './transport/url-prefix.ts'
 import type { App } from './types.ts'
+import { reportChangedEnvironments } from './writes/changed-environments.ts'
 import { warnOfReplication } from './writes/replication-warnings.ts'
 
 /**
@@ -66,6 +67,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
     warnOfReplication(app, node)
+    reportChangedEnvironments(app, deps.catalog.ruleset)
     warnOfEarlierMembers(app, node)
     noteClients(app, shared.clients)
     await app.register((scope: App) => routesOf(scope, { ...shared, routes }))

@@ -67,6 +67,17 @@ export function affects(
   return !sameJson(subjectsOf(before), subjectsOf(after)) && isUsed(key)
 }
 
+/** Like `affects`, but also true if the change turns a flag off. */
+export function changesServed(
+  change: ResourceChange,
+  environment: string,
+  isUsed: (segment: string) => boolean,
+): boolean {
+  const { kind, before, after } = change
+  if (kind !== 'flag' || !before || !after) return affects(change, environment, isUsed)
+  return !sameJson(effectIn(before as FlagDefinition, environment), effectIn(after as FlagDefinition, environment))
+}
+
 function subjectsOf(segment: object | null): object | null {
   if (!segment) return null
   const { included, excluded, if: condition } = segment as SegmentDefinition

@@ -43,6 +43,8 @@ export function logged<D, T extends D & Stored>(
   options: WriteOptions,
 ): RegisterChange[] {
   const { actor, reason, approval, requestId } = options
+  const { namespace, key, after } = change
+  options.onChange?.({ kind: model.kind, namespace, key, before: model.get(namespace, key) ?? null, after })
   const registers = namesOf(model.kind, changes)
   return [...changes, log.register({ ...change, kind: model.kind, actor, reason, approval, requestId, registers })]
 }

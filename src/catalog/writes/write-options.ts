@@ -1,5 +1,6 @@
 import type { Actor, Approval } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
 import type { IntentOf } from './stops/intent.ts'
 
 export type { Actor } from '../audit-log/log-entry.ts'
@@ -35,6 +36,8 @@ export interface WriteOptions {
   readonly ack?: AckRequest
   /** Without it, the write ends no held stop. `put` and `patch` derive it from their body. */
   readonly intentOf?: IntentOf | undefined
+  /** Receives each change of a flag or segment before it is stored. */
+  readonly onChange?: ((change: ResourceChange) => void) | undefined
 }
 
 /** Milliseconds from the start of a write until it was on disk. */

@@ -92,6 +92,7 @@ function addCreateCommand(command: Command, start: Start): void {
       const existing = (await readEnvironments(session)).find((one) => one.name === name)
       if (existing && (existing.startsOff || name === defaultEnvironment || from !== undefined))
         throw new CommandError(`The environment ${name} already exists.`)
+      session.changedEnvironments.markNamed([name])
       const path = pathOf('environments', name)
       const created = await api.request({ method: 'PUT', path, query: { namespace, reason } })
       await writeFirstSettings(session, flags, { name, from, reason })

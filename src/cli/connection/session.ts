@@ -5,6 +5,7 @@ import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
+import { ChangedEnvironments } from '../output/changed-environments.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
 import { readFreshProfile } from './sign-in.ts'
@@ -25,6 +26,8 @@ export interface Session {
   readonly terminal: Terminal
   readonly namespace: string | undefined
   readonly environment: string | undefined
+  /** After the command, the session names those that the command has not named. */
+  readonly changedEnvironments: ChangedEnvironments
   /** Headers with the API key. */
   readonly credentials: Readonly<Record<string, string>>
   /** Reports a probable mistake on standard error. The command continues. */
@@ -101,10 +104,12 @@ export async function openSession(
   // profile is valid only for its mesh, so the URL follows the key.
   const select = (variable: string | undefined, stored: string | undefined) =>
     isStated ? (stored ?? variable) : (variable ?? stored)
+  const changedEnvironments = new ChangedEnvironments()
   const access = {
     urls: options.url ?? select(env.FLAGS_URL, profile?.url) ?? localNode(env),
     apiKey: select(env.FLAGS_API_KEY, profile?.apiKey),
     onWarning: warn,
+    onEnvironments: (names: readonly string[]) => changedEnvironments.add(names),
   }
   if (env.FLAGS_API_KEY && access.apiKey !== env.FLAGS_API_KEY)
     warn(`used the key of the profile ${options.profile}, not FLAGS_API_KEY`)
@@ -124,6 +129,7 @@ export async function openSession(
     warn,
     namespace: scopeOf('namespace', 'FLAGS_NAMESPACE'),
     environment: scopeOf('environment', 'FLAGS_ENVIRONMENT'),
+    changedEnvironments,
     credentials: credentialsOf(access),
     at: (url) => createApiClient({ ...access, urls: url }),
     async print(response, text) {
@@ -173,10 +179,15 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       if (empty) throw new UsageError(`The argument ${empty.name()} is empty. Is a variable missing?`)
       const options = command.optsWithGlobals()
       const session = await openSession(options, env, terminal)
+      session.changedEnvironments.markNamed([session.environment])
       try {
         await run(session, ...([...given.slice(0, -2), options] as Given))
       } catch (error) {
         throw await withSimilarKey(error, session)
+      } finally {
+        // Also after a failure, such as a timeout of `--wait`.
+        const line = session.changedEnvironments.describe()
+        if (line !== '') terminal.err(line)
       }
     }
 }

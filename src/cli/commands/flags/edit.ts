@@ -204,6 +204,7 @@ function addCreateCommand(program: Command, start: Start): void {
         body: JSON.stringify(body),
       } as const
       const inherited = on ? await inheriting({ ...session, environment: undefined }, [{}]) : []
+      session.changedEnvironments.markNamed(inherited)
       if (key.includes(' '))
         warn(`the key has spaces, which URLs and code escape. ${key.toLowerCase().replaceAll(' ', '-')} has none`)
       const flag = await api.request(request)

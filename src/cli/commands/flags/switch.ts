@@ -41,6 +41,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
         for (const key of keys)
           patches.set(key, at === undefined ? { enabled } : await withStep(session, key, { at, enabled }))
         const inherited = await inheriting(session, flags)
+        session.changedEnvironments.markNamed(inherited)
         const missed = enabled || at !== undefined ? [] : missedEnvironments(flags, environment)
         const message =
           missed.length > 0

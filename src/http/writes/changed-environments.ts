@@ -1,0 +1,63 @@
+import type { FastifyRequest, onSendHookHandler } from 'fastify'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import { changesServed, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { warnAfterWrites } from '../add-warning.ts'
+import { yieldEvery } from '../transport/yield-every.ts'
+import type { App } from '../types.ts'
+
+/** Maximum characters of the header. Proxies reject responses with more than 4 KB of headers. */
+const charactersMax = 2_000
+
+const changesOf = new WeakMap<FastifyRequest, ResourceChange[]>()
+
+/** Returns a listener for the changes of a request, if the request asks for the environments that they affect. */
+export function changeListenerOf(request: FastifyRequest): ((change: ResourceChange) => void) | undefined {
+  if (request.headers['flags-report'] !== 'environments') return undefined
+  const changes = changesOf.getOrInsert(request, [])
+  return (change) => void changes.push(change)
+}
+
+/**
+ * Adds the header `Flags-Environments` to the responses of writes that ask for it: the environments in which programs
+ * can get other values, also by inheritance and segments. Covers all routes that are registered later.
+ */
+export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {
+  const report: onSendHookHandler = (request, reply, payload, done) => {
+    const changes = changesOf.get(request)
+    if (!changes || reply.statusCode >= 300) return done(null, payload)
+    yieldEvery(changedEnvironments(ruleset, changes, request.view)).then((names) => {
+      const list = [...names].sort().map(encodeURIComponent).join(',')
+      const shown = list.length > charactersMax ? list.slice(0, list.lastIndexOf(',', charactersMax)) : list
+      if (shown !== '') reply.header('flags-environments', shown)
+      done(null, payload)
+    }, done)
+  }
+  warnAfterWrites(app, report)
+}
+
+function* changedEnvironments(
+  ruleset: Ruleset,
+  changes: readonly ResourceChange[],
+  view: Permissions,
+): Generator<undefined, ReadonlySet<string>> {
+  const changed = new Set<string>()
+  for (const [namespace, own] of Map.groupBy(changes, (change) => change.namespace)) {
+    for (const name of [defaultEnvironment, ...ruleset.others(namespace).environments.keys()]) {
+      if (!view.seesEnvironment(name)) continue
+      let used: ReadonlySet<string> | undefined
+      const isUsed = (segment: string) => {
+        used ??= segmentsUsedIn(ruleset, namespace, name)
+        return used.has(segment)
+      }
+      for (const change of own) {
+        if (changed.has(name)) break
+        if (changesServed(change, name, isUsed)) changed.add(name)
+        yield
+      }
+    }
+  }
+  return changed
+}
