@@ -1,7 +1,6 @@
 import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
 import type { Scope } from './connection/node-api.ts'
-import type { Evaluable } from './evaluable.ts'
 import type { AssignmentStorage } from './options.ts'
 
 /** A result of a flag, with the name of the variation here or in OFREP. */
@@ -25,24 +24,6 @@ export class Assignments {
     this.#onFailure = onFailure
   }
 
-  /** Returns the flag with the stored variations in its contexts. */
-  remember(flag: Evaluable, key: string): Evaluable {
-    return {
-      version: flag.version,
-      metadata: flag.metadata,
-      recordsExposure: flag.recordsExposure,
-      exposedSubject: (context, nowMs) => flag.exposedSubject(context, nowMs),
-      askedFlags: (context, nowMs) => flag.askedFlags(this.addTo(context), nowMs),
-      isForPages: flag.isForPages,
-      evaluate: (context, nowMs) => {
-        const known = this.addTo(context)
-        const result = flag.evaluate(known, nowMs)
-        if (known !== context) this.store(known, [{ ...result, key }])
-        return result
-      },
-    }
-  }
-
   /**
    * Returns the context with the stored variations of its user. After a sign-in, the user also takes over those of
    * `formerTargetingKey`. Returns the same context without a user, or if the application has added the variations.
@@ -50,10 +31,10 @@ export class Assignments {
   addTo(context: EvaluationContext): EvaluationContext {
     const { targetingKey, formerTargetingKey } = context
     if (!targetingKey || context[assignedAttribute] !== undefined) return context
-    const own = this.#load(targetingKey)
-    const taken = formerTargetingKey ? without(this.#load(`${formerTargetingKey}`), own) : []
+    const own = this.load(targetingKey)
+    const taken = formerTargetingKey ? without(this.load(`${formerTargetingKey}`), own) : []
     const assigned = [...own, ...taken]
-    if (taken.length > 0) this.#save(targetingKey, assigned)
+    if (taken.length > 0) this.save(targetingKey, assigned)
     return { ...context, [assignedAttribute]: assigned }
   }
 
@@ -64,22 +45,22 @@ export class Assignments {
       reason === 'SPLIT' && variation !== undefined ? [assignedText(key, variation)] : [],
     )
     if (served.some((one) => !held.includes(one)))
-      this.#save(`${context.targetingKey}`, [...without(held, served), ...served])
+      this.save(`${context.targetingKey}`, [...without(held, served), ...served])
   }
 
-  // One line per flag, because names contain no control characters.
-  #load(targetingKey: string): readonly string[] {
+  /** Returns the variations of a subject. One line per flag, because names contain no control characters. */
+  load(subject: string): readonly string[] {
     try {
-      return this.#storage.getItem(this.#nameOf(targetingKey))?.split('\n') ?? []
+      return this.#storage.getItem(this.#nameOf(subject))?.split('\n') ?? []
     } catch (error) {
       this.#fail(error)
       return []
     }
   }
 
-  #save(targetingKey: string, assigned: readonly string[]): void {
+  save(subject: string, assigned: readonly string[]): void {
     try {
-      this.#storage.setItem(this.#nameOf(targetingKey), assigned.join('\n'))
+      this.#storage.setItem(this.#nameOf(subject), assigned.join('\n'))
     } catch (error) {
       this.#fail(error)
     }
@@ -89,18 +70,18 @@ export class Assignments {
     this.#onFailure(`storage of assignments: ${error instanceof Error ? error.message : error}`)
   }
 
-  #nameOf(targetingKey: string): string {
+  #nameOf(subject: string): string {
     const { namespace, environment } = this.#scope
-    return `flags/${namespace}/${environment}/${targetingKey}`
+    return `flags/${namespace}/${environment}/${subject}`
   }
 }
 
 /** Returns the assignments of flags that are not in `others`. */
-function without(assigned: readonly string[], others: readonly string[]): readonly string[] {
+export function without(assigned: readonly string[], others: readonly string[]): readonly string[] {
   const flags = new Set(others.map(flagIn))
   return assigned.filter((one) => !flags.has(flagIn(one)))
 }
 
-function flagIn(assigned: string): string {
+export function flagIn(assigned: string): string {
   return assigned.slice(0, assigned.indexOf('='))
 }

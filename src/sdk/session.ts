@@ -4,6 +4,7 @@ import { released } from './connection/release-process.ts'
 import { toClientError } from './errors.ts'
 import type { Evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
+import { remembering } from './remembering.ts'
 import { UsageTally } from './reports/usage-tally.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
@@ -47,7 +48,9 @@ export class Session extends Connection implements ResultSource {
   find(key: string): Evaluable | undefined {
     const flag = this.#ruleset.find(key)
     if (flag && this.#ruleset.isForced(key)) return forced(flag)
-    return flag && this.assignments ? this.assignments.remember(flag, key) : flag
+    const { assignments } = this
+    if (!flag || !assignments) return flag
+    return remembering({ assignments, targetingOf: (name) => this.#ruleset.targeting(name) }, flag, key)
   }
 
   keys(): string[] {

@@ -135,3 +135,23 @@ test('a failing storage does not affect evaluations', async () => {
   expect(client.evaluate('new-checkout', { targetingKey: 'a' }).reason).toBe('SPLIT')
   expect(errors).toEqual(['Cannot use the storage of assignments: quota exceeded'])
 })
+
+test('a rollout by workspace keeps its variation for the workspace, not for the other workspaces of a user', async () => {
+  const { send, url } = await startTestbed()
+  const requiring = { key: 'cards', enabled: true, prerequisites: [{ flag: 'boards', variations: ['on'] }] }
+  await send('POST', '/import', { flags: [{ key: 'boards', enabled: true }, requiring] })
+  await send('POST', '/flags/boards/rollout', { percentage: 50, bucketBy: 'workspace' })
+  const { text } = await send('POST', '/flags/boards/rollout', { percentage: 40, keepExisting: 'assigned' })
+  expect(text).toContain('KEPT_BY_USER')
+  const [plain, client] = [await connect({ urls: [url] }), await connect({ urls: [url], assignments: createStorage() })]
+  const visits = Array.from({ length: 40 }, (_, i) => ({ targetingKey: 'user-1', workspace: `w${i}` }))
+  const expected = visits.map((context) => plain.isEnabled('boards', context))
+  expect(new Set(expected).size).toBe(2)
+  expect(visits.map((context) => client.isEnabled('boards', context))).toEqual(expected)
+
+  const { json } = await send('POST', '/flags/boards/rollout', { percentage: 0, keepExisting: 'assigned' })
+  await until(() => client.getMetadata('boards')?.version === (json as { version: string }).version)
+  for (const key of ['boards', 'cards'])
+    for (const user of [{ targetingKey: 'colleague' }, {}])
+      expect(visits.map(({ workspace }) => client.isEnabled(key, { ...user, workspace }))).toEqual(expected)
+})

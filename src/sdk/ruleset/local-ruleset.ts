@@ -1,6 +1,8 @@
 import type { CompiledFlag, FlagSource } from '../../evaluation/compile/compiled-flag.ts'
 import { SegmentTests } from '../../evaluation/compile/conditions/segment-tests.ts'
 import { ScheduleQueue } from '../../evaluation/compile/time/schedule-queue.ts'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { isOlder } from '../../evaluation/model/version-order.ts'
 import { EnvironmentRules } from '../../evaluation/ruleset/environment-rules.ts'
@@ -17,11 +19,13 @@ export class LocalRuleset {
   readonly #tests: SegmentTests
   readonly #rules: EnvironmentRules
   readonly #scheduleQueue = new ScheduleQueue()
+  readonly #environment: string
   readonly #nowMs: () => number
   #overrides: ReadonlyMap<string, string> = new Map()
 
   /** `nowMs` is the clock for schedules. */
   constructor(environment: string, nowMs: () => number = Date.now) {
+    this.#environment = environment
     this.#nowMs = nowMs
     this.#tests = new SegmentTests((key) => {
       const segment = this.#segments.get(key)
@@ -38,6 +42,12 @@ export class LocalRuleset {
 
   find(key: string): CompiledFlag | undefined {
     return this.#rules.find(key)
+  }
+
+  /** Returns the settings of a flag in the environment of the client. */
+  targeting(key: string): Targeting | undefined {
+    const flag = this.#flags.get(key)?.definition
+    return flag && settingsIn(flag, this.#environment).targeting
   }
 
   /** Serves these variations, by flag key, for every context. Ignores unknown flags and variations. */

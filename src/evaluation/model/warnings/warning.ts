@@ -60,6 +60,8 @@ export type WarningCode =
   | 'TIME_IN_SECONDS'
   /** An imported time without a zone, which means UTC. */
   | 'TIME_WITHOUT_ZONE'
+  /** Stored variations are kept in a rollout by another attribute than the user. */
+  | 'KEPT_BY_USER'
   /** Weekly hours that contain no time. */
   | 'HOURS_EMPTY'
   /** A new flag is on, but not in the environments in which flags start disabled. */

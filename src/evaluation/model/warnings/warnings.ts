@@ -1,4 +1,5 @@
 import { ConditionLogic } from '../edits/condition-logic.ts'
+import { assignedAttribute } from '../edits/existing-users.ts'
 import { defaultEnvironment, settingsIn } from '../effective-settings.ts'
 import type {
   Condition,
@@ -55,6 +56,7 @@ export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
       ...ruleWarnings(targeting.rules ?? [], pathOf('rules')),
       ...Object.keys(targeting.overrides ?? {}).flatMap((name) => attributeWarnings(name, pathOf('overrides'))),
       ...rolloutWarnings(targeting, pathOf),
+      ...keptWarnings(targeting, pathOf),
       ...prerequisiteWarnings(targeting.prerequisites ?? [], pathOf('prerequisites'), environment, others),
     ]
     for (const warning of found) warnings.set(`${warning.code} ${warning.path}`, warning)
@@ -117,6 +119,18 @@ function servedWarnings(
   if (offVariation !== undefined || coverageOf(fallthrough) === bucketsCount) return []
   const message = 'users outside of the rollout get nothing: add an offVariation'
   return [{ code: 'NOTHING_SERVED', path: `${path}.rollout.coverage`, message }]
+}
+
+/** `RemoteFlagsClient` receives no rules, so it does not know the subject of a rollout. */
+function keptWarnings({ rules = [], fallthrough }: Targeting, pathOf: PathOf): Warning[] {
+  const { bucketBy = 'targetingKey' } = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : {}
+  const isKeeping = rules.some(
+    ({ if: condition }) => 'attribute' in condition && condition.attribute === assignedAttribute,
+  )
+  if (!isKeeping || [bucketBy].flat()[0] === 'targetingKey') return []
+  const subject = [bucketBy].flat().join(' or ')
+  const message = `is ${subject}, but RemoteFlagsClient stores variations by user, who then keeps one with any ${subject}. Use FlagsClient, or keep existing users by a date.`
+  return [{ code: 'KEPT_BY_USER', path: `${pathOf('fallthrough')}.rollout.bucketBy`, message }]
 }
 
 function coverageOf(serve: Serve): number {

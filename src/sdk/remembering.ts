@@ -1,0 +1,91 @@
+import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
+import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
+import type { EvaluationContext, Targeting } from '../evaluation/model/model.ts'
+import { flagReferences, reachableFrom } from '../evaluation/model/references.ts'
+import { type Assignments, flagIn, without } from './assignments.ts'
+import type { Evaluable } from './evaluable.ts'
+
+export interface RememberingDeps {
+  readonly assignments: Assignments
+  readonly targetingOf: (key: string) => Targeting | undefined
+}
+
+/**
+ * Returns the flag with stored variations in its contexts. A variation belongs to the subject that the rollout splits
+ * by. So a rollout by workspace keeps it for all users of the workspace, and not for their other workspaces.
+ */
+export function remembering({ assignments, targetingOf }: RememberingDeps, flag: Evaluable, key: string): Evaluable {
+  /** Returns the variation of a flag that is stored for another subject than the user. */
+  function ofSubject(name: string, context: EvaluationContext): readonly string[] {
+    const { subject, former } = subjectsOf(targetingOf(name), context)
+    const load = (from: string) => assignments.load(from).filter((one) => flagIn(one) === name)
+    if (subject === undefined) return []
+    const own = load(subject)
+    if (own.length > 0) return own
+    const taken = former.flatMap(load).slice(0, 1)
+    if (taken.length > 0) keep(subject, taken)
+    return taken
+  }
+
+  function keep(subject: string, served: readonly string[]): void {
+    const held = assignments.load(subject)
+    if (served.some((one) => !held.includes(one))) assignments.save(subject, [...without(held, served), ...served])
+  }
+
+  function withStored(ofUser: EvaluationContext): EvaluationContext {
+    const asked = reachableFrom([key], (name) => flagReferences(targetingOf(name) ?? {}).flags.keys())
+    const stored = [...asked].flatMap((name) => ofSubject(name, ofUser))
+    if (stored.length === 0) return ofUser
+    return {
+      ...ofUser,
+      [assignedAttribute]: [...without((ofUser[assignedAttribute] ?? []) as string[], stored), ...stored],
+    }
+  }
+
+  const hasOwn = (context: EvaluationContext) => context[assignedAttribute] !== undefined
+
+  return {
+    version: flag.version,
+    metadata: flag.metadata,
+    recordsExposure: flag.recordsExposure,
+    exposedSubject: (context, nowMs) => flag.exposedSubject(context, nowMs),
+    askedFlags: (context, nowMs) =>
+      flag.askedFlags(hasOwn(context) ? context : withStored(assignments.addTo(context)), nowMs),
+    isForPages: flag.isForPages,
+    evaluate(context, nowMs) {
+      if (hasOwn(context)) return flag.evaluate(context, nowMs)
+      const ofUser = assignments.addTo(context)
+      const result = flag.evaluate(withStored(ofUser), nowMs)
+      if (result.reason !== 'SPLIT' || result.variation === undefined) return result
+      const { subject } = subjectsOf(targetingOf(key), context)
+      if (subject !== undefined) keep(subject, [assignedText(key, result.variation)])
+      else if (ofUser !== context) assignments.store(ofUser, [{ ...result, key }])
+      return result
+    },
+  }
+}
+
+interface Subjects {
+  /** Such as `workspace=w1`. Names all subjects if the rollouts of a flag differ. Undefined for the user alone. */
+  readonly subject: string | undefined
+  /** After a sign-in, the subjects that the visitor can have been, such as `deviceId=d1`. */
+  readonly former: readonly string[]
+}
+
+function subjectsOf({ rules = [], fallthrough }: Targeting = {}, context: EvaluationContext): Subjects {
+  const serves = [...rules.map(({ serve }) => serve), fallthrough]
+  const splits = serves.flatMap((serve) =>
+    serve && 'rollout' in serve ? [[serve.rollout.bucketBy ?? 'targetingKey'].flat()] : [],
+  )
+  const named = (attribute: string) => {
+    const value = compileSubject(attribute)(context)
+    return value === undefined ? [] : `${attribute}=${value}`
+  }
+  const subjects = [...new Set(splits.flatMap((attributes) => attributes.flatMap(named).slice(0, 1)))].sort()
+  const isUser = subjects.every((one) => one.startsWith('targetingKey='))
+  const { formerTargetingKey: visitor } = context
+  const former = visitor
+    ? splits.flat().flatMap((attribute) => [`${attribute}=${visitor}`, named(attribute)].flat())
+    : []
+  return { subject: isUser ? undefined : subjects.join('&'), former }
+}
