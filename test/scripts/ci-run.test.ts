@@ -6,8 +6,8 @@ import { expect, onTestFinished, test } from 'vitest'
 
 const checkout = join(import.meta.dirname, '../..')
 
-/** Runs `.ci/run` in a repository whose programs and steps are these shell scripts. Others succeed without output. */
-function runCi(steps: Readonly<Record<string, string>>, ...options: string[]) {
+/** Returns a function that runs `.ci/run` in one repository, with these shell scripts. Others succeed without output. */
+function createCi() {
   const root = mkdtempSync(join(tmpdir(), 'flags-ci-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   const write = (path: string, text: string) => {
@@ -15,11 +15,15 @@ function runCi(steps: Readonly<Record<string, string>>, ...options: string[]) {
     writeFileSync(join(root, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
   }
   for (const path of globSync('scripts/ci/*.sh', { cwd: checkout })) write(path, '')
-  for (const path of ['.ci/run', 'scripts/ci/changed-lately.sh']) cpSync(join(checkout, path), join(root, path))
+  cpSync(join(checkout, '.ci/run'), join(root, '.ci/run'))
+  // The files of a step never change.
+  write('scripts/ci/passed.sh', 'if [ "$1" = state ]; then echo "same $2"; else grep -qsx "same $2" .ci/passed; fi')
   for (const path of ['node_modules/.bin/node', 'programs/npm', 'programs/apt-get']) write(path, '')
-  for (const [path, text] of Object.entries(steps)) write(path, text)
   const env = { ...process.env, PATH: `${join(root, 'programs')}:${process.env.PATH}` }
-  return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
+  return (steps: Readonly<Record<string, string>>, ...options: string[]) => {
+    for (const [path, text] of Object.entries(steps)) write(path, text)
+    return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
+  }
 }
 
 const assertionResults = Array.from({ length: 21 }, (_, i) => ({ title: `test ${i}`, duration: 1_000 * i }))
@@ -34,7 +38,7 @@ esac`
 
 test('CI lists failed steps with their output, what was skipped with the reason, and the slowest tests', () => {
   const steps = { 'programs/npm': npm, 'scripts/ci/model.sh': 'echo "Skipped the model of writes: spin is missing"' }
-  const { status, stdout } = runCi(steps)
+  const { status, stdout } = createCi()(steps)
   expect(status).toBe(1)
   expect(stdout).toMatch(/failed step "npm run test:browser":\nthe page is empty\n/)
   expect(stdout).toMatch(/^passed +\d+ s {2}npm run test$/m)
@@ -51,4 +55,13 @@ test('CI compares existing paths to find out which steps to skip', () => {
   expect(text.length).toBeGreaterThan(4)
   const listing = `has_changed() { ls -d "$@" >/dev/null; }; step_if_changed() { has_changed "$@"; }\n${text.join('\n')}`
   expect(spawnSync('bash', ['-c', listing], { cwd: checkout, encoding: 'utf8' }).stderr).toBe('')
+})
+
+test('CI runs a step until it passes without skipping a part, and again after it has failed with --all', () => {
+  const runCi = createCi()
+  const runs = (script: string, ...options: string[]) =>
+    /^\w+ +\d+ s {2}scripts\/ci\/deploy.sh$/m.test(runCi({ 'scripts/ci/deploy.sh': script }, ...options).stdout)
+  const scripts = ['exit 1', 'echo "Skipped the chart: helm is missing"', 'exit 0', 'exit 0']
+  expect(scripts.map((script) => runs(script))).toEqual([true, true, true, false])
+  expect([runs('exit 1', '--all'), runs('exit 1')]).toEqual([true, true])
 })
