@@ -258,7 +258,7 @@ function sha256(input: string | Uint8Array): string {
 function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): ChangeLog {
   const held = new Map(records.map((record) => [record.key, record]))
   const log = createChangeLog({
-    collection: { get: (key) => held.get(key) },
+    collection: { get: (key) => held.get(key), records: () => held.values() },
     nodeId: '00',
     newId: () => '00',
     sha256,
