@@ -89,9 +89,9 @@ test('the error names the oldest known change, and flags created later do not ex
 function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
-  const log = { history, oldest: () => history().at(-1) }
+  const log = { history, completeSinceMs: () => Number.NEGATIVE_INFINITY, environments: () => [] }
   const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
-  return { ...models, log, collection: rules, pause: async () => undefined }
+  return { ...models, log, ruleset, collection: rules, pause: async () => undefined }
 }
 
 test('a flag that was created again has nothing of its earlier life, also in the past', async () => {
