@@ -44,7 +44,13 @@ export function logged<D, T extends D & Stored>(
 ): RegisterChange[] {
   const { actor, reason, approval, requestId } = options
   const { namespace, key, after } = change
-  options.onChange?.({ kind: model.kind, namespace, key, before: model.get(namespace, key) ?? null, after })
+  options.onChange?.({
+    kind: model.kind,
+    namespace,
+    key,
+    before: model.get(namespace, key) ?? null,
+    after: after as object | null,
+  })
   const registers = namesOf(model.kind, changes)
   return [...changes, log.register({ ...change, kind: model.kind, actor, reason, approval, requestId, registers })]
 }
