@@ -1,4 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import { nodeTime } from '../../src/base/node-time.ts'
+import { createLogHorizon } from '../../src/catalog/audit-log/log-horizon.ts'
 import { rulesRetention } from '../../src/catalog/audit-log/rules-retention.ts'
 import { secrets } from '../../src/node/crypto.ts'
 import { createNewTestbed } from './testbed.ts'
@@ -22,7 +24,12 @@ test('an export of a day whose entries have expired fails, also if the log is em
   await send('POST', '/flags', { key: 'later' })
   expect(await exportAt(1)).toMatchObject({ status: 404 })
   expect(await send('POST', `/evaluate?at=${day(1)}`, { flagKey: 'pay', context: {} })).toMatchObject({ status: 404 })
-  expect(await exportAt(50)).toMatchObject({ status: 200, json: { flags: [{ key: 'pay' }] } })
+
+  // After a restart, the first entry refers to no other, like the first one of a mesh.
+  const [entry] = catalog.log.query({ limit: 1 }).entries
+  const oldest = () => entry && { ...entry, prev: null }
+  const completeSinceMs = createLogHorizon({ collection: replica, oldest, limits: {}, now: () => nodeTime.now() })
+  expect(completeSinceMs()).toBe(Date.parse(day(10)))
 })
 
 test('a flag from before an environment was off there from its creation until its deletion', async () => {

@@ -6,7 +6,8 @@ import { defaultLogMs } from './rules-retention.ts'
 
 export interface LogHorizonDeps {
   readonly collection: Pick<Collection, 'records'>
-  readonly oldest: () => LogEntry | undefined
+  /** Returns null for an empty log, and undefined if the entry is unreadable. */
+  readonly oldest: () => Pick<LogEntry, 'at' | 'prev' | 'version'> | null | undefined
   readonly limits: { readonly keptMs?: number | undefined }
   readonly now: () => Now
 }
@@ -29,6 +30,7 @@ export function createLogHorizon({ collection, oldest, limits, now }: LogHorizon
 
   return () => {
     const first = oldest()
+    if (first === undefined) return now().wallMs
     // `~` sorts after all stamps.
     if (!first) return hasOlderThan('~') ? now().wallMs - keptMs : Number.NEGATIVE_INFINITY
     const { at, prev, version } = first
