@@ -67,7 +67,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
   return past
 }
 
-/** Returns the registers of the created environments of that time. Flags without a switch of their own were off there. */
+/** Returns the registers of the created environments of that time, in which flags without a switch were off. */
 export function environmentsAt(
   { log, ruleset }: Pick<PastDeps<never, never>, 'log' | 'ruleset'>,
   namespace: string,
