@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 
 const checkout = join(import.meta.dirname, '../..')
 
-/** Returns a function that runs `.ci/run` in one repository, with these shell scripts. Others succeed without output. */
+/** Returns a function that runs `.ci/run` in one repository with the given shell scripts. All others succeed. */
 function createCi() {
   const root = mkdtempSync(join(tmpdir(), 'flags-ci-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
