@@ -196,9 +196,9 @@ test('a full log that keeps a part of an import does not miss the other part', a
     return (await log.verify()).broken.length
   }
   expect(await Promise.all(imported.map((one) => broken(one, 2)))).toEqual([0, 0])
-  // The log names one of the two imports in a later entry.
+  // Each entry states the size of its write, and a later entry names one of the two.
   const missed = await Promise.all(imported.map((one) => broken(one, 3)))
-  expect(missed.sort()).toEqual([0, 1])
+  expect(missed.sort()).toEqual([1, 2])
 })
 
 test('entries that go and come back are there once, in the order of time', async () => {
