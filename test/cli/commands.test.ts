@@ -338,7 +338,7 @@ test('import reads all environments of a running Unleash with an admin token', a
       return [200, strategies.map(({ id }) => ({ id, sortOrder: -id }))]
     return url === '/api/admin/segments' ? [200, { segments: [{ id: 7, name: 's', constraints }] }] : [403, {}]
   })
-  const err = 'warning: the import lacks the disabled environments old\n'
+  const err = 'warning: the import lacks the disabled environments old\nThe change applies to qa.\n'
   expect(await run('import', '--from', unleash.url, '--token', '*:*.abc')).toMatchObject({ code: 0, err })
   expect(await flag('f')).toMatchObject({
     enabled: false,
