@@ -16,7 +16,7 @@ test('the dry run of a batch warns about dependents as they are after the batch'
 test('the dry runs of copy and undo name the environments that require approval', async () => {
   const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
   await run('create', 'pay', '--on')
-  const { version } = JSON.parse((await run('off', 'pay', '-e', 'live', '--json')).out)
+  const { version } = JSON.parse((await run('rollout', 'pay', '10', '-e', 'live', '--json')).out)
   await run('protect', 'live')
   for (const command of [
     ['copy', 'pay', '--to', 'live'],
