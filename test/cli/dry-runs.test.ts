@@ -14,10 +14,12 @@ test('the dry run of a batch warns about dependents as they are after the batch'
 })
 
 test('the dry runs of copy and undo name the environments that require approval', async () => {
-  const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  const { run, env, beds } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
   await run('create', 'pay', '--on')
   const { version } = JSON.parse((await run('rollout', 'pay', '10', '-e', 'live', '--json')).out)
   await run('protect', 'live')
+  // Authors can undo their own recent change without approval.
+  env.FLAGS_API_KEY = await beds[0]?.makeKey({ role: 'write' })
   for (const command of [
     ['copy', 'pay', '--to', 'live'],
     ['undo', version],
