@@ -15,6 +15,7 @@ export const leveledFeatures = {
   alerts: { level: 1, effect: 'the URLs of alerts return 404' },
   chatMessages: { level: 1, effect: 'webhooks send messages that Slack and Teams cannot read' },
   receipts: { level: 1, effect: 'clients are not counted, so that --wait fails' },
+  givenSecrets: { level: 2, effect: 'keys with a given secret are rejected' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

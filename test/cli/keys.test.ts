@@ -1,9 +1,12 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runCli } from '../../src/cli/cli.ts'
 import { sessionsOf, signIn, signInMeshKeyring } from '../http/signed-in.ts'
 import { startFakeNode } from './fake-node.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 import { recordingTerminal } from './recording-terminal.ts'
+import { temporaryFolder } from './temporary-folder.ts'
 
 const browser = ['keys', 'create', 'web', '--role', 'evaluate', '--browser', '--json'] as const
 
@@ -81,4 +84,12 @@ test('people are warned when they remove the rights that make them administrator
   const confirm = async () => false
   expect(await runCli(['people', 'remove', id], own, async () => undefined, { ...terminal, confirm })).toBe(0)
   expect(output).toEqual({ out: `Removed ${id}.\n`, err: expect.stringContaining('you are no administrator') })
+})
+
+test('a key takes its secret from a file, without the end of the line', async () => {
+  const { run } = await createMeshToAsk()
+  const path = join(temporaryFolder(), 'token.txt')
+  writeFileSync(path, 'mob-3f2b8c1e-7a4d-4e90-b6c5\r\n')
+  const { out } = await run(...browser, '--secret-file', path)
+  expect(JSON.parse(out)).toMatchObject({ secret: 'mob-3f2b8c1e-7a4d-4e90-b6c5' })
 })

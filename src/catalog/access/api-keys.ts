@@ -22,7 +22,7 @@ export interface AlertAction {
 
 /** An API key without its secret. */
 export interface ApiKey extends Confinement, Origin {
-  /** 16 lowercase hex digits. Part of the secret, which therefore identifies its key. */
+  /** 16 lowercase hex digits. Part of a generated secret, which therefore identifies its key. */
   readonly id: string
   readonly name: string
   readonly role: (typeof keyRoles)[number]
@@ -61,8 +61,11 @@ export interface KeySecrets {
 
 /** API keys as replicated registers. Any node can create, list and revoke them. */
 export interface ApiKeys {
-  /** Returns the secret, which no other call returns. */
-  create(key: NewApiKey, options: WriteOptions): Promise<{ key: ApiKey; secret: string }>
+  /**
+   * Returns the secret, which no other call returns. Generates one unless it is `given`. Throws ALREADY_EXISTS if
+   * another key has the given secret, or has had the id in it.
+   */
+  create(key: NewApiKey, options: WriteOptions, given?: string): Promise<{ key: ApiKey; secret: string }>
   /** Sorted by creation. */
   list(): readonly ApiKey[]
   revoke(id: string, options: WriteOptions): Promise<void>
@@ -111,19 +114,28 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
   }
   const keys = table<StoredKey, KeyContent>({ kind: 'key', prefix: 'apikey', read: readKey, onChange: notifyChange })
 
-  function keyOf(secret: string, nowMs: number): ApiKey | undefined {
+  /** A given secret of another form has no id. Callers remember the result, so the search is rare. */
+  function storedOf(secret: string): StoredKey | undefined {
     const id = secretPattern.exec(secret)?.[1]
-    const stored = id === undefined ? undefined : keys.get(id)
-    if (!stored || !secrets.equal(secrets.sha256(secret), stored.hash)) return undefined
-    return nowMs < stored.expiresAtMs ? stored.key : undefined
+    const hash = secrets.sha256(secret)
+    const stored = id === undefined ? keys.rows().find((row) => row.hash === hash) : keys.get(id)
+    return stored && secrets.equal(hash, stored.hash) ? stored : undefined
+  }
+
+  function keyOf(secret: string, nowMs: number): ApiKey | undefined {
+    const stored = storedOf(secret)
+    return stored && nowMs < stored.expiresAtMs ? stored.key : undefined
   }
 
   return {
     notifyChange,
 
-    async create(wanted, options) {
-      const id = secrets.newId()
-      const secret = `flags_${id}_${secrets.newSecret()}`
+    async create(wanted, options, given) {
+      const id = secretPattern.exec(given ?? '')?.[1] ?? secrets.newId()
+      const secret = given ?? `flags_${id}_${secrets.newSecret()}`
+      // The id of a revoked key would make its logins valid again.
+      if (given !== undefined && (collection.get(`apikey|${id}`) || storedOf(given)))
+        throw new FlagsError('ALREADY_EXISTS', 'Another key has this secret, or had its id. Nothing was changed.')
       const origin = await keys.write(id, { hash: secrets.sha256(secret), data: wanted }, wanted, options)
       return { key: { ...wanted, id, ...origin }, secret }
     },

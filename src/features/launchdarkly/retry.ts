@@ -5,7 +5,7 @@ import type { NodeView } from '../../http/ports.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import type { App } from '../../http/types.ts'
 
-/** The forms of API keys and their ids. Others can never become valid. */
+/** The forms of generated API keys and their ids. Other secrets are older than their key here, or wrong. */
 const keyPattern = /^(?:flags_[0-9a-f]{16}_[\w-]{43}|[0-9a-f]{16})$/
 /** Milliseconds during which another node can have created an unknown key. */
 const replicationMs = 60_000

@@ -4,6 +4,7 @@ import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { parseCount, type Start, talking } from '../../connection/session.ts'
+import { readText } from '../../input/text-file.ts'
 import { ago } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 
@@ -20,6 +21,7 @@ interface NewKeyOptions {
   readonly rateLimit?: number
   readonly reviewed?: boolean
   readonly expires?: string
+  readonly secretFile?: string
 }
 
 /** `keys list`, `keys create` and `keys revoke`. */
@@ -51,6 +53,7 @@ export function addKeyCommands(program: Command, start: Start): void {
     .option('--rate-limit <number>', 'requests per minute at each node; 0 for no limit', parseCount)
     .option('--reviewed', 'changes need no approval, because they are reviewed elsewhere, such as in pull requests')
     .option('--expires <time>', 'expiry time, such as 2027-01-31T00:00:00Z')
+    .option('--secret-file <path>', 'use the secret in this file, such as a token that apps have; - is standard input')
   talking(create).action(
     start(async ({ api, print, terminal, warn }, name: string, options: NewKeyOptions) => {
       const { role, flag, action, browser, allScopes, rateLimit, reviewed, expires } = options
@@ -66,6 +69,7 @@ export function addKeyCommands(program: Command, start: Start): void {
         rateLimit,
         reviewed,
         expiresAt: expires,
+        secret: options.secretFile === undefined ? undefined : (await readText(options.secretFile)).trim(),
       }
       const response = await api.request({ method: 'POST', path: '/keys', body: JSON.stringify(wanted) })
       const made = response as Key & { readonly secret: string; readonly warnings?: readonly Warning[] }

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
@@ -9,6 +10,7 @@ import {
   environmentsLeft,
   keyRoles,
   type NewApiKey,
+  secretPattern,
 } from '../../../catalog/access/api-keys.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog, Confinement } from '../../../catalog/ports.ts'
@@ -53,6 +55,11 @@ const newKeyBody = z.strictObject({
     .optional()
     .describe('Changes protected environments without approval, for example because pull requests are the review'),
   expiresAt: z.iso.datetime({ offset: true }).optional().describe('RFC 3339'),
+  secret: z
+    .string()
+    .regex(/^[!-~]{16,256}$/, 'must have 16 to 256 characters of ASCII without blanks')
+    .optional()
+    .describe('A random secret that programs already have, such as a token of another server. Default: a new one'),
 })
 
 const keysQuery = z.strictObject(ackFields)
@@ -117,9 +124,16 @@ export function keyRoutes(
       checkBrowser(request.body)
       checkAlert(request.body, ruleset)
       checkNoMoreThan(request.caller, request.body, rateLimitPerMinute)
-      const { alert } = request.body
+      const { secret: given, ...wanted } = request.body
+      if (given !== undefined) checkSecret(request, given, settings.adminKey)
+      const { alert } = wanted
       const confined = alert && request.view.environments && { alert: { ...alert, confined: true as const } }
-      const { key, secret } = await keys.create({ ...request.body, ...confined }, authorOptions(request, request.query))
+      const { key, secret } = await keys.create(
+        { ...wanted, ...confined },
+        authorOptions(request, request.query),
+        given,
+      )
+      if (!secretPattern.test(secret)) noteFeature(request, 'givenSecrets')
       if (key.alert) noteFeature(request, 'alerts')
       const warnings = [
         ...withoutEffect(request),
@@ -156,6 +170,20 @@ export function keyRoutes(
 function checkReviewed({ body, view }: FastifyRequest): void {
   if (!(body as NewApiKey).reviewed || !view.isRestricted) return
   throw new FlagsError('FORBIDDEN', 'Only unrestricted admin keys can create keys that need no approval.')
+}
+
+/** Throws FORBIDDEN or INVALID for a given secret that could take the place of another credential. */
+function checkSecret({ body, view }: FastifyRequest, secret: string, adminKey: string | undefined): void {
+  if (view.isRestricted) throw new FlagsError('FORBIDDEN', 'Only unrestricted admin keys can choose a secret.')
+  const reject = (message: string) => {
+    throw new FlagsError('INVALID', `secret ${message}.`, { faults: [{ path: 'secret', message }] })
+  }
+  const digestOf = (text: string) => hash('sha256', text)
+  if (adminKey !== undefined && digestOf(secret) === digestOf(adminKey)) reject('must differ from the admin key')
+  if (secretPattern.test(secret)) return
+  if (secret.startsWith('flags_')) reject('can begin with flags_ only if it is the whole secret of an earlier key')
+  // Logs mask only this form in the path of a URL.
+  if ((body as NewApiKey).alert) reject('must be that of an earlier key for the role alert')
 }
 
 /** Throws INVALID for a time in the past. A typo in the year would otherwise create a key that never works. */
