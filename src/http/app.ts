@@ -16,6 +16,7 @@ import { LazyRoutes } from './lazy-routes.ts'
 import { collectRoutes } from './openapi/route-collector.ts'
 import type { EventSink } from './ports.ts'
 import { createRequestTimes, timeRequests } from './request-times.ts'
+import { checkLoaded } from './routes/health.ts'
 import { preventCaching } from './server/cache-control.ts'
 import { createErrorLog } from './server/error-log.ts'
 import { handleBrokenRequest, handleErrors, problemHandler } from './server/errors.ts'
@@ -58,7 +59,8 @@ export async function createApp(deps: AppDeps): Promise<App> {
     await deps.instrument?.(app as unknown as FastifyInstance)
     acceptJson(app, budgets.bodies)
     limitResponses(app, budgets.answers, cuts)
-    guard(app, callers, deps.catalog.keys)
+    // A proxy without health checks sends requests to a new node that has no keys yet, and retries only after 503.
+    guard(app, callers, deps.catalog.keys, () => checkLoaded(deps))
     if (!callers) rejectCrossOriginPages(app, node, deps.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)

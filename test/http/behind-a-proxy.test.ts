@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { pino } from 'pino'
 import { expect, test } from 'vitest'
+import { createGuardedTestbed } from './access-keys.ts'
 import { createNewTestbed, createTestbed, startTestbed } from './testbed.ts'
 
 const trustedProxies = [{ address: '127.0.0.1', prefixBits: 32 }]
@@ -109,4 +110,19 @@ test('the log has no value of a context, in any form of URL', async () => {
     '/api/frontend?userId=***&properties%5Bincome%5D=***',
     '/ld/msdk/evalx/contexts/***',
   ])
+})
+
+test('a new node without the data of its peers lets the proxy try another one, instead of rejecting keys', async () => {
+  const { as, makeKey, node } = await createGuardedTestbed()
+  const key = await makeKey({ role: 'write' })
+  const statuses = async () => [
+    (await as('a-key-that-the-peers-have', 'GET', '/ruleset')).status,
+    (await as(key, 'GET', '/api/client/features')).status,
+    (await as(key, 'GET', '/api/frontend')).status,
+  ]
+  expect(await statuses()).toEqual([401, 200, 200])
+  node.ready = 'waiting for discovery'
+  expect(await statuses()).toEqual([503, 503, 503])
+  await as(key, 'POST', '/flags', { key: 'f' })
+  expect(await statuses()).toEqual([401, 200, 200])
 })

@@ -1,5 +1,9 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Catalog } from '../../catalog/ports.ts'
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
 import type { Translations } from '../../http/compat/translation-cache.ts'
+import type { NodeView } from '../../http/ports.ts'
+import { checkLoaded } from '../../http/routes/health.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
@@ -12,14 +16,23 @@ export interface UnleashDeps
   extends Omit<UnleashClientDeps, 'book'>,
     UnleashFrontendDeps,
     Omit<UnleashReportDeps, 'access'> {
+  readonly catalog: Catalog
+  readonly node: NodeView
   readonly settings: HttpSettings
   readonly translations: Translations
 }
 
 /** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
 export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> {
+  /** SDKs would replace their features by the empty list of a new node. */
+  function awaitFlags(_request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
+    checkLoaded(deps)
+    done()
+  }
+
   await app.register(
     async (scope: App) => {
+      scope.addHook('preValidation', awaitFlags)
       unleashClientRoutes(scope, { ...deps, book: deps.translations.in(unleashFormat) })
       unleashReportRoutes(scope, { ...deps, access: readingUnleash })
     },
@@ -33,6 +46,7 @@ export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> 
         await handlePreflights(scope, origins)
         allowBrowsers(scope, origins)
         scope.addHook('onRequest', readEnvironmentAsField)
+        scope.addHook('preValidation', awaitFlags)
         unleashFrontendRoutes(scope, deps)
         for (const reports of ['/client', '/all/client'])
           await scope.register(async (below: App) => unleashReportRoutes(below, { ...deps, access: evaluatingOfrep }), {

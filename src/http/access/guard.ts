@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { type Role, roles } from '../../base/roles.ts'
+import { secretPattern } from '../../catalog/access/api-keys.ts'
 import { type KeyHolder, Permissions, sees } from '../../catalog/audit-log/permissions.ts'
 import type { Actor, Catalog } from '../../catalog/ports.ts'
 import { addWarning } from '../add-warning.ts'
@@ -31,9 +32,9 @@ declare module 'fastify' {
  * Accepts or rejects callers. Each route declares in `config.access` the required permission and what it shows; the
  * node does not start with a route that lacks either. If keys are in force, a hook checks key, rate, role, view and
  * scope before the node parses anything but the URL. Without `callers` the node is open, and only warns about the keys
- * that it ignores.
+ * that it ignores. `beforeRejecting` can throw a temporary error instead of that for an unknown key.
  */
-export function guard(app: App, callers: Callers | undefined, keys: KnownKeys): void {
+export function guard(app: App, callers: Callers | undefined, keys: KnownKeys, beforeRejecting = () => {}): void {
   app.decorateRequest('caller', null)
   app.decorateRequest('accessEndsMs', Number.POSITIVE_INFINITY)
   app.decorateRequest('view', {
@@ -53,7 +54,15 @@ export function guard(app: App, callers: Callers | undefined, keys: KnownKeys): 
       route.onRequest = [ignoringKeys(access, keys), ...[route.onRequest ?? []].flat()]
       return
     }
-    const admit = admission(callers, access, access.role)
+    const check = admission(callers, access, access.role)
+    const admit: Admit = (request, reply) => {
+      try {
+        check(request, reply)
+      } catch (error) {
+        if (request.caller === null && secretOf(request) !== undefined) beforeRejecting()
+        throw error
+      }
+    }
     const hook: onRequestHookHandler = (request, reply, done) => {
       const verified = callers.verifyJob(secretOf(request) ?? '', nodeTime.wallMs(), request)
       if (verified) {
@@ -77,7 +86,9 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
     const secret = secretOf(request)
     const id = access.takesKeyId && keyIdOf(request)
     const nowMs = nodeTime.wallMs()
-    const key = secret === undefined ? id && keys.find(id, nowMs)?.key : keys.authenticate(secret, nowMs)
+    // Like the fast path, this recognizes only secrets with an id.
+    const known = secret !== undefined && secretPattern.test(secret) ? keys.authenticate(secret, nowMs) : undefined
+    const key = secret === undefined ? id && keys.find(id, nowMs)?.key : known
     if (secret !== undefined || key) addWarning(reply, ignoresKeys)
     if (key) implyScope(request, access, key)
     done()

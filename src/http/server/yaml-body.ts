@@ -39,7 +39,7 @@ const notesByValue = new WeakMap<object, YamlNotes>()
 
 /** Returns the notes on a parsed body, which are empty for JSON. */
 export function yamlNotesOf(body: unknown): YamlNotes {
-  return notesByValue.get(body as object) ?? { ambiguous: [], lacksSegments: false }
+  return notesByValue.get(body as object) ?? { ambiguous: [], lacksSegments: false, ignored: [] }
 }
 
 function busy(): FlagsError {

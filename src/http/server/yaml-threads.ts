@@ -10,6 +10,8 @@ const idleMs = 5_000
 export interface YamlNotes {
   readonly ambiguous: readonly AmbiguousNumber[]
   readonly lacksSegments: boolean
+  /** A warning for each resource of Kubernetes without flags. */
+  readonly ignored: readonly string[]
 }
 
 export interface ParsedYaml {

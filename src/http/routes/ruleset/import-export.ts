@@ -19,7 +19,7 @@ import type { RouteServices } from '../../services.ts'
 import { yieldEvery } from '../../transport/yield-every.ts'
 import type { App } from '../../types.ts'
 import { sendChanges, writeOptions } from '../../writes/writing.ts'
-import { checkReady } from '../health.ts'
+import { checkLoaded } from '../health.ts'
 import { warnOfExport } from './export-warnings.ts'
 
 const importQuery = writeQuery.extend({
@@ -56,12 +56,6 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
   const sendFlagd = features.find(({ sdkFormat }) => sdkFormat?.name === 'flagd')?.sdkExport?.(deps)
   app.register(importRoute)
 
-  /** Throws NOT_READY while a new node waits for the flags of its peers. */
-  function checkLoaded(): void {
-    const { flags, segments } = catalog.ruleset.size()
-    if (flags + segments === 0) checkReady(node)
-  }
-
   async function importRoute(scope: App): Promise<void> {
     const parseYaml = createYamlParser()
     acceptYaml(scope, budgets.bodies, parseYaml)
@@ -86,11 +80,12 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
         const { mode, namespace, dryRun, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
         // Without the flags of its peers, the node would overwrite the settings that it has to keep.
-        if (keepUnset) checkLoaded()
-        const { ambiguous, lacksSegments } = yamlNotesOf(body)
+        if (keepUnset) checkLoaded({ catalog, node })
+        const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
         const warnings = keepStoredForms(body, ambiguous, (one) =>
           catalog.ruleset.flag(one.namespace ?? namespace, one.key),
         )
+        for (const message of ignored) warnings.push({ code: 'PROPERTY_IGNORED', path: '', message })
         if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
         const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, turnOn, skipInvalid }
@@ -126,7 +121,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         throw new FlagsError('NOT_FOUND', 'This node cannot export the format flagd.')
       }
       requireRole(request, 'read', 'This export')
-      checkLoaded()
+      checkLoaded({ catalog, node })
       const { view } = request
       const namespaces = view.namespacesAsked(request.query.namespace)
       const { at } = request.query
