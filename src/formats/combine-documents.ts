@@ -20,7 +20,28 @@ export function unwrapResources(document: unknown, read: (text: string) => unkno
   if (!isObject(document) || !isCollection(document)) return [document]
   const { data, items } = document
   if (Array.isArray(items)) return items.flatMap((item) => unwrapResources(item, read))
-  return Object.values(data as object).flatMap((text) => read(String(text)))
+  const entries = Object.values(data as object).flatMap((text) => read(String(text)))
+  // A ConfigMap with settings of a program, such as `LOG_LEVEL: info`, stays a resource.
+  return entries.length > 0 && entries.every((entry) => typeof entry !== 'object') ? [document] : entries
+}
+
+/**
+ * Separates the resources of Kubernetes that have no flags, such as a Deployment. Returns a warning for each. Keeps one
+ * that looks like a misspelled FeatureFlag, because its flags would be missing.
+ */
+export function withoutOtherResources(all: readonly unknown[]): { documents: unknown[]; warnings: string[] } {
+  const isOther = (one: unknown): one is Record<string, unknown> =>
+    isObject(one) &&
+    'apiVersion' in one &&
+    typeof one.kind === 'string' &&
+    !/^featureflags?(?:configuration)?$/i.test(one.kind) &&
+    !['flags', 'segments', 'key'].some((name) => name in one) &&
+    !(isObject(one.spec) && 'flagSpec' in one.spec)
+  const warnings = all.filter(isOther).map(({ kind, metadata }) => {
+    const name = isObject(metadata) && typeof metadata.name === 'string' ? ` "${metadata.name}"` : ''
+    return `the Kubernetes resource ${kind}${name} was ignored, because it has no flags`
+  })
+  return { documents: all.filter((one) => !isOther(one)), warnings }
 }
 
 /** One document out of several of one format. Throws an Error if they cannot be one. */

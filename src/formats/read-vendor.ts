@@ -5,6 +5,7 @@ import { jsonDepthMax } from '../base/limits.ts'
 import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../evaluation/model/warnings/warning.ts'
+import { droppedProperties } from './dropped-properties.ts'
 
 /** A translated flag or segment, not yet validated. */
 export interface Translated {
@@ -30,18 +31,23 @@ export type Importers = { readonly [Name in DocumentFormat]?: (body: unknown) =>
 export interface Expected {
   readonly kind: string
   readonly pathOf?: (path: string) => string
+  /** Receives a warning about the properties that the schema does not have. */
+  readonly warnings: Warning[]
 }
 
 /** Validates the structure of a vendor document. Throws FlagsError MALFORMED with the path of each issue. */
 export function readVendor<Schema extends z.ZodType>(
   schema: Schema,
   body: unknown,
-  { kind, pathOf = (path) => path }: Expected,
+  { kind, pathOf = (path) => path, warnings }: Expected,
 ): z.infer<Schema> {
   // All of them, so that an import can skip the flags that have one.
   const illFormed = [...illFormedParts(body, jsonDepthMax)]
   const result = illFormed.length > 0 ? undefined : schema.safeParse(body)
-  if (result?.success) return result.data
+  if (result?.success) {
+    warnings.push(...droppedProperties(body, result.data, pathOf))
+    return result.data
+  }
   const found = result ? shapeIssues(result.error) : illFormed
   const faults = found.map(({ path, message }) => ({ path: pathOf(path), message }))
   throw new FlagsError('MALFORMED', `This is not ${kind}; nothing was imported. Correct it, and import it again.`, {

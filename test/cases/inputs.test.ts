@@ -289,13 +289,28 @@ test('blanks on both sides of = are not part of a variation', async () => {
   expect(JSON.parse(out)).toMatchObject({ variations: { red: '#f00', blue: ' #00f' } })
 })
 
-test('a file with a Kubernetes resource without flags is rejected with its kind', async () => {
-  const { run } = await createMeshToAsk()
-  const path = join(temporaryFolder(), 'all.yaml')
-  writeFileSync(path, `${readFileSync(join(inputs, 'configmap.yaml'), 'utf8')}\n---\napiVersion: v1\nkind: Service\n`)
-  const err = expect.stringContaining('it contains the Kubernetes resource Service, which has no flags: remove it')
-  expect(await run('import', path)).toMatchObject({ code: 1, err })
-})
+test.each([['import'], ['apply', '--yes', '--file']])(
+  '%s ignores Kubernetes resources without flags, and names them',
+  async (...command) => {
+    const { run } = await createMeshToAsk()
+    const path = join(temporaryFolder(), 'all.yaml')
+    const flag = (kind: string) =>
+      `apiVersion: core.openfeature.dev/v1beta1\nkind: ${kind}\nspec: {flagSpec: {flags: {a: {state: ENABLED, variants: {x: true}, defaultVariant: x}}}}`
+    const others = [
+      'apiVersion: core.openfeature.dev/v1beta1\nkind: FeatureFlagSource\nmetadata: {name: shop}',
+      'apiVersion: v1\nkind: ConfigMap\ndata: {LOG_LEVEL: info}',
+    ]
+    for (const rejected of [others, [...others, flag('Featureflag')]]) {
+      writeFileSync(path, rejected.join('\n---\n'))
+      expect(await run(...command, path)).toMatchObject({ code: 1 })
+    }
+    writeFileSync(path, [...others, flag('FeatureFlag')].join('\n---\n'))
+    const { code, out, err } = await run(...command, path)
+    expect(code).toBe(0)
+    expect(out + err).toMatch(/resource FeatureFlagSource "shop" was ignored.*resource ConfigMap was ignored/s)
+    expect(await run('get', 'a')).toMatchObject({ code: 0 })
+  },
+)
 
 test('apply ignores empty files in a folder', async () => {
   const { run } = await createMeshToAsk()

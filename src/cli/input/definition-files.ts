@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import type { AmbiguousNumber } from '../../formats/ambiguous-numbers.ts'
-import { isCollection, wholeDocument } from '../../formats/combine-documents.ts'
+import { isCollection, wholeDocument, withoutOtherResources } from '../../formats/combine-documents.ts'
 import { detectFormat } from '../../formats/detect-format.ts'
 import { lacksSegments, lacksSegmentsWarning } from '../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
@@ -52,7 +52,9 @@ export async function readDefinitions(
       )
     }
     const warn = (warning: string) => warnings.push(`${sourceName(file)}: ${warning}`)
-    const { documents: parts, ambiguous: numbers } = await parseText(content, file, warn)
+    const { documents, ambiguous: numbers } = await parseText(content, file, warn)
+    const { documents: parts, warnings: ofResources } = withoutOtherResources(documents)
+    ofResources.forEach(warn)
     for (const number of numbers) ambiguous.push(number)
     if (lacksSegments(content)) {
       isPartial = true
@@ -136,7 +138,7 @@ async function translated(part: unknown, { file, namespace, warn }: Origin): Pro
   const { vendorToDocument } = await import('../../formats/vendor-import.ts')
   try {
     const { document, warnings } = vendorToDocument(format, part, namespace)
-    for (const { path, message } of warnings) warn(`${path} ${message}`)
+    for (const { path, message } of warnings) warn(`${path} ${message}`.trimStart())
     return document
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import { combineDocuments } from '../../formats/combine-documents.ts'
+import { combineDocuments, withoutOtherResources } from '../../formats/combine-documents.ts'
 import { lacksSegments } from '../../formats/export-marks.ts'
 import { findAmbiguousNumbers, readDocuments } from '../../formats/read-documents.ts'
 
@@ -7,8 +7,15 @@ import { findAmbiguousNumbers, readDocuments } from '../../formats/read-document
 parentPort?.on('message', (text: string) => {
   try {
     const documents = readDocuments(text)
-    const notes = { ambiguous: findAmbiguousNumbers(text, documents), lacksSegments: lacksSegments(text) }
-    parentPort?.postMessage({ value: combineDocuments(documents), notes })
+    const kept = withoutOtherResources(documents)
+    const notes = {
+      ambiguous: findAmbiguousNumbers(text, documents),
+      lacksSegments: lacksSegments(text),
+      ignored: kept.warnings,
+    }
+    // A text without any flags is an error, which names its resources.
+    const hasFlags = kept.documents.some((document) => document !== null)
+    parentPort?.postMessage({ value: combineDocuments(hasFlags ? kept.documents : documents), notes })
   } catch (error) {
     const [message] = (error instanceof Error ? error.message : String(error)).split('\n')
     parentPort?.postMessage({ message })

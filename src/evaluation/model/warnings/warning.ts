@@ -72,6 +72,8 @@ export type WarningCode =
   | 'SUBJECT_MISSING'
   /** An imported document that is one page of a longer list, or an export without its segments. */
   | 'DOCUMENT_INCOMPLETE'
+  /** Imported flags that only apps received, and that pages now receive too. */
+  | 'VISIBLE_TO_PAGES'
   /** An imported experiment, which has no events here. */
   | 'EXPERIMENT_WITHOUT_EVENTS'
   /** A change after which the former users of an experiment no longer count. */

@@ -2,6 +2,7 @@ import type { InputIssue } from '../../../base/errors.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
+import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { flagdForm } from '../../../formats/json-logic/flagd-forms.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type FlagdDocument, type FlagdFlag, flagdDocument, resolveReferences } from './flagd-document.ts'
@@ -27,15 +28,17 @@ import { rulesOf } from './flagd-targeting.ts'
  */
 export function translateFlagd(body: unknown): TranslatedDocument {
   const form = flagdForm(body)
+  const warnings: Warning[] = []
   const document = readVendor(flagdDocument, form.document, {
     kind: 'a document of flagd: {"flags": {KEY: {"state", "variants", …}}}',
     pathOf: form.pathOf,
+    warnings,
   })
   const faults: InputIssue[] = []
   const flags = Object.entries(document.flags).map(([key, flag]) => {
     return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
   })
-  return { flags, segments: [], faults }
+  return { flags, segments: [], faults, warnings }
 }
 
 interface Place {

@@ -5,6 +5,7 @@ import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import type { Condition, Json, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
+import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { allOf, always } from '../../../formats/join-conditions.ts'
 import { readVendor, type Translated, type TranslatedDocument } from '../../../formats/read-vendor.ts'
 import { type GoffFlag, type GoffRule, goffDocument } from './goff-document.ts'
@@ -32,12 +33,14 @@ import { QueryError } from './goff-tokens.ts'
  */
 export function translateGoff(body: unknown): TranslatedDocument {
   const { $schema: _, ...flagsOnly } = isObject(body) ? body : {}
+  const warnings: Warning[] = []
   const document = readVendor(goffDocument, isObject(body) ? flagsOnly : body, {
     kind: 'a file of GO Feature Flag: {KEY: {"variations", "defaultRule", …}}',
+    warnings,
   })
   const faults: InputIssue[] = []
   const flags = Object.entries(document).map(([key, flag]) => translateFlag(key, flag, faults))
-  return { flags, segments: [], faults }
+  return { flags, segments: [], faults, warnings }
 }
 
 function translateFlag(key: string, flag: GoffFlag, issues: InputIssue[]): Translated {

@@ -4,7 +4,7 @@ import { isObject } from '../../../base/is-object.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
-import { readVendor } from '../../../formats/read-vendor.ts'
+import { type Expected, readVendor } from '../../../formats/read-vendor.ts'
 
 const json = z.unknown() as z.ZodType<Json>
 
@@ -60,6 +60,8 @@ const sdkFlag = configuration.extend({
   deleted: z.boolean().nullish(),
   variations: z.array(json).nullish(),
   clientSideAvailability: availability.nullish(),
+  /** The earlier form of `usingEnvironmentId`. Apps then receive every flag. */
+  clientSide: z.boolean().nullish(),
   migration: z.unknown().optional(),
 })
 
@@ -147,14 +149,19 @@ export interface LdProject {
 export function readLaunchDarkly(body: unknown): LdProject {
   const faults = isObject(body) ? unusableIssues(body) : []
   if (faults.length > 0) throw new FlagsError('MALFORMED', `${faults[0]?.message} Nothing was imported.`, { faults })
+  const warnings: Warning[] = []
+  const read = projectIn(body, { kind, warnings })
+  return { ...read, warnings: [...read.warnings, ...warnings] }
+}
+
+function projectIn(body: unknown, expected: Expected): LdProject {
   if (isObject(body) && Array.isArray(body.items)) return projectOfRest(readVendor(restFlags, body, expected))
   if (isObject(body) && 'descriptions' in body) return combined(readVendor(project, body, expected))
   return combined({ environments: { '': readVendor(environment, body, expected) }, descriptions: {} })
 }
 
-const expected = {
-  kind: 'a document of LaunchDarkly: {"flags": {…}, "segments": {…}} of /sdk/latest-all, or {"items": […]} of /api/v2/flags/PROJECT?summary=0',
-}
+const kind =
+  'a document of LaunchDarkly: {"flags": {…}, "segments": {…}} of /sdk/latest-all, or {"items": […]} of /api/v2/flags/PROJECT?summary=0'
 
 /** Documents of LaunchDarkly that contain no rules. */
 function unusableIssues(body: Readonly<Record<string, unknown>>) {
@@ -216,7 +223,9 @@ function combined({ environments, descriptions }: z.infer<typeof project>): LdPr
     })
     const [first] = found
     if (!first) return []
-    const { variations, clientSideAvailability } = first.flag
+    const { variations, clientSide } = first.flag
+    const earlier = clientSide === false ? { usingEnvironmentId: false, usingMobileKey: true } : undefined
+    const clientSideAvailability = first.flag.clientSideAvailability ?? earlier
     const described = Object.hasOwn(descriptions, key) ? descriptions[key] : undefined
     const flag: LdFlag = {
       key,

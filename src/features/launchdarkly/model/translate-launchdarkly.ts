@@ -61,7 +61,11 @@ export function translateLaunchDarkly(body: unknown): TranslatedDocument {
   )
   const translation = { project, segments, variations, faults }
   const flags = [...project.flags.values()].map((flag) => translateFlag(flag, translation))
-  const warnings = [...project.warnings, ...[...project.flags.values()].flatMap(experimentWarnings)]
+  const warnings = [
+    ...project.warnings,
+    ...[...project.flags.values()].flatMap(experimentWarnings),
+    ...appOnlyWarnings(project),
+  ]
   return { flags, segments: segments.definitions, faults, warnings }
 }
 
@@ -81,6 +85,16 @@ function experimentWarnings({ key, origin, settings }: LdFlag): readonly Warning
   if (!isMeasured) return []
   const message = `keeps the percentages of its experiment, but no results and events: run flags-mesh experiment ${key} --event NAME`
   return [{ code: 'EXPERIMENT_WITHOUT_EVENTS', path: origin, message }]
+}
+
+/** Pages and apps use the same kind of key here. One warning names all such flags, because a project can have many. */
+function appOnlyWarnings({ flags }: LdProject): readonly Warning[] {
+  const keys = [...flags.values()].flatMap(({ key, description: { clientSideAvailability: availability } }) =>
+    availability?.usingMobileKey && !availability.usingEnvironmentId ? `"${key}"` : [],
+  )
+  if (keys.length === 0) return []
+  const message = `browser keys can read the values and rules of flags that were only for apps: ${keys.join(', ')}. To hide them from pages, move them to a namespace that only the key of the apps has`
+  return [{ code: 'VISIBLE_TO_PAGES', path: '', message }]
 }
 
 const topLevel = 'default'

@@ -49,7 +49,8 @@ import { off, on, UnleashVariations } from './unleash-variations.ts'
 export function translateUnleash(body: unknown): TranslatedDocument {
   if (isObject(body) && Array.isArray(body.featureEnvironments)) return translateExport(body)
   const schema = isObject(body) && Array.isArray(body.events) ? unleashEvents : unleashFeatures
-  const document = readVendor<typeof unleashEvents | typeof unleashFeatures>(schema, body, expected)
+  const warnings: Warning[] = []
+  const document = readVendor<typeof unleashEvents | typeof unleashFeatures>(schema, body, { kind, warnings })
   const state = stateOf(document)
   const translated = translateState(state, (translation) =>
     [...state.features.values()].map(({ part, origin }) => {
@@ -59,7 +60,7 @@ export function translateUnleash(body: unknown): TranslatedDocument {
     }),
   )
   const isWhole = 'features' in document || document.events.some(({ type }) => type === 'hydration')
-  return isWhole ? translated : { ...translated, warnings: [onlyChanges] }
+  return { ...translated, warnings: isWhole ? warnings : [onlyChanges, ...warnings] }
 }
 
 const onlyChanges: Warning = {
@@ -68,18 +69,24 @@ const onlyChanges: Warning = {
   message: 'has only the latest changes, not all features: request it again without If-None-Match',
 }
 
-const expected = { kind: 'a document of Unleash: {"features": [{"name", "enabled", …}]}' }
+const kind = 'a document of Unleash: {"features": [{"name", "enabled", …}]}'
 
 /** Translates an export with several environments. A feature is on only in the environments that enable it. */
 function translateExport(body: unknown): TranslatedDocument {
-  const tables = readVendor(unleashExport, body, expected)
+  const warnings: Warning[] = []
+  const tables = readVendor(unleashExport, body, { kind, warnings })
   const features = featuresOf(tables)
   const state = {
     features: new Map(features.map(({ whole, origin }) => [whole.name, { part: whole, origin }])),
     segments: segmentsOf(tables),
   }
   const names = new Set(tables.featureEnvironments.map(({ environment }) => environment))
-  return translateState(state, (translation) => features.map((one) => translateExported(one, names, translation)))
+  const translate = (translation: Translation) => features.map((one) => translateExported(one, names, translation))
+  for (const [index, { disabled, featureName }] of (tables.featureStrategies ?? []).entries()) {
+    const message = `is a disabled strategy of "${featureName}", which the import drops`
+    if (disabled) warnings.push({ code: 'PROPERTY_IGNORED', path: `featureStrategies[${index}]`, message })
+  }
+  return { ...translateState(state, translate), warnings }
 }
 
 function translateState(
