@@ -15,6 +15,7 @@ import { whyNoVirtualNetwork } from './test/support/cluster/virtual-network.ts'
  * - `packages`: installs the output of `npm run pack`. Needs a registry.
  * - `upgrades`: upgrades a mesh of each earlier release node by node.
  * - `sdks`: experiments and guards with 2,000 users of each client, see scripts/ci/sdks.sh.
+ * - `rehearsal`: a company behind a real proxy, see scripts/ci/rehearsal.sh.
  * - `emulated`: a node for arm64, see scripts/ci/arm64.sh.
  */
 
@@ -119,6 +120,7 @@ export default defineConfig({
       project('sim', { include: ['test/simulator/*.sim.ts'], testTimeout: 30 * minute }),
       project('packages', { ...shared, include: ['test/packages/*.test.ts'], testTimeout: 20 * minute }),
       project('browser', { ...shared, include: ['test/e2e/browser/**/*.test.ts'], maxWorkers: 2 }),
+      project('rehearsal', { ...shared, include: ['test/e2e/rehearsal/*.test.ts'] }),
       project('emulated', { include: ['test/e2e/emulated/*.test.ts'], testTimeout: 20 * minute }),
       project('keycloak', { include: ['test/e2e/keycloak/*.test.ts'], testTimeout: 5 * minute }),
       // These tests mostly wait until nodes detect a fault.

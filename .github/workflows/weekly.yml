@@ -41,6 +41,22 @@ jobs:
       - run: npm test
       - run: npm run test:nodes
 
+  # `.ci/run` has the rehearsal behind nginx.
+  proxies:
+    strategy:
+      fail-fast: false
+      matrix: { proxy: [nginx-prefix, haproxy, caddy, traefik] }
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: 20 }
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nginx haproxy caddy
+      - run: npm ci --ignore-scripts
+      - run: scripts/ci/rehearsal.sh ${{ matrix.proxy }}
+
   container:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -101,6 +101,13 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(seconds({'drainSeconds': 7, 'handOverSeconds': 13}), 30)
         self.assertEqual(seconds({'settings': {'FLAGS_DRAIN_MS': 60_000, 'FLAGS_HAND_OVER_MS': '1500'}}), 72)
 
+    def test_nodes_trust_the_listed_proxies(self):
+        def setting(values):
+            container = rendered(values)['StatefulSet', 'flags']['spec']['template']['spec']['containers'][0]
+            return {entry['name']: entry.get('value') for entry in container['env']}.get('FLAGS_TRUST_PROXY')
+        self.assertIsNone(setting({}))
+        self.assertEqual(setting({'trustProxy': ['10.42.0.0/16', 'fd00::1']}), '10.42.0.0/16,fd00::1')
+
     def test_ports_and_certificates_apply_everywhere(self):
         ports = {'FLAGS_PORT': 9090, 'FLAGS_MESH_PORT': 9091, 'FLAGS_FLAGD_PORT': 8015}
         manifests = rendered({'settings': ports, 'tlsSecret': 'certificate'})
