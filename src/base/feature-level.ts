@@ -2,7 +2,7 @@
  * The level that this build reports to its peers. Raise it with each feature that only works if all nodes have it.
  * Versions cannot serve this purpose, because all builds between two releases report the same one.
  */
-export const featureLevel = 2
+export const featureLevel = 3
 
 /**
  * Features that nodes below `level` ignore or misread, with the effect at such a node. A write that uses one calls
@@ -16,6 +16,7 @@ export const leveledFeatures = {
   chatMessages: { level: 1, effect: 'webhooks send messages that Slack and Teams cannot read' },
   receipts: { level: 1, effect: 'clients are not counted, so that --wait fails' },
   givenSecrets: { level: 2, effect: 'keys with a given secret are rejected' },
+  stops: { level: 3, effect: 'an import or a rollback turns on a flag that is held off' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

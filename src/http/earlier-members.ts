@@ -14,8 +14,8 @@ const namedMax = 5
 const usedFeatures = new WeakMap<FastifyRequest, readonly LeveledFeature[]>()
 
 /** Notes that a write relies on a feature. Its response then names the members without it. */
-export function noteFeature(request: FastifyRequest, feature: LeveledFeature): void {
-  usedFeatures.set(request, [...(usedFeatures.get(request) ?? []), feature])
+export function noteFeature(request: FastifyRequest, ...features: readonly LeveledFeature[]): void {
+  usedFeatures.set(request, [...(usedFeatures.get(request) ?? []), ...features])
 }
 
 /** Warns after successful writes that members of earlier releases ignore. Covers all later routes. */

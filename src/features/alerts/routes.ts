@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { open } from '../../http/access/access.ts'
+import { noteFeature } from '../../http/earlier-members.ts'
 import { textOf } from '../../http/server/json-body.ts'
 import { accountWith, readBody } from '../../http/server/read-body.ts'
 import type { RouteServices } from '../../http/services.ts'
@@ -61,6 +62,7 @@ export function alertRoute(
         if (confirmUrl !== undefined)
           logger.warn({ key: key.id, confirmUrl }, 'open the URL to receive the alerts of Amazon SNS')
         if (calm !== undefined) return { changed: false, because: `the message reports the state "${calm}"` }
+        noteFeature(request, 'stops')
         return applyAlert(catalog, { key, title, from: request.ip, requestId: request.id, nowMs })
       },
     })

@@ -49,8 +49,17 @@ test('a node of 1b8a737 serves the flags of a new environment as off, and writes
   expect(out).toContain(manifest.version)
 })
 
-test('a node of 8042f97 has these features, although it reports the same version', async () => {
-  const { run } = await startMixedMesh('8042f97')
+test('a node of 8042f97 lacks only stops, although it reports the same version', async () => {
+  const { current, run } = await startMixedMesh('8042f97')
+  const warning = 'old (0.3.0) runs an earlier release, where an import or a rollback turns on a flag that is held off'
+  await run('create', 'b', '--on')
+  expect((await run('off', 'a')).err).toBe('')
+  for (const keys of [['a'], ['a', 'b']]) expect((await run('off', ...keys, '--hold')).err).toContain(warning)
+  const { out, err } = await run('keys', 'create', 'pager', '--role', 'alert', '--flag', 'b', '--json')
+  expect(err).toContain(warning)
+  const alerted = await fetch(`${current.url}/alerts/${JSON.parse(out).secret}`, { method: 'POST' })
+  expect(alerted.headers.get('flags-warning')).toContain(warning)
+  expect((await run('members')).out).toContain(warning)
   expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
   expect((await run('members')).out).not.toContain('freezes')
 })

@@ -134,7 +134,7 @@ export function keyRoutes(
         given,
       )
       if (!secretPattern.test(secret)) noteFeature(request, 'givenSecrets')
-      if (key.alert) noteFeature(request, 'alerts')
+      if (key.alert) noteFeature(request, 'alerts', 'stops')
       const warnings = [
         ...withoutEffect(request),
         ...pageKeyWarnings(key),
