@@ -18,7 +18,7 @@ export type ClientErrorCode =
   | 'CACHE'
   /** The client had to drop events, or a node rejected them. */
   | 'DROPPED'
-  /** The node warns about the request, for example because no flag has the environment of the client. */
+  /** Only in `warning`: no flag has the environment of the client, or a bootstrap has an unknown property. */
   | 'WARNING'
 
 export class FlagsClientError extends Error {

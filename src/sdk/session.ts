@@ -99,7 +99,8 @@ export class Session extends Connection implements ResultSource {
     const issue = (await load()).findIssue({ ...this.#ruleset.definitions(), root: this.root }, (key) =>
       this.#ruleset.find(key),
     )
-    if (issue) this.fail(issue)
+    if (issue?.code === 'WARNING') this.warn(issue)
+    else if (issue) this.fail(issue)
   }
 
   protected async load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers> {

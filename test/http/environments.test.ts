@@ -101,10 +101,10 @@ test('a client in a created environment receives the change', async () => {
   const { send, url } = await startTestbed()
   await send('POST', '/flags', { key: 'a', enabled: true })
   const client = await connect({ urls: [url], environment: 'qa' })
-  expect([client.isEnabled('a'), client.status.error?.code]).toEqual([true, 'WARNING'])
+  expect([client.isEnabled('a'), client.status.warning?.code]).toEqual([true, 'WARNING'])
   await send('PUT', '/environments/qa')
   await until(() => !client.isEnabled('a'))
-  expect(client.status.error).toBeUndefined()
+  expect(client.status.warning).toBeUndefined()
 })
 
 test('a key for one environment changes flags there, and keeps the others', async () => {

@@ -39,7 +39,11 @@ test('the client reports that its key has no effect, and gets the values of its 
   const { url, apiKey } = await startOpenNode()
   const client = await connect({ urls: [url], apiKey })
   expect(client.isEnabled('new-checkout')).toBe(false)
-  expect(client.status).toMatchObject({ state: 'ready', error: { code: 'WARNING', message: warning } })
+  expect(client.status).toMatchObject({
+    state: 'ready',
+    error: undefined,
+    warning: { code: 'WARNING', message: warning },
+  })
 })
 
 test('a response with several warnings has all of them, and each only once', async () => {

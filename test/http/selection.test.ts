@@ -58,14 +58,14 @@ test('a client learns that no flag matches its selection, until one does', async
     const [name] = Object.keys(only)
     const message = `The node warns: no flag matches the ${name} of the request.`
     const { status } = await connect({ urls: [url], only })
-    expect(status).toMatchObject({ state: 'ready', error: { code: 'WARNING', message } })
+    expect(status).toMatchObject({ state: 'ready', error: undefined, warning: { code: 'WARNING', message } })
     const remote = await RemoteFlagsClient.connect({ urls: [url], only, context: {} })
     onTestFinished(() => remote.close())
-    expect(remote.status.error?.message).toBe(message)
+    expect(remote.status.warning?.message).toBe(message)
   }
   const client = await connect({ urls: [url], only: { keys: ['new', 'newer'] } })
   await send('POST', '/flags', { key: 'new' })
-  await until(() => client.keys().length === 1 && client.status.error === undefined)
+  await until(() => client.keys().length === 1 && client.status.warning === undefined)
 })
 
 test('a client with a selection of flags follows the changes of these flags', async () => {

@@ -78,8 +78,39 @@ const complete = { key: 'a', variations: { on: true, off: false }, fallthrough: 
 
 test.for([
   ['without a value', { flags: [{ ...complete, fallthrough: { variation: 'onn' } }] }, 'The flag "a" is invalid'],
-  ['with a misspelled property', { flags: [{ ...complete, enabeld: true }] }, 'enabeld is not a known property'],
   ['with a text as its switch', { flags: [{ ...complete, enabled: 'false' }] }, 'enabled must be true or false'],
+  [
+    'without a value, after one with a note',
+    {
+      flags: [
+        { ...complete, jira: 'X-1' },
+        { ...complete, key: 'b', fallthrough: { variation: 'onn' } },
+      ],
+    },
+    'The flag "b" is invalid',
+  ],
+])('the status names what is invalid in a bootstrap with a flag %s', async ([, bootstrap, reason]) => {
+  const { status } = await connect({ bootstrap: bootstrap as never })
+  expect(status).toMatchObject({ state: 'ready', error: { message: expect.stringContaining(reason as string) } })
+})
+
+test.for([
+  ['rolloutPercentage', { rolloutPercentage: null }],
+  ['rolloutPercentage', { ...complete, rolloutPercentage: Number.NaN }],
+  ['rollout_percentage', { rollout_percentage: null }],
+  ['environments.qa.rolloutPercentage', { environments: { qa: { enabled: true, rolloutPercentage: '' } } }],
+] as const)('a flag with an empty %s is not served, and the other flags are', async ([path, settings]) => {
+  const flags = [
+    { key: 'a', enabled: true, ...settings },
+    { key: 'b', enabled: true },
+  ]
+  const client = await connect({ bootstrap: { flags } as never, environment: 'qa' })
+  expect(['a', 'b'].map((key) => client.isEnabled(key, { targetingKey: 'ann' }))).toEqual([false, true])
+  expect(client.status.error?.message).toBe(`The flag "a" is invalid: ${path} must be a number.`)
+})
+
+test.for([
+  ['with a misspelled property', { flags: [{ ...complete, enabeld: true }] }, 'enabeld is not a known property'],
   [
     'with a misspelled property in an environment',
     { flags: [{ ...complete, environments: { qa: { enabeld: true } } }] },
@@ -88,9 +119,13 @@ test.for([
   [
     'with a misspelled segment',
     { flags: [{ ...complete, enabled: true }], segments: [{ key: 'beta', include: ['ann'] }] },
-    'The segment "beta" is invalid: include is not a known property',
+    'In the segment "beta", include is not a known property',
   ],
-])('the status names what is invalid in a bootstrap with a flag %s', async ([, bootstrap, reason]) => {
+])('a bootstrap with a flag %s has a warning, and no error', async ([, bootstrap, reason]) => {
   const { status } = await connect({ bootstrap: bootstrap as never })
-  expect(status).toMatchObject({ state: 'ready', error: { message: expect.stringContaining(reason as string) } })
+  expect(status).toMatchObject({
+    state: 'ready',
+    error: undefined,
+    warning: { message: expect.stringContaining(reason as string) },
+  })
 })

@@ -205,10 +205,14 @@ test('the client reports an environment that no flag has, until a flag has it', 
   await send('POST', '/flags', { key: 'a', enabled: true, environments: { production: { enabled: false } } })
   const client = await connect({ urls: [url], environment: 'prodction' })
   const message = 'The node warns: no flag has the environment prodction.'
-  expect(client.status).toMatchObject({ state: 'ready', error: { code: 'WARNING', message } })
+  expect(client.status).toMatchObject({ state: 'ready', error: undefined, warning: { code: 'WARNING', message } })
+  const events: string[] = []
+  for (const name of ['error', 'warning'] as const) client.on(name, () => events.push(name))
+  await send('POST', '/flags', { key: 'c' })
+  await until(() => client.keys().includes('c'))
   await send('POST', '/flags', { key: 'b', environments: { prodction: { enabled: true } } })
-  await until(() => client.isEnabled('b'))
-  expect(client.status.error).toBeUndefined()
+  await until(() => client.isEnabled('b') && !client.status.warning)
+  expect([client.status.error, events]).toEqual([undefined, ['warning']])
 })
 
 test('an evaluation without a user, as programs in JavaScript pass it, never throws', async () => {

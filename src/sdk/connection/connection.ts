@@ -32,7 +32,7 @@ export abstract class Connection {
   #state: ClientStatus['state'] = 'starting'
   #node: string | undefined
   #error: FlagsClientError | undefined
-  /** The warning of the last response. */
+  /** The warning of the last response, or about the bootstrap. */
   protected warning: FlagsClientError | undefined
   protected assignments: Assignments | undefined
   #failures = 0
@@ -97,7 +97,7 @@ export abstract class Connection {
   get status(): ClientStatus {
     const ageMs = this.freshAtMs === undefined ? undefined : Math.max(0, Date.now() - this.freshAtMs)
     const state = this.#isOverdue(ageMs) ? 'stale' : this.#state
-    return { state, root: this.root, node: this.#node, ageMs, error: this.#error }
+    return { state, root: this.root, node: this.#node, ageMs, error: this.#error, warning: this.warning }
   }
 
   /**
@@ -190,7 +190,8 @@ export abstract class Connection {
   async #load(api: NodeApi, node: string): Promise<Headers> {
     let headers = await this.load(api, node)
     if (this.newer.isAhead && this.newer.isComplete(headers)) headers = await this.load(api, node, true)
-    this.#warn(headers.get('flags-warning') ?? undefined)
+    const warning = headers.get('flags-warning')
+    this.warn(warning ? new FlagsClientError('WARNING', `The node warns: ${warning}.`) : undefined)
     return headers
   }
 
@@ -198,7 +199,7 @@ export abstract class Connection {
     this.#node = node
     this.freshAtMs = Date.now()
     this.#failures = 0
-    this.#error = this.warning
+    this.#error = undefined
     clearTimeout(this.#staleTimer)
     this.#staleTimer = undefined
     if (isIsolated) {
@@ -223,15 +224,19 @@ export abstract class Connection {
   protected fail(failure: FlagsClientError): void {
     const isKnown = this.#error?.code === failure.code
     this.#error = failure
-    if (isKnown) return
-    this.listeners.emit('error', failure)
-    setTimeout(() => this.listeners.has('error') || console.warn(failure.message))
+    if (!isKnown) this.#report('error', failure)
   }
 
-  /** Reports the warning of a response. It applies until a response has none. */
-  #warn(message: string | undefined): void {
-    this.warning = message ? new FlagsClientError('WARNING', `The node warns: ${message}.`) : undefined
-    if (this.warning) this.fail(this.warning)
+  /** Reports a probable mistake with which the results can be right, once until it is resolved. */
+  protected warn(warning: FlagsClientError | undefined): void {
+    const isKnown = this.warning?.message === warning?.message
+    this.warning = warning
+    if (warning && !isKnown) this.#report('warning', warning)
+  }
+
+  #report(event: 'error' | 'warning', problem: FlagsClientError): void {
+    this.listeners.emit(event, problem)
+    setTimeout(() => this.listeners.has(event) || console.warn(problem.message))
   }
 
   #becomeReady(): void {

@@ -9,6 +9,8 @@ export interface ClientEvents {
   stale: []
   /** A failure that does not affect evaluations. Emitted once until it is resolved. */
   error: [error: FlagsClientError]
+  /** A probable mistake with which the results can be right, such as an environment that no flag has. */
+  warning: [warning: FlagsClientError]
 }
 
 export interface ClientStatus {
@@ -22,4 +24,6 @@ export interface ClientStatus {
   readonly ageMs: number | undefined
   /** The current failure. */
   readonly error: FlagsClientError | undefined
+  /** The current warning. A client with a warning is healthy. */
+  readonly warning?: FlagsClientError | undefined
 }

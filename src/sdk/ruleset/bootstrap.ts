@@ -50,6 +50,9 @@ function ownLast<T extends { readonly namespace?: string }>(all: readonly T[], n
 function completed(flag: ShortFlag): ShortFlag {
   if (typeof flag?.key !== 'string') return flag
   const settings: readonly (Percentage | undefined)[] = [flag, ...Object.values(flag.environments ?? {})]
+  // An empty percentage, as from a missing variable, would release the flag to all users. `findIssue` reports it.
+  if ([...misspelledIn(flag)].some(({ message }) => message === noPercentage))
+    return { ...flag, variations: {}, enabled: flag.enabled ?? false }
   const isShort = settings.some((one) => (one?.rolloutPercentage ?? one?.rollout_percentage) !== undefined)
   // Earlier releases accept definitions with variations and any other property, which `findIssue` reports.
   if (flag.variations && !isShort) return flag
@@ -110,34 +113,45 @@ const segmentNames: Readonly<Record<keyof (SegmentDefinition & Provenance), 1>> 
 /** Properties of results and of files for editors, which have no effect. */
 const answered: ReadonlySet<string> = new Set(['$schema', 'environment', 'warnings'])
 
+const unknownProperty = 'is not a known property'
+const noPercentage = 'must be a number'
+
 /** Yields the faults of properties that evaluations ignore or misread. */
 function* misspelledIn(definition: object, names: object = flagNames, at = ''): Generator<InputIssue> {
   for (const [name, value] of Object.entries(definition)) {
     const path = at + name
-    if (!(name in names || answered.has(name))) yield { path, message: 'is not a known property' }
+    if (!(name in names || answered.has(name))) yield { path, message: unknownProperty }
     if (name === 'enabled' && typeof value !== 'boolean') yield { path, message: 'must be true or false' }
+    const isPercentage = name === 'rolloutPercentage' || name === 'rollout_percentage'
+    if (isPercentage && value !== undefined && Number.isNaN(Number.parseFloat(value)))
+      yield { path, message: noPercentage }
     if (name !== 'environments' || !isObject(value)) continue
     for (const [environment, own] of Object.entries(value))
       if (isObject(own)) yield* misspelledIn(own, names, `environments.${environment}.`)
   }
 }
 
-/** Returns the error for the first invalid flag or segment. Never throws. */
+/** Returns the error for the first invalid flag, or else a warning about an unknown property. Never throws. */
 export function findIssue(
   { flags, segments = [], root }: Pick<RulesetDocument, 'flags' | 'segments' | 'root'>,
   find: (key: string) => Pick<CompiledFlag, 'fault'> | undefined,
 ): FlagsClientError | undefined {
   // The rulesets of nodes have a root, and properties that no user writes.
-  const misspelled = (definition: object, names?: object) =>
-    root === undefined ? textOf(misspelledIn(definition, names)) : ''
+  const issuesIn = (definition: object, names?: object) =>
+    root === undefined ? [...misspelledIn(definition, names)] : []
   for (const flag of flags) {
-    const issue = issueOf(() => misspelled(flag) || find(flag.key)?.fault)
+    const misread = issuesIn(flag).filter(({ message }) => message !== unknownProperty)
+    const issue = issueOf(() => textOf(misread) || find(flag.key)?.fault)
     if (issue) return new FlagsClientError('MALFORMED', `The flag "${flag.key}" is invalid: ${issue}.`)
   }
-  for (const segment of segments) {
-    const issue = misspelled(segment, segmentNames)
-    if (issue) return new FlagsClientError('MALFORMED', `The segment "${segment.key}" is invalid: ${issue}.`)
-  }
+  for (const [kind, definitions, names] of [
+    ['flag', flags, flagNames],
+    ['segment', segments, segmentNames],
+  ] as const)
+    for (const definition of definitions) {
+      const issue = textOf(issuesIn(definition, names))
+      if (issue) return new FlagsClientError('WARNING', `In the ${kind} "${definition.key}", ${issue}.`)
+    }
   return undefined
 }
 
