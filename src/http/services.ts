@@ -107,7 +107,7 @@ export interface NodeApi {
 
 /** What routes can use. Each route picks the services that it needs. */
 export interface RouteServices extends NodeApi {
-  readonly logger: Pick<Logger, 'warn'>
+  readonly logger: Pick<Logger, 'info' | 'warn'>
   readonly logError: ErrorLog
   /** The program version. */
   readonly version: string

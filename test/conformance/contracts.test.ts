@@ -5,9 +5,12 @@ import { Webhook } from 'standardwebhooks'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { createTestbed } from '../http/testbed.ts'
+import * as cloudwatch from './contracts/cloudwatch.ts'
+import * as datadog from './contracts/datadog.ts'
 import * as flagd from './contracts/flagd.ts'
 import * as githubActions from './contracts/github-actions.ts'
 import * as goFeatureFlag from './contracts/go-feature-flag.ts'
+import * as grafana from './contracts/grafana.ts'
 import * as kubernetes from './contracts/kubernetes.ts'
 import * as launchdarkly from './contracts/launchdarkly.ts'
 import * as modelContextProtocol from './contracts/model-context-protocol.ts'
@@ -15,7 +18,9 @@ import * as npm from './contracts/npm.ts'
 import * as ofrep from './contracts/ofrep.ts'
 import * as openidConnect from './contracts/openid-connect.ts'
 import * as opentelemetry from './contracts/opentelemetry.ts'
+import * as pagerduty from './contracts/pagerduty.ts'
 import * as prometheus from './contracts/prometheus.ts'
+import * as sentry from './contracts/sentry.ts'
 import type { Source } from './contracts/source.ts'
 import * as standardWebhooks from './contracts/standard-webhooks.ts'
 import * as systemd from './contracts/systemd.ts'
@@ -23,9 +28,12 @@ import * as unleash from './contracts/unleash.ts'
 
 /** By the name of the file, in camel case. */
 const contracts: Readonly<Record<string, { readonly sources: readonly Source[] }>> = {
+  cloudwatch,
+  datadog,
   flagd,
   githubActions,
   goFeatureFlag,
+  grafana,
   kubernetes,
   launchdarkly,
   modelContextProtocol,
@@ -33,7 +41,9 @@ const contracts: Readonly<Record<string, { readonly sources: readonly Source[] }
   ofrep,
   openidConnect,
   opentelemetry,
+  pagerduty,
   prometheus,
+  sentry,
   standardWebhooks,
   systemd,
   unleash,

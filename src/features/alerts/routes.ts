@@ -1,13 +1,14 @@
+import type { IncomingMessage } from 'node:http'
+import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { open } from '../../http/access/access.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
-import { textOf } from '../../http/server/json-body.ts'
-import { accountWith, readBody } from '../../http/server/read-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { readAlert } from './alert-message.ts'
+import { logAlerts } from './alert-log.ts'
+import { type AlertMessage, readAlert } from './alert-message.ts'
 import { applyAlert } from './apply-alert.ts'
 
 const response = () =>
@@ -23,20 +24,17 @@ const response = () =>
  */
 export function alertRoute(
   app: App,
-  { catalog, callers, budgets, logger }: Pick<RouteServices, 'catalog' | 'callers' | 'budgets' | 'logger'>,
+  { catalog, callers, logger }: Pick<RouteServices, 'catalog' | 'callers' | 'logger'>,
 ): void {
+  const keyOf = ({ params }: FastifyRequest) =>
+    catalog.keys.authenticateAlert((params as { readonly secret: string }).secret, nodeTime.wallMs())
   app.register(async (scope) => {
     scope.removeAllContentTypeParsers()
-    scope.addContentTypeParser('*', (request, payload, done) => {
-      readBody(
-        request,
-        payload,
-        () => accountWith(budgets.bodies, request.ip),
-        (error, bytes) => {
-          done(error, bytes)
-        },
-      )
-    })
+    // Only the sender of a valid URL can make the node read a body without a limit.
+    scope.addContentTypeParser('*', async (request: FastifyRequest, payload: IncomingMessage) =>
+      keyOf(request) ? readAlert(payload).catch(brokenOff) : undefined,
+    )
+    logAlerts(scope, logger, keyOf)
     scope.route({
       method: 'POST',
       url: '/alerts/:secret',
@@ -55,10 +53,11 @@ export function alertRoute(
       schema: { params: z.object({ secret: z.string() }) },
       async handler(request) {
         const nowMs = nodeTime.wallMs()
-        const key = catalog.keys.authenticateAlert((request.params as { readonly secret: string }).secret, nowMs)
+        const key = keyOf(request)
         if (!key) throw new FlagsError('NOT_FOUND', 'This URL for alerts is unknown, expired or revoked.')
         callers?.uses.noteUse(key.id, nowMs)
-        const { calm, title, confirmUrl } = readAlert(textIn(request.body))
+        const { calm, isTest, title, confirmUrl } = (request.body ?? {}) as AlertMessage
+        if (isTest) return { changed: false, because: 'the message is a test: the URL works, and nothing has changed' }
         if (confirmUrl !== undefined)
           logger.warn({ key: key.id, confirmUrl }, 'open the URL to receive the alerts of Amazon SNS')
         if (calm !== undefined) return { changed: false, because: `the message reports the state "${calm}"` }
@@ -69,11 +68,6 @@ export function alertRoute(
   })
 }
 
-/** A message that is not text reports a problem too. */
-function textIn(body: unknown): string {
-  try {
-    return Buffer.isBuffer(body) ? textOf(body) : ''
-  } catch {
-    return ''
-  }
+function brokenOff(): never {
+  throw new FlagsError('MALFORMED', 'The connection ended before the end of the body.')
 }

@@ -1,4 +1,4 @@
-import type { Source } from './source.ts'
+import type { AlertExamples, Source } from './source.ts'
 
 export const sources: readonly Source[] = [
   {
@@ -26,3 +26,8 @@ export const alertMessage = {
   commonLabels: { alertname: 'TooManyErrors' },
   alerts: [{ status: 'resolved' }, { status: 'firing' }],
 } as const
+
+export const alerts: AlertExamples = {
+  problems: { 'a group with a firing alert': alertMessage },
+  others: { 'a recovery': { ...alertMessage, status: 'resolved', alerts: [{ status: 'resolved' }] } },
+}

@@ -7,3 +7,11 @@ export interface Source {
   /** The day on which it was read, such as `2026-12-23`. */
   readonly read: string
 }
+
+/** Messages of a monitoring system by their meaning, each with a description. Texts are sent as they are. */
+export interface AlertExamples {
+  readonly problems: Readonly<Record<string, object | string>>
+  /** Messages that must change nothing. */
+  readonly others: Readonly<Record<string, object | string>>
+  readonly tests?: Readonly<Record<string, object | string>>
+}

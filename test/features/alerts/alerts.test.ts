@@ -170,3 +170,42 @@ test('the log has the URL that confirms a subscription of Amazon SNS', async () 
   expect(bed.log).toContainEqual(expect.objectContaining({ confirmUrl }))
   expect(await isOn(bed)).toBe(true)
 })
+
+test('the size of a group does not decide the result, neither for its beginning nor for its end', async () => {
+  const { bed, url } = await withAlert()
+  const group = (status: string, ...names: readonly string[]) => ({
+    alerts: names.map((alertname) => ({ status, labels: { alertname, pod: 'x'.repeat(400) } })),
+    status,
+  })
+  const many = (name: string) => Array<string>(6_000).fill(name)
+  const changes = async (message: object) => (await bed.send('POST', url, message)).json
+  expect(await changes(group('resolved', ...many('Errors')))).toMatchObject({ changed: false })
+  expect(await changes(group('firing', ...many('DatasourceNoData')))).toMatchObject({ changed: false })
+  expect(await changes(group('firing', ...many('DatasourceNoData'), 'Errors'))).toEqual({ changed: true })
+  expect(await isOn(bed)).toBe(false)
+})
+
+test('the response to a test says that the URL works', async () => {
+  const { bed, url } = await withAlert()
+  const message = { status: 'firing', alerts: [{ status: 'firing', labels: { alertname: 'TestAlert' } }] }
+  const because = 'the message is a test: the URL works, and nothing has changed'
+  expect((await bed.send('POST', url, message)).json).toEqual({ changed: false, because })
+  expect(await isOn(bed)).toBe(true)
+})
+
+test('the log has each alert with its decision, without the secret', async () => {
+  const { bed, url, id, secret } = await withAlert()
+  await bed.send('POST', url, { status: 'resolved' })
+  await bed.send('POST', url, alertMessage)
+  await bed.send('DELETE', '/flags/checkout', undefined, admin)
+  await bed.send('POST', url, alertMessage)
+  await bed.send('POST', `${url}x`, alertMessage)
+  const known = { key: id, flag: 'checkout', environment: 'production' }
+  expect(bed.log.filter(({ msg }) => String(msg).startsWith('alert'))).toMatchObject([
+    { ...known, msg: 'alert changed nothing', reason: 'the message reports the state "resolved"' },
+    { ...known, msg: 'alert changed a flag', title: 'TooManyErrors' },
+    { ...known, msg: 'alert rejected', level: 40, reason: expect.stringContaining('checkout') },
+    { msg: 'alert rejected', reason: expect.stringContaining('unknown') },
+  ])
+  expect(JSON.stringify(bed.log)).not.toContain(secret)
+})

@@ -1,0 +1,34 @@
+import type { FastifyRequest } from 'fastify'
+import type { Logger } from 'pino'
+import type { AlertKey } from '../../catalog/access/api-keys.ts'
+import type { App } from '../../http/types.ts'
+import type { AlertMessage } from './alert-message.ts'
+
+/** The response to an alert. */
+interface Decision {
+  readonly changed?: boolean
+  readonly because?: string
+}
+
+/** Logs each alert of a scope with its decision. The lines name the key, and never contain its secret. */
+export function logAlerts(
+  scope: App,
+  logger: Pick<Logger, 'info' | 'warn'>,
+  keyOf: (request: FastifyRequest) => AlertKey | undefined,
+): void {
+  function fieldsOf(request: FastifyRequest) {
+    const { id, name, alert, namespaces = ['default'], environments = ['default'] } = keyOf(request) ?? {}
+    const { title } = (request.body ?? {}) as AlertMessage
+    const place = alert && { flag: alert.flag, namespace: namespaces[0], environment: environments[0] }
+    return { reqId: request.id, from: request.ip, key: id, keyName: name, ...place, action: alert?.action, title }
+  }
+  scope.addHook('preSerialization', async (request, reply, payload) => {
+    if (reply.statusCode !== 200) return
+    const { changed, because: reason } = payload as Decision
+    logger.info({ ...fieldsOf(request), reason }, changed ? 'alert changed a flag' : 'alert changed nothing')
+  })
+  scope.addHook('onError', async (request, _reply, { message: reason }) => {
+    // Anyone can send requests with an unknown URL.
+    logger[keyOf(request) ? 'warn' : 'info']({ ...fieldsOf(request), reason }, 'alert rejected')
+  })
+}
