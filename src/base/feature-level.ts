@@ -17,6 +17,7 @@ export const leveledFeatures = {
   receipts: { level: 1, effect: 'clients are not counted, so that --wait fails' },
   givenSecrets: { level: 2, effect: 'keys with a given secret are rejected' },
   stops: { level: 3, effect: 'an import or a rollback turns on a flag that is held off' },
+  webhookFormats: { level: 3, effect: 'the host of a webhook decides its format' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

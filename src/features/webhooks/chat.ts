@@ -1,3 +1,6 @@
+import { printable } from '../../base/printable.ts'
+import type { WebhookFormat } from './webhook-format.ts'
+
 /** Characters of a text block, in Slack. */
 const textCharactersMax = 3_000
 
@@ -28,27 +31,13 @@ const firstWords: Readonly<Record<string, string>> = {
 const screens: Readonly<Record<string, string>> = { flag: 'flags', segment: 'segments', proposal: 'proposals' }
 
 /**
- * Returns a body that the chat at this URL shows as a readable message, or `body` for all other receivers. `pageUrl` is
- * the address of the web page, for a link. Texts of users cannot contain markup, such as a link or `<!channel>`.
+ * Returns the body of an event in a format. `pageUrl` is the address of the web page, for a link. In a chat, texts of
+ * users cannot begin a line or contain markup, such as a link or `<!channel>`.
  */
-export function bodyFor(url: string, body: string, pageUrl: string | null): string {
-  const format = formatOf(new URL(url).hostname)
-  if (!format) return body
+export function bodyFor(format: WebhookFormat, body: string, pageUrl: string | null): string {
+  if (format === 'event') return body
   const news = JSON.parse(body) as News
-  return JSON.stringify(format(textOf(news), linkTo(news, pageUrl)))
-}
-
-type Format = (text: string, link: string | undefined) => object
-
-/** True for the URLs of Slack and Teams. */
-export function isChatUrl(url: string): boolean {
-  return formatOf(new URL(url).hostname) !== undefined
-}
-
-function formatOf(host: string): Format | undefined {
-  if (/^hooks\.slack(?:-gov)?\.com$/.test(host)) return forSlack
-  // Workflows of Power Automate, and the connectors before them.
-  return /\.(?:logic\.azure\.com|powerplatform\.com|webhook\.office\.com)$/.test(host) ? forTeams : undefined
+  return JSON.stringify((format === 'slack' ? forSlack : forTeams)(textOf(linesOf(news)), linkTo(news, pageUrl)))
 }
 
 function forSlack(text: string, link: string | undefined): object {
@@ -71,21 +60,24 @@ function forTeams(text: string, link: string | undefined): object {
   return { type: 'message', attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }] }
 }
 
-function textOf({ type, data }: News): string {
+function linesOf({ type, data }: News): readonly string[] {
   const { namespace, kind = 'flag', key, change, actor, reason, changes = [], changesLeftOut = 0 } = data
-  if (key === undefined) return 'This is a test message of Flags.'
+  if (key === undefined) return ['This is a test message of Flags.']
   const by = change === 'expired' ? '' : ` by ${actor}`
   const done = change === undefined ? '' : ` ${change === 'rolledBack' ? 'rolled back' : change}${by}`
   // Proposals have no namespace.
   const place = !namespace || namespace === 'default' ? '' : ` in the namespace ${namespace}`
-  const lines = [
+  return [
     `${firstWords[type] ?? ''}${kind} ${key}${place}${done}`,
     ...(reason === undefined ? [] : [`“${reason}”`]),
     ...staleLines(data),
     ...changes.map((one) => `• ${one}`),
     ...(changesLeftOut > 0 ? [`• ${changesLeftOut} more`] : []),
   ]
-  const text = lines.join('\n')
+}
+
+function textOf(lines: readonly string[]): string {
+  const text = lines.map(printable).join('\n')
   // Slack rejects half of a surrogate pair.
   return text.length > textCharactersMax ? `${text.slice(0, textCharactersMax - 1).toWellFormed()}…` : text
 }

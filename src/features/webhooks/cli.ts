@@ -4,7 +4,13 @@ import { pathOf } from '../../cli/connection/api-client.ts'
 import { type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
+import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents, withoutSecrets } from './webhooks.ts'
+
+interface AddOptions {
+  readonly event: readonly string[]
+  readonly format?: string
+}
 
 /** `webhooks list`, `add`, `remove`, `test`, `deliveries` and `resend`. */
 export function addWebhookCommands(program: Command, start: Start): void {
@@ -35,12 +41,13 @@ export function addWebhookCommands(program: Command, start: Start): void {
         .choices(webhookEvents)
         .default(['flag.changed'], 'flag.changed'),
     )
+    .addOption(new Option('--format <name>', 'format of the messages; default: by the host').choices(webhookFormats))
   talking(add).action(
-    start(async ({ api, print, terminal }, url: string, { event }: { readonly event: readonly string[] }) => {
+    start(async ({ api, print, terminal }, url: string, { event, format }: AddOptions) => {
       const response = await api.request({
         method: 'POST',
         path: '/hooks',
-        body: JSON.stringify({ url, events: event }),
+        body: JSON.stringify({ url, events: event, format }),
       })
       const { id, secret } = response as MadeWebhook
       // The secret goes to `out` alone, so that `> secret.txt` keeps it.

@@ -60,7 +60,7 @@ export interface Unsigned {
  */
 export function signedMessage({ hook, secret }: StoredWebhook, unsigned: Unsigned, nowMs: number): Message {
   const { entryId, pageUrl } = unsigned
-  const body = bodyFor(hook.url, unsigned.body, pageUrl)
+  const body = bodyFor(hook.format, unsigned.body, pageUrl)
   const id = `msg_${entryId}`
   const timestamp = String(Math.floor(nowMs / 1_000))
   const signingKey = Buffer.from(secret.slice('whsec_'.length), 'base64')

@@ -8,9 +8,9 @@ import { missing } from '../../http/openapi/operation.ts'
 import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
-import { isChatUrl } from './chat.ts'
 import type { deliverWebhooks } from './dispatcher.ts'
 import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
+import { earlierFormatOf, webhookFormats } from './webhook-format.ts'
 import type { Webhooks } from './webhooks.ts'
 import { noWebhook, type Webhook, webhookEvents } from './webhooks.ts'
 
@@ -20,6 +20,10 @@ const newWebhookBody = z.strictObject({
     .max(reasonCharactersMax)
     .describe('The http or https URL of the receiver'),
   events: z.array(z.enum(webhookEvents)).min(1).max(webhookEvents.length),
+  format: z
+    .enum(webhookFormats)
+    .optional()
+    .describe('Default: slack or teams for the hosts of these chats, otherwise event'),
   secret: z
     .string()
     .regex(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'must be whsec_ and 24 to 64 bytes in base64')
@@ -62,7 +66,8 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
     schema: { querystring: webhooksQuery, body: newWebhookBody },
     async handler(request, reply) {
       const { hook, secret } = await webhooks.create(request.body, authorOptions(request, request.query))
-      if (isChatUrl(request.body.url)) noteFeature(request, 'chatMessages')
+      if (hook.format !== 'event') noteFeature(request, 'chatMessages')
+      if (hook.format !== earlierFormatOf(hook.url)) noteFeature(request, 'webhookFormats')
       addWarning(reply, ...duplicateWarnings(hook, webhooks.list()))
       return reply
         .code(201)

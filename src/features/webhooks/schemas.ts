@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents } from './webhooks.ts'
 
 /** Answers about webhooks, only for the API document. */
@@ -13,6 +14,7 @@ const webhookShape = {
   id: z.string(),
   url: z.string(),
   events: z.array(z.enum(webhookEvents)),
+  format: z.enum(webhookFormats).optional().describe('Missing at nodes of earlier releases'),
   createdAt: z.string(),
   createdBy: z.string(),
   disabledAt: z

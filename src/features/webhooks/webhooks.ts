@@ -5,6 +5,7 @@ import type { Catalog } from '../../catalog/ports.ts'
 import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { isPrivateHost } from './public-address.ts'
+import { defaultFormatOf, earlierFormatOf, type WebhookFormat, webhookFormats } from './webhook-format.ts'
 
 /** Events that a webhook can receive. */
 export const webhookEvents = [
@@ -24,11 +25,14 @@ export interface Webhook extends Origin {
   readonly id: string
   readonly url: string
   readonly events: readonly WebhookEvent[]
+  readonly format: WebhookFormat
   /** Time at which the webhook was disabled, because its receiver responded with 410. */
   readonly disabledAt?: string
 }
 
 export interface NewWebhook extends Pick<Webhook, 'url' | 'events'> {
+  /** Default: the host of the URL decides. */
+  readonly format?: WebhookFormat | undefined
   /** `whsec_` and 24 to 64 bytes in base64, as in Standard Webhooks. Generated if undefined. */
   readonly secret?: string | undefined
 }
@@ -94,7 +98,8 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
         .sort(byCreation),
     find: (id) => webhooks.get(id),
 
-    async create({ secret = `whsec_${toBase64(secrets.newSecret())}`, ...wanted }, options) {
+    async create({ secret = `whsec_${toBase64(secrets.newSecret())}`, ...given }, options) {
+      const wanted = { ...given, format: given.format ?? defaultFormatOf(given.url) }
       if (!allowPrivate && isPrivateHost(new URL(wanted.url))) {
         const message = 'is in a private network. Only nodes with --hooks-private send to private networks'
         throw new FlagsError('INVALID', `${withoutSecrets(wanted.url)} ${message}.`, {
@@ -117,8 +122,8 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
     async disable(id, options) {
       const stored = webhooks.get(id)
       if (!stored || stored.hook.disabledAt !== undefined) return
-      const { url, events, createdAt, createdBy } = stored.hook
-      const data = { url, events, createdAt, isDisabled: true }
+      const { url, events, format, createdAt, createdBy } = stored.hook
+      const data = { url, events, format, createdAt, isDisabled: true }
       const content = { by: createdBy, secret: stored.secret, data }
       await webhooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
     },
@@ -145,7 +150,10 @@ interface WebhookContent {
   /** The author of the webhook, if another one wrote the register. */
   readonly by?: string
   readonly secret: string
-  readonly data: Pick<Webhook, 'url' | 'events'> & { readonly createdAt?: string; readonly isDisabled?: boolean }
+  readonly data: Pick<NewWebhook, 'url' | 'events' | 'format'> & {
+    readonly createdAt?: string
+    readonly isDisabled?: boolean
+  }
 }
 
 function readWebhook(
@@ -155,6 +163,7 @@ function readWebhook(
 ): StoredWebhook | undefined {
   if (!data || typeof secret !== 'string' || !URL.canParse(data.url) || !Array.isArray(data.events)) return undefined
   const { url, events, createdAt = written.createdAt, isDisabled } = data
+  const format = webhookFormats.find((known) => known === data.format) ?? earlierFormatOf(url)
   const disabled = isDisabled && { disabledAt: written.createdAt }
-  return { hook: { id, url, events, createdAt, createdBy: written.createdBy, ...disabled }, secret }
+  return { hook: { id, url, events, format, createdAt, createdBy: written.createdBy, ...disabled }, secret }
 }

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
-import { bodyFor } from '../../../src/features/webhooks/chat.ts'
+import { bodyFor as bodyIn } from '../../../src/features/webhooks/chat.ts'
+import { earlierFormatOf } from '../../../src/features/webhooks/webhook-format.ts'
+
+const bodyFor = (url: string, body: string, pageUrl: string | null) => bodyIn(earlierFormatOf(url), body, pageUrl)
 
 const data = {
   namespace: 'shop',
@@ -66,4 +69,16 @@ test('a chat learns why a message matters, and gets short texts', () => {
   }
   const probe = JSON.stringify({ type: 'webhook.test', timestamp: '2027-01-31T09:00:00Z', data: {} })
   expect(JSON.parse(bodyFor('https://hooks.slack.com/x', probe, null)).text).toBe('This is a test message of Flags.')
+})
+
+test('a text of a user stays one line in a chat', () => {
+  const forged = body('flag.changed', { reason: 'Alert: x\n• enabled: false -> true', actor: 'ada\u2028\u202e' })
+  const slack = JSON.parse(bodyIn('slack', forged, null)).blocks[0].text.text
+  expect(slack.split(/[\n\u2028]/)).toEqual([
+    'flag new-checkout in the namespace shop updated by ada\\u2028\\u202e',
+    '“Alert: x\\n• enabled: false -> true”',
+    '• enabled: true -> false',
+    '• 2 more',
+  ])
+  expect(JSON.parse(bodyIn('teams', forged, null)).attachments[0].content.body).toHaveLength(4)
 })

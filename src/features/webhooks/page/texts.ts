@@ -4,6 +4,8 @@ export const webhookTexts = {
   create: 'New webhook',
   createNow: 'Create webhook',
   url: 'URL',
+  format: 'Format',
+  formats: { '': 'Automatic', event: 'Event as JSON', slack: 'Slack', teams: 'Microsoft Teams' },
   receives: 'Events',
   noEvents: 'Select at least one event.',
   events: {

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks'
 import { ask } from '../../../dashboard/api/client.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
-import { TextField } from '../../../dashboard/components/fields.tsx'
+import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'
 import { clockTime } from '../../../dashboard/components/format.ts'
 import { Table } from '../../../dashboard/components/item-table.tsx'
@@ -19,7 +19,7 @@ const t = webhookTexts
 function NewWebhook({ onClose }: { readonly onClose: () => void }) {
   const [secret, setSecret] = useState<string>()
   async function create(text: (name: string) => string, form: FormData): Promise<void> {
-    const body = { url: text('url'), events: form.getAll('events') }
+    const body = { url: text('url'), events: form.getAll('events'), format: text('format') || undefined }
     if (body.events.length === 0) throw new Error(t.noEvents)
     setSecret((await ask<{ secret: string }>('/hooks', { method: 'POST', body, warnings: 'toast' })).body.secret)
   }
@@ -27,6 +27,7 @@ function NewWebhook({ onClose }: { readonly onClose: () => void }) {
   return (
     <FormDialog heading={t.create} action={t.createNow} onSubmit={create} onClose={onClose}>
       <TextField label={t.url} name="url" type="url" required placeholder="https://ci.example/flags" />
+      <SelectField label={t.format} name="format" options={t.formats} />
       <fieldset class="form">
         <legend>{t.receives}</legend>
         {Object.entries(t.events).map(([name, label], index) => (
