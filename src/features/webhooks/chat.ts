@@ -1,8 +1,12 @@
+import { firstNames } from '../../base/list-text.ts'
 import { printable } from '../../base/printable.ts'
 import type { WebhookFormat } from './webhook-format.ts'
 
 /** Characters of a text block, in Slack. */
 const textCharactersMax = 3_000
+/** Writes that a summary lists, keys that it names of each, and characters of each line. */
+const [writesMax, keysMax, lineCharactersMax] = [10, 10, 280]
+const summaryType = 'chat.summary'
 
 interface News {
   readonly type: string
@@ -11,6 +15,7 @@ interface News {
     readonly kind?: string
     readonly key?: string
     readonly change?: string
+    readonly version?: string
     readonly actor?: string
     readonly reason?: string
     readonly changes?: readonly string[]
@@ -20,6 +25,8 @@ interface News {
     readonly variation?: string
     readonly expectedUntil?: string
     readonly owner?: string
+    /** Of a summary. */
+    readonly lines?: readonly string[]
   }
 }
 
@@ -38,6 +45,35 @@ export function bodyFor(format: WebhookFormat, body: string, pageUrl: string | n
   if (format === 'event') return body
   const news = JSON.parse(body) as News
   return JSON.stringify((format === 'slack' ? forSlack : forTeams)(textOf(linesOf(news)), linkTo(news, pageUrl)))
+}
+
+/** True for an event that stops a rollout or turns a flag off. */
+export function isUrgent(body: string): boolean {
+  const { type, data } = JSON.parse(body) as News
+  if (type === 'guard.fired' || type === 'protection.overridden') return true
+  return data.changes?.some((line) => /^(?:held |turned off )|^\S*enabled: \w+ -> false$/.test(line)) === true
+}
+
+/** Returns one body for `bodyFor` that lists the newest writes of several events, each in one line. */
+export function summaryOf(bodies: readonly string[]): string {
+  const events = bodies.map((body) => JSON.parse(body) as News)
+  // The events of one write share their version.
+  const writes = [...Map.groupBy(events, ({ type, data }) => data.version ?? type).values()]
+  const lines = writes.slice(-writesMax).map((write) => {
+    const line = writeLine(write)
+    return `• ${line.length > lineCharactersMax ? `${line.slice(0, lineCharactersMax).toWellFormed()}…` : line}`
+  })
+  const earlier = writes.slice(0, -writesMax).flat().length
+  const all = [`${events.length} events`, ...(earlier > 0 ? [`• ${earlier} earlier ones`] : []), ...lines]
+  return JSON.stringify({ type: summaryType, data: { lines: all } })
+}
+
+/** Describes the first event of a write, and names the others. */
+function writeLine([first, ...others]: readonly News[]): string {
+  const [head = '', ...details] = first ? linesOf(first) : []
+  const keys = others.map(({ data }) => data.key ?? '')
+  const also = keys.length > 0 ? `, with ${keys.length} more: ${firstNames(keys, keysMax)}` : ''
+  return [head + also, ...details.map((line) => line.replace(/^• /, ''))].join('; ')
 }
 
 function forSlack(text: string, link: string | undefined): object {
@@ -62,6 +98,7 @@ function forTeams(text: string, link: string | undefined): object {
 
 function linesOf({ type, data }: News): readonly string[] {
   const { namespace, kind = 'flag', key, change, actor, reason, changes = [], changesLeftOut = 0 } = data
+  if (type === summaryType) return data.lines ?? []
   if (key === undefined) return ['This is a test message of Flags.']
   const by = change === 'expired' ? '' : ` by ${actor}`
   const done = change === undefined ? '' : ` ${change === 'rolledBack' ? 'rolled back' : change}${by}`

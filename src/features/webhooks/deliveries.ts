@@ -4,6 +4,8 @@ import { nodeTime } from '../../base/node-time.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import { summaryOf } from './chat.ts'
+import { chatTurn } from './chat-turn.ts'
 import type { DeliveryMarks } from './delivery-marks.ts'
 import { bodyOf, type News, signedMessage } from './message.ts'
 import { Outages } from './outages.ts'
@@ -51,6 +53,7 @@ export interface DeliveriesDeps {
 }
 
 interface Delivery {
+  readonly id: string
   readonly body: string
   readonly offeredMs: number
   tries: number
@@ -103,11 +106,11 @@ export class Deliveries {
   }
 
   /** Queues an entry for all webhooks that want it. Waits `restMs` for the marks of other nodes. */
-  offer(entry: LogEntry, restMs = 0): void {
-    const { hooks, log } = this.#deps
+  offer(entry: LogEntry, restMs = 0, webhooks = this.#deps.hooks.list()): void {
+    const { log } = this.#deps
     // All webhooks with the same event share a body.
     const bodies = new Map<WebhookEvent, string>()
-    for (const webhook of hooks.list()) {
+    for (const webhook of webhooks) {
       const type = webhookEventOf(webhook, entry)
       if (type === undefined) continue
       const body = bodies.get(type) ?? bodyOf(type, entry, log.definitionsOf(entry))
@@ -132,7 +135,7 @@ export class Deliveries {
     const queue = this.#waiting.get(webhook.id) ?? new Map<string, Delivery>()
     // A repeated message must not start its retries again.
     if (queue.has(id)) return
-    this.#waiting.set(webhook.id, queue.set(id, { body, offeredMs, tries: 0, dueMs }))
+    this.#waiting.set(webhook.id, queue.set(id, { id, body, offeredMs, tries: 0, dueMs }))
     if (queue.size <= deliveriesMax) return
     const [oldest = ''] = queue.keys()
     queue.delete(oldest)
@@ -146,6 +149,13 @@ export class Deliveries {
   async #work(id: string): Promise<void> {
     const { marks, hooks } = this.#deps
     const queue = this.#waiting.get(id) ?? new Map<string, Delivery>()
+    const send = async (stored: StoredWebhook, deliveries: readonly Delivery[]) => {
+      for (const finished of await this.#tell(stored, deliveries)) {
+        marks.finish(id, finished.id)
+        queue.delete(finished.id)
+      }
+    }
+    const dueInChat: Delivery[] = []
     for (const [entryId, delivery] of queue) {
       const nowMs = nodeTime.wallMs()
       const isDue = delivery.dueMs <= nowMs && !this.#outages.holds(id, delivery.offeredMs, nowMs)
@@ -159,11 +169,13 @@ export class Deliveries {
       if (!isDue && this.#outages.isUnreachable(id)) continue
       // Renews the claim between retries and during a pause.
       if (!marks.claim(id)) return marks.publishFinished(id)
-      if (isDue && !this.#isPaused(stored.hook.url) && (await this.#tell(stored, entryId, delivery))) {
-        marks.finish(id, entryId)
-        queue.delete(entryId)
-      }
+      if (!isDue || this.#isPaused(stored.hook.url)) continue
+      if (stored.hook.format === 'event') await send(stored, [delivery])
+      else dueInChat.push(delivery)
     }
+    // A chat gets one message in each round.
+    const chat = dueInChat.length > 0 && hooks.find(id)
+    if (chat) await send(chat, chatTurn(dueInChat))
     marks.publishFinished(id)
     if (queue.size > 0) return
     this.#waiting.delete(id)
@@ -188,7 +200,7 @@ export class Deliveries {
     const result = resultOf(response)
     const { delivered } = result
     const said = response instanceof Error ? response.message : String(response.status)
-    marks.attempted(stored.hook.id, { ...summaryOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
+    marks.attempted(stored.hook.id, { ...listedOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
     if (delivered) {
       marks.finish(stored.hook.id, id)
       marks.publishFinished(stored.hook.id)
@@ -216,21 +228,23 @@ export class Deliveries {
     return false
   }
 
-  /** Returns true if the delivery is finished: received or dropped. */
-  async #tell(stored: StoredWebhook, id: string, delivery: Delivery): Promise<boolean> {
+  /** Sends one message, which is a summary for several deliveries. Returns those that are received or dropped. */
+  async #tell(stored: StoredWebhook, deliveries: readonly Delivery[]): Promise<readonly Delivery[]> {
     const { hooks, logger, allowPrivate, pageUrl, marks } = this.#deps
     const hook = stored.hook.id
-    const message = signedMessage(stored, { entryId: id, body: delivery.body, pageUrl }, nodeTime.wallMs())
-    const summary = summaryOf(id, delivery.body)
+    const { id, body: last } = deliveries.at(-1) as Delivery
+    const body = deliveries.length === 1 ? last : summaryOf(deliveries.map((delivery) => delivery.body))
+    const message = signedMessage(stored, { entryId: id, body, pageUrl }, nodeTime.wallMs())
+    const summary = listedOf(id, last)
     const result = await post(message, allowPrivate).catch((error: Error) => error)
     const [status, requestedMs] = result instanceof Error ? [0, 0] : [result.status, result.retryAfterMs]
     const pauseMs = Math.min(requestedMs, pauseMsMax)
     if (pauseMs > 0) this.#pausedUntilMs.set(message.url, nodeTime.wallMs() + pauseMs)
     if (status >= 200 && status < 300) {
-      this.counters.delivered++
+      this.counters.delivered += deliveries.length
       this.#recover(hook)
       marks.attempted(hook, { ...summary, at: instant(nodeTime.wallMs()), delivered: true, answer: String(status) })
-      return true
+      return deliveries
     }
     this.counters.failed++
     if (status === gone) {
@@ -240,9 +254,19 @@ export class Deliveries {
         .catch((error) => logger.warn({ err: error, hook }, 'failed to disable a webhook'))
     }
     const nowMs = nodeTime.wallMs()
-    const isOver = status === gone || nowMs - delivery.offeredMs >= lifeMs
-    const ownMs = isOver ? undefined : retryMs[delivery.tries++]
-    const waitMs = ownMs === undefined ? undefined : Math.max(ownMs, pauseMs)
+    // A chat that limits its rate works, so an emergency must not wait for a later retry.
+    const isLimited = status === tooMany && pauseMs > 0 && stored.hook.format !== 'event'
+    const dropped: Delivery[] = []
+    let waitMs: number | undefined
+    for (const delivery of deliveries) {
+      const isOver = status === gone || nowMs - delivery.offeredMs >= lifeMs
+      const ownMs = isOver ? undefined : isLimited ? 0 : retryMs[delivery.tries++]
+      if (ownMs === undefined) dropped.push(delivery)
+      else {
+        delivery.dueMs = nowMs + Math.max(ownMs, pauseMs)
+        waitMs = Math.min(waitMs ?? Number.POSITIVE_INFINITY, delivery.dueMs - nowMs)
+      }
+    }
     const reason = result instanceof Error ? result.message : `answered ${status}`
     logger.warn({ hook, url: withoutSecrets(message.url), reason, againMs: waitMs }, 'webhook delivery failed')
     const nextAt = waitMs === undefined ? undefined : instant(nowMs + waitMs)
@@ -251,17 +275,13 @@ export class Deliveries {
     const isAvailable = status === tooMany || (!(result instanceof Error) && !unavailable.includes(status))
     const nextMs = isAvailable ? undefined : nowMs + (waitMs ?? 0)
     this.#outages.failed(hook, nowMs, nextMs, result instanceof Error)
-    if (waitMs === undefined) {
-      this.counters.dropped++
-      return true
-    }
-    delivery.dueMs = nowMs + waitMs
-    return false
+    this.counters.dropped += dropped.length
+    return dropped
   }
 }
 
 /** Returns what the list of messages shows. */
-function summaryOf(id: string, body: string): { readonly id: string; readonly type: string; readonly key?: string } {
+function listedOf(id: string, body: string): { readonly id: string; readonly type: string; readonly key?: string } {
   const { type, data } = JSON.parse(body) as { type: string; data: { key?: string } }
   return { id, type, ...(data.key !== undefined && { key: data.key }) }
 }

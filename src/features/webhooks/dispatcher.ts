@@ -22,6 +22,8 @@ const newsMs = 2 * 86_400_000
 const newsEveryMs = 3_600_000
 /** Log entries per turn of the event loop. */
 const entriesAtOnceMax = 100
+/** Registers of a change that chats get ahead of an earlier import. */
+const smallChangeMax = 50
 /** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
 const settleMs = 180_000
 
@@ -44,9 +46,9 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
 
-  function offer(entry: LogEntry): void {
+  function offer(entry: LogEntry, webhooks = hooks.list()): void {
     const atMs = Date.parse(entry.at)
-    if (atMs > now().wallMs - newsMs) deliveries.offer(entry, atMs < startedMs ? settleMs : 0)
+    if (atMs > now().wallMs - newsMs) deliveries.offer(entry, atMs < startedMs ? settleMs : 0, webhooks)
   }
 
   /** Registers whose changes are not offered yet: thousands after an import, and each takes up to a millisecond. */
@@ -64,6 +66,13 @@ export function deliverWebhooks(deps: WebhookDeps) {
     } finally {
       isOffering = false
     }
+  }
+
+  /** Offers changes to chats only. Other receivers get them in their turn. */
+  function offerToChats(registerKeys: readonly string[]): void {
+    const chats = hooks.list().filter(({ format }) => format !== 'event')
+    if (chats.length === 0) return
+    for (const entry of registerKeys.flatMap((registerKey) => log.entry(registerKey) ?? [])) offer(entry, chats)
   }
 
   function offerScheduled({ kind, resource, ...instant }: DueChange): void {
@@ -97,8 +106,8 @@ export function deliverWebhooks(deps: WebhookDeps) {
     onEvent(event: ReplicaEvent): void {
       if (event.type !== 'changed' || hooks.list().length === 0) return
       for (const registerKey of event.keys) changed.add(registerKey)
-      if (isOffering) return
-      yieldEvery(offerChanged()).catch(logFailure)
+      if (!isOffering) yieldEvery(offerChanged()).catch(logFailure)
+      else if (event.keys.length <= smallChangeMax) forEachYielding([event.keys], offerToChats).catch(logFailure)
     },
 
     /** Call it when the counters are loaded. */

@@ -94,6 +94,54 @@ test('a message about a change describes all differences, or counts those that i
   expect(data[2]).toMatchObject({ changes: ['owner: "web" -> "shop"'], changesLeftOut: 1 })
 })
 
+test('a chat gets a switch-off before the summary of an earlier import, and other receivers get every event', async () => {
+  let acceptedMs = 0
+  const accepted: string[] = []
+  // Slack accepts one message a second.
+  const slack = await receive(() => {
+    if (Date.now() - acceptedMs < 1_000) return [429, { 'retry-after': '1' }]
+    acceptedMs = Date.now()
+    accepted.push(JSON.parse(slack.received.at(-1)?.body ?? '').blocks[0].text.text)
+    return [200]
+  })
+  const other = await receive(() => [200])
+  const { catalog, nodes } = await nodesWith(other.url, 1)
+  await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
+  const flags = Array.from({ length: 300 }, (_, index) => ({ key: `f${index}`, enabled: true }))
+  await catalog.importDocument({ flags }, 'merge', 'default', { actor })
+  await catalog.flags.patch('default', 'f8', { owner: 'web' }, { actor })
+  await catalog.flags.patch('default', 'f7', { enabled: false }, { actor })
+  for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) nodes[0]?.offer(entry)
+  // Another sender has just used the channel.
+  acceptedMs = Date.now() + 1_000
+  await pass(1)
+  await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
+  for (const count of [1, 2]) {
+    await pass(1)
+    await expect.poll(() => nodes[0]?.counters.delivered).toBe(count === 1 ? 303 : 604)
+  }
+  expect(accepted).toEqual([
+    'flag f7 updated by anonymous\n• enabled: true -> false',
+    expect.stringMatching(/^301 events\n• flag f\d+ imported by anonymous, with 299 more: .*\n• flag f8 .*owner/),
+  ])
+  expect([other.received.length, nodes[0]?.waiting]).toEqual([302, 0])
+})
+
+test('a chat that fails gets the summary again', async () => {
+  const slack = await receive((count) => [count === 1 ? 500 : 200])
+  const { catalog, hook, nodes, change } = await nodesWith(slack.url, 1)
+  await webhooksOf(catalog).remove(hook.id, { actor })
+  await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
+  for (let index = 0; index < 20; index++) await change(`f${index}`)
+  await pass(1)
+  await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
+  await pass(6)
+  await expect.poll(() => nodes[0]?.counters.delivered).toBe(20)
+  const [first, second] = slack.received.map(({ body }) => JSON.parse(body).text)
+  expect(first).toMatch(/^20 events\n• 10 earlier ones\n• flag f10 created/)
+  expect([second, slack.received.length]).toEqual([first, 2])
+})
+
 test('where the first node dies, the next one takes over', async () => {
   const { received, url } = await receive(() => [200])
   const { nodes, change } = await nodesWith(url, 2)
