@@ -1,6 +1,7 @@
-import { lookup } from 'node:dns'
+import { type LookupAddress, type LookupAllOptions, lookup } from 'node:dns'
+import type { AgentOptions } from 'node:http'
 import type { LookupFunction } from 'node:net'
-import { request as requestHttp } from '../../base/node-http.ts'
+import { promisify } from 'node:util'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Message } from './message.ts'
 import { isPrivateHost, isPublicAddress } from './public-address.ts'
@@ -19,12 +20,22 @@ export interface ReceiverResponse {
 /**
  * Sends a message, and resolves with the response; rejects after a timeout. Follows no redirects. Unless private
  * networks are allowed, it connects only to public addresses, because an administrator of webhooks could otherwise
- * reach the network of the node. It checks the same address that it connects to.
+ * reach the network of the node. It checks the same address that it connects to, unless a proxy resolves the name
+ * again.
  */
-export function post({ url, headers, body }: Message, allowPrivate: boolean): Promise<ReceiverResponse> {
+export async function post(
+  { url, headers, body }: Message,
+  allowPrivate: boolean,
+  resolveName: LookupAll = lookup,
+): Promise<ReceiverResponse> {
   const target = new URL(url)
-  if (!allowPrivate && isPrivateHost(target)) return Promise.reject(privateAddress(target.hostname))
-  const request = target.protocol === 'https:' ? process.getBuiltinModule('node:https').request : requestHttp
+  if (!allowPrivate && isPrivateHost(target)) throw privateAddress(target.hostname)
+  const { Agent, globalAgent, request } =
+    target.protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http')
+  // Node.js sets it with NODE_USE_ENV_PROXY=1.
+  const { proxyEnv } = (globalAgent as unknown as { readonly options: AgentOptions }).options
+  const lookupPublic = publicLookupWith(resolveName)
+  if (proxyEnv && !allowPrivate) await promisify(lookupPublic)(target.hostname.replace(/^\[|\]$/g, ''), {})
   return new Promise((resolve, reject) => {
     const sent = request(
       target,
@@ -32,7 +43,7 @@ export function post({ url, headers, body }: Message, allowPrivate: boolean): Pr
         method: 'POST',
         headers: { ...headers, 'content-length': Buffer.byteLength(body) },
         lookup: allowPrivate ? undefined : lookupPublic,
-        agent: false,
+        agent: proxyEnv ? new Agent({ proxyEnv, timeout: responseWithinMs }) : false,
       },
       (response) => {
         resolve({ status: response.statusCode ?? 0, retryAfterMs: retryAfterMs(response.headers['retry-after']) })
@@ -41,7 +52,11 @@ export function post({ url, headers, body }: Message, allowPrivate: boolean): Pr
       },
     )
     const late = new Error(`no response within ${responseWithinMs / 1_000} s`)
-    const timer = setTimeout(() => sent.destroy(late), responseWithinMs).unref()
+    const timer = setTimeout(() => {
+      // A request that waits for the tunnel of a proxy emits no error.
+      reject(late)
+      sent.destroy(late)
+    }, responseWithinMs).unref()
     sent.on('close', () => clearTimeout(timer))
     sent.on('error', reject)
     sent.end(body)
@@ -60,15 +75,24 @@ function retryAfterMs(text = ''): number {
   return waitMs > 0 ? waitMs : 0
 }
 
-const lookupPublic: LookupFunction = (host, options, callback) => {
-  lookup(host, { ...options, all: true }, (error, addresses) => {
-    if (error) return callback(error, '')
-    const [first] = addresses
-    if (!first || !addresses.every(({ address }) => isPublicAddress(address))) return callback(privateAddress(host), '')
-    if (options.all) callback(null, addresses)
-    else callback(null, first.address, first.family)
-  })
-}
+type LookupAll = (
+  host: string,
+  options: LookupAllOptions,
+  callback: (error: NodeJS.ErrnoException | null, addresses: LookupAddress[]) => void,
+) => void
+
+const publicLookupWith =
+  (resolveName: LookupAll): LookupFunction =>
+  (host, options, callback) => {
+    resolveName(host, { ...options, all: true }, (error, addresses) => {
+      if (error) return callback(error, '')
+      const [first] = addresses
+      if (!first || !addresses.every(({ address }) => isPublicAddress(address)))
+        return callback(privateAddress(host), '')
+      if (options.all) callback(null, addresses)
+      else callback(null, first.address, first.family)
+    })
+  }
 
 function privateAddress(host: string): Error {
   return new Error(`${host} is in a private network; only nodes with --hooks-private send to private networks`)

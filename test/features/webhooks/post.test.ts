@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, setGlobalProxyFromEnv } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { post } from '../../../src/features/webhooks/post.ts'
@@ -46,6 +46,47 @@ test('webhooks cannot reach private networks by address, name or redirect', asyn
   expect(received).toEqual([])
   expect(await post(message(url), true)).toMatchObject({ status: 307 })
   expect(received.map(({ path }) => path)).toEqual(['/'])
+})
+
+/** Starts a proxy that answers each request itself, and makes Node.js use it. Returns what it was asked for. */
+async function useProxy(more: Record<string, string> = {}): Promise<readonly string[]> {
+  const asked: string[] = []
+  const proxy = createServer((request, response) => {
+    asked.push(`${request.method} ${request.url}`)
+    response.writeHead(202).end()
+  })
+  proxy.on('connect', (request, socket) => {
+    asked.push(`${request.method} ${request.url}`)
+    socket.end('HTTP/1.1 403 Forbidden\r\n\r\n')
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  const url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`
+  onTestFinished(setGlobalProxyFromEnv({ HTTP_PROXY: url, HTTPS_PROXY: url, ...more }))
+  onTestFinished(() => void proxy.close())
+  return asked
+}
+
+/** Returns a name server with this first answer. All later ones are loopback, so that no test leaves the machine. */
+function answering(first: string): Parameters<typeof post>[2] {
+  const addresses = [first]
+  return (_host, _options, callback) => callback(null, [{ address: addresses.pop() ?? '127.0.0.1', family: 4 }])
+}
+
+test('webhooks use the proxy of the environment, although it is in a private network', async () => {
+  const asked = await useProxy()
+  const send = (url: string) => post(message(url), false, answering('93.184.216.34'))
+  expect(await send('http://receiver.test/in')).toMatchObject({ status: 202 })
+  await expect(send('https://receiver.test/in')).rejects.toThrow('403')
+  expect(asked).toEqual(['POST http://receiver.test/in', 'CONNECT receiver.test:443'])
+})
+
+test('a proxy gets no message for a receiver in a private network, nor for one in NO_PROXY', async () => {
+  const asked = await useProxy({ NO_PROXY: '127.0.0.1,direct.test' })
+  await expect(post(message('http://receiver.test/'), false, answering('127.0.0.1'))).rejects.toThrow('private network')
+  await expect(post(message('http://direct.test/'), false, answering('93.184.216.34'))).rejects.toThrow('private net')
+  const { url } = await receive(() => [200])
+  expect(await post(message(url), true)).toMatchObject({ status: 200 })
+  expect(asked).toEqual([])
 })
 
 test.each([
