@@ -7,7 +7,7 @@ import { receive } from './receiver.ts'
 const secret = `whsec_${Buffer.alloc(32, 7).toString('base64')}`
 const to = (url: string): StoredWebhook => ({
   secret,
-  hook: { id: 'a', url, events: ['flag.changed'], createdAt: '', createdBy: '' },
+  hook: { id: 'a', url, format: 'event', events: ['flag.changed'], createdAt: '', createdBy: '' },
 })
 
 test('a test message is signed like all others, and returns the response of the receiver', async () => {
