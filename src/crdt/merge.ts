@@ -2,8 +2,9 @@ import { compareBytes } from './bytes.ts'
 import type { RegisterRecord } from './register.ts'
 
 /**
- * Orders writes to one register by stamp. Stamps are unique, so the other comparisons matter only for forged records
- * and broken disks, where all nodes must still agree. Returns a negative number if `a` loses, 0 if both are equal.
+ * Orders writes to one register by stamp. Stamps are unique, so the other comparisons matter only for forged records,
+ * broken disks and values that merges write again, where all nodes must still agree. Returns a negative number if `a`
+ * loses, 0 if both are equal.
  */
 export function compareRecords(a: RegisterRecord, b: RegisterRecord): number {
   if (a.stamp !== b.stamp) return a.stamp < b.stamp ? -1 : 1

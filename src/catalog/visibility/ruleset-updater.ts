@@ -1,6 +1,6 @@
 import { registersAtOnceMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
-import { isLogKey } from '../../base/register-keys.ts'
+import { isLogKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
@@ -88,7 +88,7 @@ export class RulesetUpdater {
     }
     // Ids of local writes are positive.
     const write = --this.#lastRemote
-    this.#stagedRemote.set(write, Map.groupBy(registerKeys, resourceOf))
+    this.#stagedRemote.set(write, Map.groupBy(registerKeys, groupOf))
     this.take(registerKeys, write)
     void this.whole(write)
   }
@@ -161,7 +161,7 @@ export class RulesetUpdater {
     // Entries of the log also expire, which activates nothing.
     for (const prepared of this.#stagedRemote.values())
       for (const registerKey of registerKeys)
-        if (!isLogKey(registerKey)) for (const other of prepared.get(resourceOf(registerKey)) ?? []) all.add(other)
+        if (!isLogKey(registerKey)) for (const other of prepared.get(groupOf(registerKey)) ?? []) all.add(other)
     return [...all]
   }
 
@@ -219,6 +219,12 @@ class Listeners<News extends readonly unknown[]> {
   tell(...news: News): void {
     for (const listener of this.#listeners) listener(...news)
   }
+}
+
+/** Returns the flag or segment of a register. Stops belong to their flag. */
+function groupOf(registerKey: string): string | undefined {
+  const name = parseRulesetKey(registerKey)
+  return name?.kind === 'stop' ? resourceKey('flag', name.namespace, name.key) : resourceOf(registerKey)
 }
 
 function versionsOf(elapsed: readonly DueChange[]): ReadonlyMap<string, ChangedVersions> {

@@ -5,9 +5,6 @@ import { counterMax, counterOf, makeStamp, type Stamp } from '../../crdt/stamp.t
 import { type Envelope, openEnvelope } from '../../evaluation/ruleset/envelope.ts'
 import type { Origin } from '../../replica/incomplete-writes.ts'
 
-/** A value that was written again. `written` is the stamp of the original write. */
-type Revived = Envelope & { readonly written?: string }
-
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 /** Longer than everything before `by`. */
@@ -53,7 +50,7 @@ export function replaces(
 }
 
 /** True if the winner has the later stamp only because a node wrote it again. */
-function isEarlierWrite(winner: Revived | undefined, ended: string, written: string): boolean {
+function isEarlierWrite(winner: Envelope | undefined, ended: string, written: string): boolean {
   return winner?.written !== undefined && winner.ended <= ended && winner.written < written
 }
 
@@ -64,7 +61,7 @@ function after(stamp: Stamp, written: string): Stamp {
   return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
 }
 
-function open({ value }: RegisterRecord): Revived | undefined {
+function open({ value }: RegisterRecord): Envelope | undefined {
   const envelope = value && openEnvelope(value)
   return envelope && typeof envelope === 'object' ? envelope : undefined
 }

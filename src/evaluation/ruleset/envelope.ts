@@ -12,6 +12,8 @@ export interface Envelope {
   readonly others?: string | undefined
   /** Only in switches. See `stops.ts`. Earlier releases neither write nor read it. */
   readonly ends?: readonly string[] | undefined
+  /** For a value that a merge has written again: the stamp of the original write. */
+  readonly written?: string
   readonly data?: unknown
 }
 

@@ -30,7 +30,7 @@ export class StoredRegister<Data> {
   readonly by: string | undefined
   /** See `versionOf`. */
   readonly others: string | undefined
-  /** The stamp that the author replaced, or ''. */
+  /** The stamp that the author replaced. '' if there was none, or if a merge has written the value again. */
   readonly seen: string
   /** The ids of the stops that a switch overrules. */
   readonly ends: readonly string[] | undefined
@@ -60,7 +60,7 @@ export class StoredRegister<Data> {
     this.ended = opened?.ended ?? ''
     this.by = opened?.by
     this.others = opened?.others
-    this.seen = seen
+    this.seen = opened?.written === undefined ? seen : ''
     this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
     this.notice = kept === undefined ? '' : newer
     this.#schema = schema

@@ -57,9 +57,10 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
       return { namespace, key, environment, id: newId(), data }
     })
     const ended = stops.filter((stop) => !replaced.has(stop) && isEnded(stop, { before, after, intent, nowMs }))
-    const moved = stops.filter((stop) => stop.key !== key && !replaced.has(stop) && !ended.includes(stop))
+    const taken = stops.filter((stop) => stop.key !== key)
+    const moved = taken.filter((stop) => !replaced.has(stop) && !ended.includes(stop))
     // The audit log shows a stop as a write of the register that it concerns.
-    const announced = [...requested, ...moved, ...ended.filter(({ action }) => action !== 'off')]
+    const announced = [...requested, ...taken, ...ended.filter(({ action }) => action !== 'off')]
     return {
       ends: [...stops, ...added],
       rewritten: [
