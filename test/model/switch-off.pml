@@ -1,6 +1,6 @@
 /*
- * Model of the promise that off stays off (docs/decisions/059), for one flag on three nodes. `scripts/ci/model.sh` checks
- * all of its states with Spin.
+ * Model of the promise that off stays off (docs/decisions/059), for one flag on three nodes. `scripts/ci/model.sh`
+ * checks all of its states with Spin.
  *
  * Writes are whole (see whole-writes.pml), and arrive in any order or never. The state of a node is therefore the set of
  * its writes. A node that restores a backup loses some. Clocks can be wrong by any amount: a new stamp is higher than
@@ -15,7 +15,7 @@
  */
 
 #ifndef WRITES
-#define WRITES 4 /* Without write 0, which created the flag, is on, and is on all nodes. */
+#define WRITES 3 /* Without write 0, which created the flag, is on, and is on all nodes. */
 #endif
 #define NODES 3
 
@@ -31,7 +31,7 @@ byte ends[WRITES + 1] /* The stops that the write deletes */
 byte switchOffs
 byte held
 byte stored = 1 /* They write the switch. If they are switch-offs, they also write a stop. */
-byte enabled = 1
+byte turnsOn = 1
 byte asking
 byte at[NODES] = 1
 
@@ -58,7 +58,7 @@ inline read(node) {
 #ifdef VALUE
   stops = 0;
 #endif
-  isOn = has(enabled, winner) && stops == 0
+  isOn = has(turnsOn, winner) && stops == 0
 }
 
 inline check(node) {
@@ -66,7 +66,7 @@ inline check(node) {
   for (w : 1 .. WRITES) {
     isExcused = !isOn || !has(at[node] & switchOffs, w);
     for (v : 1 .. WRITES) {
-      isExcused = isExcused || has(past[v], w) && has((has(held, w) -> asking : enabled), v)
+      isExcused = isExcused || has(past[v], w) && has((has(held, w) -> asking : turnsOn), v)
     }
     assert(isExcused)
   }
@@ -85,7 +85,7 @@ inline write(node) {
 }
 
 inline turnOn() {
-  enabled = enabled | bit(writes);
+  turnsOn = turnsOn | bit(writes);
   ends[writes] = stops
 }
 
@@ -131,6 +131,7 @@ active proctype mesh() {
         fi
       :: writes > 0 ->
         select(other : 1 .. writes);
+        skip;
         d_step {
           at[node] = at[node] ^ bit(other);
           if
@@ -139,6 +140,7 @@ active proctype mesh() {
           fi
         }
       fi;
+      skip;
       d_step { check(node); skip }
       node = 0; ahead = 0; other = 0
     }

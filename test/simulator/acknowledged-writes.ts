@@ -1,5 +1,6 @@
 import { type RegisterChange, wallMsOf } from '../../src/base/register.ts'
 import { leadMsMax, plausibleWallMsMin } from '../../src/crdt/hybrid-clock.ts'
+import { compareRecords } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
@@ -166,7 +167,8 @@ export class AcknowledgedWrites {
         continue
       }
       const before = shown.records.get(key)
-      const isNewer = record.stamp > (before?.stamp ?? noStamp)
+      // Merges that write a value again can give two records the same stamp.
+      const isNewer = before === undefined || compareRecords(record, before) > 0
       const mayBeForgotten = before?.value === null && isExpired(before, node.now().wallMs, keepAll().tombstoneMs)
       const isStillGone = record.value === null && (record.stamp === before?.stamp || mayBeForgotten)
       this.#demand(isNewer || isStillGone, `${node.address} went from ${before?.stamp} of ${key} to ${record.stamp}`)

@@ -2,18 +2,28 @@ import { parseArgs } from 'node:util'
 import { runApprovalChaos } from './approval-chaos.ts'
 import { runChaos } from './chaos.ts'
 import { runImportChaos } from './import-chaos.ts'
+import { runStopChaos } from './stop-chaos.ts'
 import { runSwimChaos } from './swim-chaos.ts'
 import { runUsageChaos } from './usage-chaos.ts'
 import { runVersionChaos } from './version-chaos.ts'
 import { runWeeks } from './weeks.ts'
 
 const usage =
-  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports] | --weeks ROUNDS] [--runs N]'
+  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports | --stops] | --weeks ROUNDS] [--runs N]'
+
+const kinds = {
+  members: tellMembers,
+  usage: tellUsage,
+  versions: tellVersions,
+  approvals: tellApprovals,
+  imports: tellImports,
+  stops: tellStops,
+}
 
 /**
  * Runs one seed after another with all faults and prints the results. `--members` runs only the membership, `--usage`
- * the counters, `--versions` the versions of flags, `--approvals` protected changes, and `--imports`
- * imports of several flags.
+ * the counters, `--versions` the versions of flags, `--approvals` protected changes, `--imports` imports of several
+ * flags, and `--stops` switch-offs.
  */
 async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -27,6 +37,7 @@ async function main(): Promise<void> {
       versions: { type: 'boolean', default: false },
       approvals: { type: 'boolean', default: false },
       imports: { type: 'boolean', default: false },
+      stops: { type: 'boolean', default: false },
       runs: { type: 'string', default: '1' },
     },
   })
@@ -36,17 +47,7 @@ async function main(): Promise<void> {
   for (let seed = first; seed < first + runs; seed++) {
     const startedMs = performance.now()
     const durationMs = Math.round(minutes * 60_000)
-    const tellMinutes = values.members
-      ? tellMembers
-      : values.usage
-        ? tellUsage
-        : values.versions
-          ? tellVersions
-          : values.approvals
-            ? tellApprovals
-            : values.imports
-              ? tellImports
-              : tellChaos
+    const tellMinutes = Object.entries(kinds).find(([name]) => values[name as keyof typeof kinds])?.[1] ?? tellChaos
     const result = rounds > 0 ? tellWeeks(seed, nodes, rounds) : await tellMinutes(seed, nodes, durationMs)
     process.stdout.write(`seed ${seed}: ${result} (${((performance.now() - startedMs) / 1_000).toFixed(1)} s)\n`)
   }
@@ -86,6 +87,11 @@ function tellImports(seed: number, nodes: number, durationMs: number): string {
 async function tellApprovals(seed: number, nodes: number, durationMs: number): Promise<string> {
   const { free, proposed, applied, unprotected, checked } = await runApprovalChaos(seed, nodes, durationMs)
   return `${free} direct changes, ${proposed} proposed, ${applied} applied, ${unprotected} at nodes without the protection, ${checked} checked`
+}
+
+async function tellStops(seed: number, nodes: number, durationMs: number): Promise<string> {
+  const { switchOffs, contested, renames, deletions } = await runStopChaos(seed, nodes, durationMs)
+  return `${switchOffs} switch-offs, ${contested} against a later write, ${renames} renames, ${deletions} deletions`
 }
 
 function tellWeeks(seed: number, nodes: number, rounds: number): string {

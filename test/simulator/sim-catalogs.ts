@@ -24,9 +24,17 @@ export class SimCatalogs {
     this.#options = options
   }
 
-  of(node: SimNode): CatalogCore {
+  /** Returns undefined if this life of the node has no catalog yet, as during the start of its replica. */
+  loaded(node: SimNode): CatalogCore | undefined {
     const held = this.#catalogs.get(node)
-    if (held?.life === node.life) return held.catalog
+    return held?.life === node.life ? held.catalog : undefined
+  }
+
+  of(node: SimNode): CatalogCore {
+    return this.loaded(node) ?? this.#load(node)
+  }
+
+  #load(node: SimNode): CatalogCore {
     const { random, queue } = this.#simulation
     const { life, rules } = node
     const collection = {
