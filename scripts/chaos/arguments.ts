@@ -3,9 +3,9 @@ import { type Fault, faults } from './faults.ts'
 
 export const usage = `Usage: npm run chaos -- [--nodes 10] [--minutes 5] [--seed N] [--faults a,b] [--out FILE]
 
-Runs a mesh of real processes under faults drawn from a seed, with evaluations, writes and imports at every node throughout, and
+Runs a mesh of real processes under faults drawn from a seed, with evaluations, writes, switch-offs and imports at every node throughout, and
 clients that follow the mesh and evaluate by themselves. Prints the damage that each kind of fault did. Exits with 1 if an
-acknowledged write was lost, an evaluation failed on a node that was not struck itself or showed a part of an import, the nodes or
+acknowledged write or switch-off was lost, an evaluation failed on a node that was not struck itself or showed a part of an import, the nodes or
 clients did not agree again, or a fault did not bite.
 
   --nodes N       2-32 nodes (10)

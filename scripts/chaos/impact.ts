@@ -27,6 +27,8 @@ export class Impact {
   startingMs = 0
   acknowledged = 0
   lost: readonly string[] = []
+  /** `lost` has the keys of flags that are on. */
+  switchOffs: { readonly acknowledged: number; readonly lost: readonly string[] } = { acknowledged: 0, lost: [] }
   declaredDead = 0
 
   constructor(fault: string, fromWallMs: number) {

@@ -11,6 +11,7 @@ import type { Fault } from './faults.ts'
 import { Followers } from './followers.ts'
 import { Impact } from './impact.ts'
 import { Imports } from './imports.ts'
+import { Switches } from './switches.ts'
 import { type Row, rowOf } from './table.ts'
 import { Writers } from './writers.ts'
 
@@ -57,6 +58,7 @@ class Run {
   readonly #evaluators: Evaluators
   readonly #followers: Followers
   readonly #imports: Imports
+  readonly #switches: Switches
   readonly #all: Impact[] = []
   readonly #broken: string[] = []
   #current = new Impact(calm, Date.now())
@@ -73,6 +75,7 @@ class Run {
       () => this.#current,
     )
     this.#followers = new Followers(cluster)
+    this.#switches = new Switches(cluster, seededRandom(options.seed + 4))
     this.#imports = new Imports(cluster, seededRandom(options.seed + 3), (sentence) => {
       this.#current.mixtures.push(sentence)
     })
@@ -81,10 +84,12 @@ class Run {
   /** Starts the load and observes it for a while without a fault. */
   async start(): Promise<void> {
     await this.#writers.start()
+    await this.#switches.start()
     await convergence(processes(this.#cluster))
     this.#evaluators.start()
     await this.#followers.start()
     this.#imports.start()
+    this.#switches.resume()
     await this.#under(calm, async () => {
       await delay(calmMs)
       return { what: `${calmMs / 1_000} s`, endedMs: performance.now(), startingMs: 0 }
@@ -128,6 +133,8 @@ class Run {
       await this.#agree(impact, endedMs)
       await this.#followers.agree()
       impact.lost = await this.#lostAt(this.#cluster.nodes[0] as number)
+      impact.switchOffs = await this.#switches.check()
+      this.#switches.resume()
       this.#writers.resume()
       this.#imports.resume()
       await delay(breathMs)
@@ -141,7 +148,7 @@ class Run {
 
   /** Pauses the writes until all roots are equal, because nodes are comparable only without changes. */
   async #agree(impact: Impact, endedMs: number): Promise<void> {
-    await Promise.all([this.#writers.rest(), this.#imports.rest()])
+    await Promise.all([this.#writers.rest(), this.#imports.rest(), this.#switches.rest()])
     const restedMs = performance.now()
     while (!this.#evaluators.agreeSince(restedMs)) {
       if (performance.now() - restedMs > agreementDeadlineMs) throw new Error('the nodes did not agree again')
@@ -159,9 +166,10 @@ class Run {
   }
 
   async #finish(): Promise<readonly string[]> {
-    await Promise.all([this.#writers.rest(), this.#imports.rest()])
+    await Promise.all([this.#writers.rest(), this.#imports.rest(), this.#switches.rest()])
     this.#writers.stop()
     this.#imports.stop()
+    this.#switches.stop()
     this.#evaluators.stop()
     await this.#followers.stop()
     for (const node of this.#cluster.nodes) {
@@ -176,7 +184,8 @@ class Run {
       const afterS = ((atWallMs - during.fromWallMs) / 1_000).toFixed(1)
       this.#say(`${during.fault}: node ${by} declared node ${of} dead, ${afterS} s after the strike began`)
     }
-    for (const { fault, failures, lost, mixtures } of this.#all) {
+    for (const { fault, failures, lost, mixtures, switchOffs } of this.#all) {
+      for (const key of switchOffs.lost.slice(0, 5)) this.#broken.push(`${fault}: lost the switch-off of ${key}`)
       for (const mixture of mixtures.slice(0, 5)) this.#broken.push(`${fault}: ${mixture}`)
       for (const failure of failures.slice(0, 5)) this.#broken.push(`${fault}: an evaluation failed at ${failure}`)
       if (lost.length > 0)

@@ -24,6 +24,8 @@ export interface Row {
   readonly neverEqual: number
   readonly acknowledged: number
   readonly lost: number
+  readonly switchOffs: number
+  readonly lostSwitchOffs: number
   readonly declaredDead: number
 }
 
@@ -46,6 +48,8 @@ export function rowOf(fault: string, strikes: readonly Impact[]): Row {
     neverEqual: strikes.length - equal.length,
     acknowledged: sum(({ acknowledged }) => acknowledged),
     lost: sum(({ lost }) => lost.length),
+    switchOffs: sum(({ switchOffs }) => switchOffs.acknowledged),
+    lostSwitchOffs: sum(({ switchOffs }) => switchOffs.lost.length),
     declaredDead: sum(({ declaredDead }) => declaredDead),
   }
 }
@@ -67,6 +71,8 @@ const head = [
   'of that, starting',
   'writes acknowledged',
   'lost',
+  'switch-offs',
+  'lost switch-offs',
   'live nodes declared dead',
 ]
 
@@ -92,6 +98,8 @@ function cells(row: Row): string[] {
     spreadText(row.startingMs),
     count(row.acknowledged),
     count(row.lost),
+    count(row.switchOffs),
+    count(row.lostSwitchOffs),
     count(row.declaredDead),
   ]
 }
