@@ -181,7 +181,7 @@ export class SwitchOffs {
     const request = this.#requests.get(this.#catalogs.of(node))?.get(first)
     if (entry === undefined || request === undefined) return
     const records = [...node.rules.records()]
-    const stamps = new Set(records.map((record) => record.stamp))
+    const stamps = new Set<string>(records.map((record) => record.stamp))
     const writes = this.#writes.getOrInsert(first, [])
     const seen = new Set(writes.filter((other) => stamps.has(other.stamp)).flatMap((other) => [other, ...other.seen]))
     const own = records.filter(({ key }) => key.startsWith(`flag|${namespace}|${request.key}|switch|`))
