@@ -43,9 +43,7 @@ export function withLongSegments<C extends Catalog>(catalog: C): C {
 
     exportDocument(namespaces) {
       const document = catalog.exportDocument(namespaces)
-      // The stored parts add their version and author.
-      const whole = document.segments.flatMap((one) => shown(one, read(one.namespace)))
-      return { ...document, segments: whole.map((segment) => withoutProvenance(segment as Segment)) }
+      return { ...document, segments: document.segments.flatMap((one) => shown(one, read(one.namespace))) }
     },
 
     async exportAt(atMs, namespaces) {

@@ -138,7 +138,9 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
       warn()
       const parts = () => {
         const { flags, segments } = catalog.exportDocument(namespaces)
-        return jsonParts({}, { flags: flags.values().map((flag) => view.flag(flag)), segments })
+        // A long segment has its version and author.
+        const shown = segments.map((segment) => view.authored(segment))
+        return jsonParts({}, { flags: flags.values().map((flag) => view.flag(flag)), segments: shown })
       }
       const name = `export ${JSON.stringify([namespaces, view.environments])}`
       return documents.send(request, reply, { name, version: catalog.root(), parts })
