@@ -141,3 +141,39 @@ test('the history marks the change of a deleted flag as lost, but neither its sw
   const marks = b.catalog.flags.history(ns, 'pay').map(({ conflict }) => conflict)
   expect(marks).toEqual([false, true, false, false, false])
 })
+
+test.each([
+  ['a switch-off of the former key', 'pay', { enabled: false }],
+  ['a whole definition of the former key', 'payment', { key: 'pay', enabled: true, description: 'corrected' }],
+])('both keys are off after %s that is concurrent with a rename', async (_, turnedOff, body) => {
+  const { mesh, a, b, heal } = await separated({ enabled: true })
+  await a.catalog.rename({ namespace: ns, key: 'pay', to: 'payment' }, a)
+  expect(a.catalog.stopSettler.isDue(ns, 'pay')).toBe(false)
+  await later()
+  if (turnedOff === 'pay') await patch(b, body)
+  else {
+    await a.catalog.flags.patch(ns, 'payment', { enabled: false }, a)
+    await b.catalog.flags.put(ns, 'pay', body, b)
+  }
+  await heal()
+  await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
+  await mesh.converged()
+  const served = () =>
+    ['pay', 'payment'].map((key) => b.catalog.ruleset.find(ns, 'default', key)?.evaluate({}, 0).value)
+  expect(served()).toEqual([false, false])
+  expect(a.catalog.stopSettler.isDue(ns, 'pay')).toBe(false)
+  await b.catalog.flags.patch(ns, 'payment', { enabled: true }, b)
+  expect(served()).toEqual([true, true])
+})
+
+test('a former key that gets its flag back, or is created again, stays a flag of its own', async () => {
+  const { a } = await separated({ enabled: true })
+  const isDue = () => ['pay', 'payment'].map((key) => a.catalog.stopSettler.isDue(ns, key))
+  await a.catalog.rename({ namespace: ns, key: 'pay', to: 'payment' }, a)
+  expect(isDue()).toEqual([false, false])
+  await a.catalog.rename({ namespace: ns, key: 'payment', to: 'pay' }, a)
+  expect(isDue()).toEqual([false, false])
+  await a.catalog.flags.remove(ns, 'payment', a)
+  await a.catalog.flags.create(ns, { key: 'payment' }, a)
+  expect(isDue()).toEqual([false, false])
+})

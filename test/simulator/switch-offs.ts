@@ -218,7 +218,7 @@ export class SwitchOffs {
         const isOn = (key: string) => ruleset.find(namespace, environment, key)?.evaluate({}, 0).value === true
         const on = [off.key, currentKey(namespace, off.key)].find(isOn)
         if (on === undefined || writes.some((write) => mayEnd(write, off))) continue
-        // A whole definition that is concurrent with the rename has separated the keys (decision 59).
+        // A write that is concurrent with the rename can separate the keys (decision 59).
         const isRenamed = writes.some(({ key }) => key !== flagOf(key))
         if (isRenamed && on === flagOf(on) && currentKey(namespace, on) === on) continue
         const what = `${on} is on in ${environment} at ${node.address}, although ${off.stamp} turned it off`

@@ -3,7 +3,7 @@ import { wallMsOf } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import { currentKey, forwarding } from '../../evaluation/model/former-key.ts'
+import { currentKey, forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../evaluation/model/model.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
@@ -29,11 +29,14 @@ export interface StopSettlerDeps {
  */
 export class StopSettler {
   readonly #deps: StopSettlerDeps
+  /** The new key and the generation of each former key, by the result of `resourceKey`. */
+  readonly #seenMarks = new Map<string, { readonly to: string; readonly birth: string }>()
 
   constructor(deps: StopSettlerDeps) {
     this.#deps = deps
   }
 
+  /** Call it after each change of a flag. */
   isDue(namespace: string, key: string): boolean {
     if (this.#renamed(namespace, key)) return this.#isOutdatedName(namespace, key)
     return this.#deps.ruleset.overridden(namespace, key).length + this.#obsolete(namespace, key).length > 0
@@ -56,11 +59,23 @@ export class StopSettler {
     })
   }
 
-  /** Returns the flag that a former key names, and undefined for other keys. */
+  /**
+   * Returns the flag that a former key names, and undefined for other keys. A whole definition that is concurrent with
+   * the rename, or from an earlier release, removes the mark of a former key. The nodes that have seen it restore it.
+   */
   #renamed(namespace: string, key: string): Flag | undefined {
-    const find = (name: string) => this.#deps.ruleset.flag(namespace, name)
-    const current = currentKey(key, find)
-    return current === key ? undefined : find(current)
+    const { ruleset } = this.#deps
+    const find = (name: string) => ruleset.flag(namespace, name)
+    const id = resourceKey('flag', namespace, key)
+    const [to, known] = [renamedTo(find(key)), this.#seenMarks.get(id)]
+    if (to === undefined && known === undefined) return undefined
+    const { birth } = ruleset.generation('flag', namespace, key)
+    const next = to ?? (known?.birth === birth ? known.to : key)
+    const current = currentKey(next, find)
+    const flag = current === key || renamedTo(find(current)) !== undefined ? undefined : find(current)
+    if (flag) this.#seenMarks.set(id, { to: next, birth })
+    else this.#seenMarks.delete(id)
+    return flag
   }
 
   #forwarding(namespace: string, key: string): FlagDefinition | undefined {
