@@ -68,11 +68,13 @@ export function readStop(name: StopName, stamp: string, value: Uint8Array | null
 export function withEffect(stop: StoredStop, switches: ReadonlyMap<string, Switch>): FlagStop {
   if (stop.action !== 'off') return { ...stop, isOverruled: false, exempt: stop.except }
   const own = switches.get(stop.environment)
+  // The tombstone can be from a deletion of the flag, which asks for nothing.
+  const isLeftOver = own?.live === false && own.stamp < (switches.get(defaultEnvironment)?.stamp ?? '')
   const others = stop.environment === defaultEnvironment ? [...switches] : []
   const released = others.filter(([name, other]) => name !== defaultEnvironment && overrulesInherited(other, stop))
   return {
     ...stop,
-    isOverruled: own !== undefined && overrules(own, stop),
+    isOverruled: own !== undefined && !isLeftOver && overrules(own, stop),
     exempt: [...stop.except, ...released.map(([name]) => name)],
   }
 }
