@@ -45,3 +45,12 @@ test('a proposal stays hidden from keys for other environments after an emergenc
     expect(await node.as(other as string, method, `/proposals/${id}`)).toMatchObject({ status: 404 })
   expect(await node.as(own as string, 'GET', `/proposals/${id}`)).toMatchObject({ status: 200 })
 })
+
+test('the reason of an alert names no other environment to a key for one', async () => {
+  const { as, send, makeKey } = await createNode()
+  await send('POST', `/alerts/${await makeKey({ role: 'alert', alert: { flag: 'checkout', action: 'off' } })}`, {})
+  const historyFor = async (name: string) =>
+    (await as(await makeKey({ environments: [name] }), 'GET', '/flags/checkout/history')).text
+  expect(await historyFor('production')).toContain('Alert (unchanged in production)')
+  expect(await historyFor('qa')).toContain('Alert (unchanged in other environments)')
+})

@@ -147,7 +147,16 @@ export class Permissions {
     const { approval } = entry
     const isByPeople = approval && 'by' in approval
     const stops = entry.stops?.filter(({ environment }) => this.seesEnvironment(environment))
-    return { ...entry, stops, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
+    const reason = entry.reason === undefined ? {} : { reason: this.#withSeenEnvironments(entry.reason) }
+    return { ...entry, ...reason, stops, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
+  }
+
+  /** The reason of an alert lists the environments that it has left unchanged. */
+  #withSeenEnvironments(reason: string): string {
+    return reason.replace(/(?<=^Alert.* \(unchanged in )[^;]*(?=;|\)$)/s, (list) => {
+      const seen = list.split(', ').filter((name) => this.seesEnvironment(name))
+      return seen.join(', ') || 'other environments'
+    })
   }
 
   /** Returns whether the key sees the subject of a fault or warning, such as `environments.qa.rules[0]`. */
