@@ -4,6 +4,7 @@ import { isLogKey, parseLogKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp, type Stamp, stampWallMsMax } from '../../crdt/stamp.ts'
 import type { LoggedStop } from '../../evaluation/model/stop.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import { type Compression, openEntry, packEntry } from './entry-form.ts'
 
@@ -163,6 +164,8 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
   const late = ofEndedLives(entries)
   /** Maps each register to the lowest version that a later author had seen. */
   const leastSeen = new Map<string, string>()
+  /** Maps each register to the next later entry that wrote it. */
+  const next = new Map<string, LogEntry>()
   return entries.map((entry) => {
     // A switch-off never loses.
     const offs = (entry.stops ?? []).filter(({ action }) => action === 'off')
@@ -170,8 +173,11 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
       (name) => !offs.some(({ environment }) => name === `switch|${environment}`),
     )
     if (late.has(entry)) return contested.length > 0 ? { ...entry, conflict: true } : entry
-    const conflict = contested.some((name) => (leastSeen.get(name) ?? entry.version) < entry.version)
+    // Two jobs can apply the same file at different nodes.
+    const isLost = (name: string) => !sameJson(next.get(name)?.after, entry.after)
+    const conflict = contested.some((name) => (leastSeen.get(name) ?? entry.version) < entry.version && isLost(name))
     for (const name of entry.registers) {
+      next.set(name, entry)
       const [least, seen] = [leastSeen.get(name), seenOf(entry, name)]
       if (least === undefined || seen < least) leastSeen.set(name, seen)
     }

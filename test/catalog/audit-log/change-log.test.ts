@@ -270,3 +270,19 @@ function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): Change
   log.onChanged([...held.keys()])
   return log
 }
+
+test.each([
+  ['web', [false, false, false]],
+  ['shop', [false, true, false]],
+])('concurrent imports conflict only if their content differs from the owner web: %s', async (owner, conflicts) => {
+  const mesh = createTestMesh(2)
+  const [a, b] = [mesh.nodes[0]!, mesh.nodes[1]!]
+  await a.catalog.flags.create(ns, { key: 'f' }, a)
+  await mesh.converged()
+  mesh.cut()
+  await a.catalog.importDocument({ flags: [{ key: 'f', owner: 'web' }] }, 'merge', ns, a)
+  await b.catalog.importDocument({ flags: [{ key: 'f', owner }] }, 'merge', ns, b)
+  mesh.heal()
+  await mesh.converged()
+  expect(a.catalog.flags.history(ns, 'f').map(({ conflict }) => conflict)).toEqual(conflicts)
+})
