@@ -54,3 +54,14 @@ test('the reason of an alert names no other environment to a key for one', async
   expect(await historyFor('production')).toContain('Alert (unchanged in production)')
   expect(await historyFor('qa')).toContain('Alert (unchanged in other environments)')
 })
+
+test('the errors of an import name no other environment to a key for one', async () => {
+  const { as, makeKey } = await createNode()
+  const prerequisites = [{ flag: 'checkout', variations: ['on'] }]
+  await as(adminKey, 'POST', '/flags', { key: 'cart', environments: { secret: { prerequisites } } })
+  const own = await makeKey({ role: 'write', environments: ['qa'] })
+  for (const cart of [{ key: 'cart' }, { key: 'cart', prerequisites }]) {
+    const { status, text } = await as(own, 'POST', '/import?mode=replace', { flags: [cart] })
+    expect([status >= 400, text.includes('secret')]).toEqual([true, false])
+  }
+})

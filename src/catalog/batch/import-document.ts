@@ -180,7 +180,9 @@ async function checkAll(
     for (const { change, faults: own } of rejected) {
       const index = positions.get(change) as number
       wrong[change.kind].add(index)
-      for (const issue of own) faults.add(`${change.kind}s`, index, issue)
+      options.view?.checkIssues(change.namespace, own)
+      const seen = own.filter(({ path }) => options.view?.seesPath(path) ?? true)
+      for (const issue of seen) faults.add(`${change.kind}s`, index, issue)
     }
     faults.rejectUnlessSkipped()
     flagsLeft = flagsLeft.filter(({ index }) => !wrong.flag.has(index))
