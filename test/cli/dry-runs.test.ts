@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { adminKey } from '../http/access-keys.ts'
+import { createNode, rollout } from '../http/protected-node.ts'
 import { signIn, signInMeshKeyring } from '../http/signed-in.ts'
 import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
 
@@ -25,4 +26,14 @@ test('the dry runs of copy and undo name the environments that require approval'
     ['undo', version],
   ])
     expect((await run(...command, '--dry-run')).out).toContain('environments.live requires approval')
+})
+
+test('previews announce no approval to a key whose changes are reviewed elsewhere', async () => {
+  const { as, makeKey } = await createNode()
+  for (const reviewed of [true, undefined] as const) {
+    const key = await makeKey({ role: 'write', ...(reviewed && { reviewed }) })
+    const batch = await as(key, 'PATCH', '/flags?dryRun=true', { checkout: rollout })
+    const whatIf = await as(key, 'POST', '/whatif', { key: 'checkout', patch: rollout, contexts: [] })
+    expect([batch, whatIf].map(({ text }) => text.includes('"approvals"'))).toEqual([!reviewed, !reviewed])
+  }
 })

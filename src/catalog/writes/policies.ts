@@ -101,12 +101,13 @@ export class WritePolicies {
   /** Returns what a dry run reports. */
   async preview(changes: readonly ResourceChange[], options: WriteOptions) {
     const affected = await this.#affectedBy(changes)
+    const isReviewed = options.approval && 'because' in options.approval && options.approval.because === 'reviewed'
     return {
       warnings: affected.flatMap(([policy, own]) => policy.warnings?.(own, options) ?? []),
       approvals: affected
         .flatMap(([, own]) => own)
         .flatMap(({ namespace, environment, approvals }) =>
-          approvals === undefined ? [] : { namespace, environment, approvals },
+          approvals === undefined || isReviewed ? [] : { namespace, environment, approvals },
         ),
     }
   }

@@ -19,7 +19,7 @@ import { invalid, missing } from '../../openapi/operation.ts'
 import { context, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendJson } from '../../writes/writing.ts'
+import { approvalOf, sendJson } from '../../writes/writing.ts'
 
 const contexts = z.array(context).max(batchRequestsMax, `must be at most ${batchRequestsMax}`)
 const patched = {
@@ -66,7 +66,12 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         request.view,
       )
       const intentOf = () => (key === undefined ? intentOfDefinition(flag) : intentOfPatch(patch))
-      const preview = await catalog.flags.preview(definition, { actor: actorOf(request), view: request.view, intentOf })
+      const preview = await catalog.flags.preview(definition, {
+        actor: actorOf(request),
+        approval: approvalOf(request),
+        view: request.view,
+        intentOf,
+      })
       const draft = ruleset.draft(preview.adjusted ?? definition, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
       warnOfEnvironment(reply, meter, request.query, draft.environment)
