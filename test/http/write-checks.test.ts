@@ -164,26 +164,25 @@ test('a check that a feature adds once applies to all ways', async () => {
   expect(bed.catalog.flags.get('default', 'target')).not.toHaveProperty('description')
 })
 
-test('all ways of creating a flag name the pattern for keys', async () => {
+test('all ways of creating a flag name the pattern for keys, and an undo restores a flag in spite of it', async () => {
   const send = asAdmin(await createGuardedTestbed())
-  const flag = { key: 'Old' }
-  await send('POST', '/flags', flag)
+  const flag = { key: 'New' }
+  await send('POST', '/flags', { key: 'Old' })
   const version = (await send('DELETE', '/flags/Old')).headers['flags-write']
   await send('PUT', '/key-patterns/default', { pattern: '^[a-z]+$' })
   const requests: readonly (readonly [Request, string])[] = [
     [['POST', '/flags', flag], 'INVALID'],
-    [['PUT', '/flags/Old', flag], 'INVALID'],
+    [['PUT', '/flags/New', flag], 'INVALID'],
     [['POST', '/whatif', { flag, contexts: [] }], 'fault'],
     [['POST', '/import', { flags: [flag] }], 'INVALID'],
     [['POST', '/import?dryRun=true', { flags: [flag] }], 'INVALID'],
-    [['POST', '/undo', { version }], 'INVALID'],
-    [['POST', '/undo', { version, dryRun: true }], 'WRITE_REJECTED'],
   ]
   for (const [request, verdict] of requests) {
     const response = await send(...request)
     expect([request, verdictOf(response)]).toEqual([request, verdict])
     expect(response.text).toContain('must match ^[a-z]+$')
   }
+  for (const dryRun of [true, false]) expect(verdictOf(await send('POST', '/undo', { version, dryRun }))).toBe('')
 })
 
 test('all dry runs and previews name the protected environments', async () => {
