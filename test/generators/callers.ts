@@ -40,7 +40,7 @@ export function authorName(caller: Caller): string {
 
 /** Mostly callers that may write, because a rejected step tests little. */
 export const caller: fc.Arbitrary<Caller> = fc.oneof(
-  { weight: 6, arbitrary: fc.constantFrom<Caller>('owner', 'owner', 'pipeline', 'writer', 'ada') },
+  { weight: 10, arbitrary: fc.constantFrom<Caller>('owner', 'owner', 'pipeline', 'pipeline', 'writer', 'ada') },
   { weight: 3, arbitrary: fc.constantFrom<Caller>(...restrictedCallers) },
   { weight: 1, arbitrary: fc.constantFrom(...(Object.keys(keyRights) as Caller[])) },
 )

@@ -73,7 +73,7 @@ const conditions = fc.constantFrom(
 const flagCommands: Generators = {
   create: steps({ ...common, key: newFlagKey, isOn: fc.boolean(), description: sometimes(text) }, (drawn) => {
     const argv = ['create', drawn.key, ...(drawn.isOn ? ['--on'] : []), ...option('--description', drawn.description)]
-    return write(drawn, argv, { flags: [drawn.key], turnsOn: drawn.isOn })
+    return write(drawn, argv, { flags: [drawn.key] })
   }),
   delete: steps(inFlag, (drawn) => write(drawn, ['delete', drawn.key, '--yes'], { flags: [drawn.key] })),
   restore: steps(inFlag, (drawn) => [
@@ -81,7 +81,12 @@ const flagCommands: Generators = {
     write(drawn, ['restore', drawn.key], { flags: [drawn.key] }),
   ]),
   on: switching('on'),
-  off: switching('off'),
+  off: fc.oneof(
+    switching('off'),
+    steps(inFlag, (drawn) =>
+      edit(drawn, ['off', drawn.key, '--hold'], { settings: ['enabled'], turnsOff: true, holds: true }),
+    ),
+  ),
   set: fc.oneof(
     steps({ ...inFlag, description: text }, (drawn) =>
       write(drawn, ['set', drawn.key, `description=${drawn.description}`]),
@@ -178,10 +183,25 @@ const bulkCommands: Generators = {
   segment: settingSegment('segment'),
   // A step of a pipeline that fails leaves an empty file, which says nothing about its flags.
   apply: steps(
-    { ...common, document, prunes: fc.boolean(), keepsUnset: fc.boolean(), hasEmptyFile: fc.boolean() },
-    ({ document, prunes, keepsUnset, hasEmptyFile, ...drawn }) => {
-      const options = [...(prunes ? ['--prune'] : []), ...(keepsUnset ? ['--keep-unset'] : [])]
-      const effect = { ...importEffect(drawn.namespace, document, prunes), ...(hasEmptyFile && { keepsFlags: true }) }
+    {
+      ...common,
+      document,
+      prunes: fc.boolean(),
+      keepsUnset: fc.boolean(),
+      hasEmptyFile: fc.boolean(),
+      turnsOn: fc.constantFrom(false, false, true),
+    },
+    ({ document, prunes, keepsUnset, hasEmptyFile, turnsOn, ...drawn }) => {
+      const options = [
+        ...(prunes ? ['--prune'] : []),
+        ...(keepsUnset ? ['--keep-unset'] : []),
+        ...(turnsOn ? ['--turn-on'] : []),
+      ]
+      const effect = {
+        ...importEffect(drawn.namespace, document, prunes),
+        turnsOn,
+        ...(hasEmptyFile && { keepsFlags: true }),
+      }
       const files = { 'flags.json': document, ...(hasEmptyFile && { 'generated.json': '' }) }
       return { ...write(drawn, ['apply', '-f', '{{folder}}', '--yes', ...options], effect), files }
     },

@@ -125,12 +125,12 @@ export function flag(key: string): fc.Arbitrary<Definition> {
     .map((properties) => defined({ key, ...values, offVariation: 'off', ...properties }))
 }
 
-/** Returns a segment. One of eight is so long that the node stores it in parts. */
+/** Returns a segment. One of twenty is so long that the node stores it in parts. */
 export function segment(key: string): fc.Arbitrary<Definition> {
   return fc
     .record({
       ids: someUsers,
-      isLong: fc.constantFrom(false, false, false, false, false, false, false, true),
+      isLong: fc.noBias(fc.nat({ max: 19 })).map((number) => number === 19),
       excluded: sometimes(user.map((id) => [id])),
       if: sometimes(comparison),
       description: sometimes(text),

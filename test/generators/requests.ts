@@ -18,6 +18,7 @@ import {
   sometimes,
   someUsers,
   text,
+  user,
 } from './names.ts'
 import type { Effect, Generators, Request } from './steps.ts'
 
@@ -88,8 +89,10 @@ function patchEffect(drawn: Common & { readonly environment: string }, key: stri
 
 /** Returns the steps that protect production and propose a change. Sometimes, an emergency then makes the change. */
 export const proposal: fc.Arbitrary<readonly Request[]> = steps(
-  { change: keyAndPatch, isOvertaken: fc.boolean(), reason: text },
-  ({ change: { key, patch }, isOvertaken, reason }) => {
+  { change: keyAndPatch, isOvertaken: fc.constantFrom(false, false, true), reason: text },
+  ({ change: { key, patch: settings }, isOvertaken, reason }) => {
+    // Changes of a flag that stays off need no approval.
+    const patch = { ...settings, enabled: true }
     const place = { namespace: 'shop', environment: 'production', reason }
     const change = (caller: Caller, option: string) =>
       write({ caller, ...place }, `PATCH /flags/${key}`, {
@@ -104,9 +107,9 @@ export const proposal: fc.Arbitrary<readonly Request[]> = steps(
     ]
   },
 )
-export const decider = fc.oneof(fc.constantFrom<Caller>('bob', 'bob', 'owner'), caller)
+export const decider = fc.oneof(fc.constant<Caller>('bob'), administrator)
 /** A proposal can contain any change of its namespace. */
-export const proposalEffect: Effect = {}
+export const proposalEffect: Effect = { turnsOn: true }
 
 function deciding(line: string, details: Details = {}) {
   return steps({ proposal, caller: decider }, (drawn) => [
@@ -126,7 +129,7 @@ export const addKey = send('owner', 'POST /keys', { body: { name: 'temporary', r
 
 const flagRequests: Generators = {
   'POST /flags': steps({ ...common, body: newFlagKey.chain(flag) }, ({ body, ...drawn }) =>
-    write(drawn, 'POST /flags', { body, effect: { namespace: drawn.namespace, flags: [body.key], turnsOn: true } }),
+    write(drawn, 'POST /flags', { body, effect: { namespace: drawn.namespace, flags: [body.key] } }),
   ),
   'PUT /flags/{key}': fc.oneof(
     steps({ ...common, body: flagKey.chain(flag) }, ({ body, ...drawn }) => {
@@ -147,6 +150,14 @@ const flagRequests: Generators = {
         return write(drawn, `PATCH /flags/${key}`, { query, body: patch, effect: patchEffect(drawn, key, patch) })
       }),
     },
+    steps({ ...common, key: flagKey, environment }, ({ key, ...drawn }) => {
+      const [query, body] = [{ environment: drawn.environment, hold: 'true' }, { enabled: false }]
+      return write(drawn, `PATCH /flags/${key}`, {
+        query,
+        body,
+        effect: { ...patchEffect(drawn, key, body), holds: true },
+      })
+    }),
     steps({ ...common, key: flagKey, body: descriptionPatch }, ({ key, body, ...drawn }) =>
       write(drawn, `PATCH /flags/${key}`, { body }),
     ),
@@ -197,16 +208,26 @@ const flagRequests: Generators = {
           body: document,
           mode: sometimes(fc.constant('replace')),
           keepUnset: sometimes(fc.constant('true')),
+          turnOn: sometimes(fc.constant('true')),
         },
-        ({ body, mode, keepUnset, ...drawn }) => {
-          const effect = importEffect(drawn.namespace, body, mode === 'replace')
-          return write(drawn, 'POST /import', { query: { mode, keepUnset }, body, effect })
+        ({ body, mode, keepUnset, turnOn, ...drawn }) => {
+          const effect = { ...importEffect(drawn.namespace, body, mode === 'replace'), turnsOn: turnOn !== undefined }
+          return write(drawn, 'POST /import', { query: { mode, keepUnset, turnOn }, body, effect })
         },
       ),
     },
     steps({ ...common, body: unleashDocument('wallet') }, ({ body, ...drawn }) =>
       write(drawn, 'POST /import', { body, effect: { namespace: drawn.namespace, flags: ['wallet'] } }),
     ),
+  ),
+  'POST /flags/{key}/rename': steps({ ...common, key: flagKey, to: newFlagKey }, ({ key, to, ...drawn }) =>
+    write(drawn, `POST /flags/${key}/rename`, {
+      body: { to },
+      effect: { namespace: drawn.namespace, flags: [], creates: to },
+    }),
+  ),
+  'POST /users/remove': steps({ ...common, id: user }, ({ id, ...drawn }) =>
+    write(drawn, 'POST /users/remove', { body: { id }, effect: { namespace: drawn.namespace, users: [id] } }),
   ),
   'POST /undo': steps({ ...common, age }, ({ age, ...drawn }) => {
     const { namespace } = drawn
@@ -303,14 +324,15 @@ const accessRequests: Generators = {
       environment,
       key: flagKey,
       action: fc.constantFrom('off', 'off', 'back'),
+      name: fc.constantFrom('monitor', 'left\u202eright'),
       title: text,
     },
-    ({ caller, namespace, environment, key, action, title }) => {
+    ({ caller, namespace, environment, key, action, name, title }) => {
       const scope = { namespaces: [namespace], environments: [environment] }
       const isOff = action === 'off'
       return [
         send(caller, 'POST /keys', {
-          body: { name: 'monitor', role: 'alert', alert: { flag: key, action }, ...scope },
+          body: { name, role: 'alert', alert: { flag: key, action }, ...scope },
         }),
         send(caller, 'POST /alerts/{{secret}}', {
           body: { status: 'firing', title },
