@@ -33,6 +33,9 @@ const properties = [
   'test/sdk/same-results.test.ts',
 ]
 
+/** The model-based test of the whole product. The project `fuzz` runs it for FLAGS_PRODUCT_MINUTES, by default 120. */
+const product = 'test/product/product.test.ts'
+
 const attacks = 'test/attacks/*.test.ts'
 
 const experiments = 'test/conformance/experiments/experiments.test.ts'
@@ -42,6 +45,7 @@ const experiments = 'test/conformance/experiments/experiments.test.ts'
  * of several seconds.
  */
 const nodes = [
+  product,
   'test/http/{confined-fuzz,fuzz,lazy-routes,metrics-list,openapi-fuzz,tls-mesh,tracing,unseen-environment}.test.ts',
   'test/{catalog/imports-at-peers,mesh/faults,replica/{bounds,retention},sdk/job-memory}.test.ts',
   'test/storage/{freed-memory,sqlite-store}.test.ts',
@@ -108,9 +112,10 @@ export default defineConfig({
       project('upgrades', { ...shared, include: ['test/promises/upgrades/*.test.ts'], isolate: true, maxWorkers: 2 }),
       project('attacks', { ...shared, include: [attacks], maxWorkers: 2 }),
       project('fuzz', {
-        include: properties,
+        include: [...properties, product],
         env: {
           FLAGS_FUZZ_RUNS: process.env.FLAGS_FUZZ_RUNS ?? '100000',
+          FLAGS_PRODUCT_MINUTES: process.env.FLAGS_PRODUCT_MINUTES ?? '120',
           FUZZ_SEED: process.env.FUZZ_SEED ?? String(randomInt(2 ** 31)),
         },
         setupFiles: ['test/random-seed.ts'],

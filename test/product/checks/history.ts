@@ -1,0 +1,78 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { RulesetDocument } from '../../../src/catalog/ports.ts'
+import { splitFlag, splitSegment } from '../../../src/evaluation/ruleset/registers.ts'
+import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
+import { contexts } from '../../generators/names.ts'
+import { differencesOf, placeOf, type State, stateOf, writtenBetween } from '../state.ts'
+import type { Transition } from '../transition.ts'
+import type { World } from '../world.ts'
+
+/** Checks that an undo of the step restores all evaluations. A stop that holds is the exception. */
+export async function* checkUndo({ world, before, after }: Transition): AsyncIterable<string> {
+  if (writtenBetween(before, after).length === 0) return
+  const { entries } = world.bed.catalog.log.query({ fromMs: after.atMs, limit: 100 })
+  // Undo covers flags and segments, not the list of environments.
+  if (entries.some(({ kind }) => kind === 'environment')) return
+  const writes = entries.filter(({ kind }) => kind === 'flag' || kind === 'segment').map(({ version }) => version)
+  world.wait(1_000)
+  for (const version of new Set(writes)) {
+    const undone = await world.send('POST /undo', { query: { emergency: 'true', reason: 'undo' }, body: { version } })
+    if (world.hasForgotten && undone.out.includes('the audit log no longer has')) return
+    if (!undone.isDone) return yield `cannot be undone: ${undone.out}`
+  }
+  const left = differencesOf(before, world.observe(before.atMs))
+  const isHeld = ({ namespace }: { readonly namespace: string }) =>
+    [...world.held.keys()].some((place) => place.startsWith(namespace))
+  const unexplained = left.filter((one) => !isHeld(one))
+  if (unexplained.length > 0) yield `is not undone: ${unexplained.map(placeOf)}`
+}
+
+/** Checks that an export and evaluations as of an earlier time return what was served, unless the log lacks it. */
+export async function* checkPast(world: World, then: State, pick: Transition['pick']): AsyncIterable<string> {
+  const at = new Date(then.atMs).toISOString()
+  const mayBeUnknown = world.hasForgotten
+  const exported = await world.send('GET /export', { query: { at } })
+  if (exported.isDone) {
+    const differing = differencesOf(then, stateOf(rulesetOf(exported.json as RulesetDocument), then.atMs))
+    if (differing.length > 0) yield `export --at differs from what was served: ${at} ${differing.map(placeOf)}`
+  } else if (!mayBeUnknown || exported.status !== 404) yield `export --at fails: ${at} ${exported.out}`
+
+  const served = pick([...then.served.values()])
+  if (!served) return
+  const { namespace, environment, key } = served
+  const body = { requests: contexts.map((context) => ({ flagKey: key, context })) }
+  const { json } = await world.send('POST /evaluate/batch', { query: { namespace, environment, at }, body })
+  const { results } = json as { readonly results: readonly { readonly value?: unknown; readonly code?: string }[] }
+  const wrong = results.find(
+    ({ value, code }, i) => value !== served.evaluations[i]?.value && !(mayBeUnknown && code === 'NOT_FOUND'),
+  )
+  if (wrong) yield `why --at differs from what was served: ${at} ${placeOf(served)} ${JSON.stringify(wrong)}`
+}
+
+function rulesetOf({ flags, segments }: RulesetDocument) {
+  const ruleset = createRuleset()
+  const life = { birth: '', ended: '' }
+  const registers = [
+    ...flags.flatMap((one) => splitFlag(one, life)),
+    ...segments.flatMap((one) => splitSegment(one, life)),
+  ]
+  ruleset.apply(registers.map((register) => ({ ...register, stamp: '1'.padStart(32, '0') })))
+  return ruleset
+}
+
+/** Checks that `audit verify` accepts a saved log, and rejects it without any one of its lines. */
+export async function* checkSavedLog(world: World, pick: Transition['pick']): AsyncIterable<string> {
+  const lines = (await world.send('GET /audit/export')).out.split('\n').slice(0, -1)
+  if (lines.length < 2) return
+  const file = join(world.folder, 'log.jsonl')
+  const verify = (kept: readonly string[]) => {
+    writeFileSync(file, `${kept.join('\n')}\n`)
+    return world.driver.run({ caller: 'owner', argv: ['audit', 'verify', file] })
+  }
+  const whole = await verify(lines)
+  if (!whole.isDone) yield `audit verify rejects a complete log: ${whole.err}`
+  const removed = pick(lines)
+  if ((await verify(lines.filter((line) => line !== removed))).isDone)
+    yield `audit verify accepts a log without a line: ${lines.indexOf(removed as string) + 1} of ${lines.length}`
+}

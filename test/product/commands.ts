@@ -1,0 +1,127 @@
+import fc from 'fast-check'
+import { commandLines, readingCommandLine, rulesetCommandLines } from '../generators/command-lines.ts'
+import { requests, rulesetRequests } from '../generators/requests.ts'
+import { describeStep, type Generators, type Step } from '../generators/steps.ts'
+import { checkClients } from './checks/clients.ts'
+import { checkEffect } from './checks/effect.ts'
+import { checkPast, checkSavedLog, checkUndo } from './checks/history.ts'
+import { checkNamedEnvironments, checkPrintable } from './checks/output.ts'
+import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
+import { checkRestrictions } from './checks/restrictions.ts'
+import { checkStops } from './checks/stops.ts'
+import { differencesOf, writtenBetween } from './state.ts'
+import type { Check, Transition } from './transition.ts'
+import type { World } from './world.ts'
+
+/** Receives what happens in a run. */
+export interface Recorder {
+  /** Counts a step of a generator. */
+  count(generator: string, isDone: boolean): void
+  /** Throws to end the run. */
+  report(violation: string, cause: string): void
+}
+
+type Command = fc.AsyncCommand<Recorder, World>
+
+/** They leave the flags as they are. */
+const checks: readonly Check[] = [
+  checkEffect,
+  checkPreviews,
+  checkOtherWays,
+  checkNamedEnvironments,
+  checkStops,
+  checkClients,
+  checkRestrictions,
+  checkPrintable,
+]
+
+/** Returns a function that selects items in an order that depends only on the seed. */
+function picker(seed: number): Transition['pick'] {
+  let state = seed
+  return (items) => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
+    return items[(state >>> 8) % items.length]
+  }
+}
+
+/** The steps of one generator, each followed by all checks. */
+function stepsCommand(generator: string, steps: readonly Step[], seed: number, isUndone: boolean): Command {
+  return {
+    check: () => true,
+    toString: () => `\n${steps.map(describeStep).join('\n')}${isUndone ? '\nundo' : ''}`,
+    async run(recorder, world) {
+      const pick = picker(seed)
+      for (const generated of steps) {
+        const isLast = generated === steps.at(-1)
+        const transition = await runStep(world, generated, pick)
+        recorder.count(isLast ? generator : 'preparation', transition.outcome.isDone)
+        for (const check of isUndone && isLast ? [...checks, checkUndo] : checks)
+          for await (const violation of check(transition)) recorder.report(violation, describeStep(generated))
+      }
+    },
+  }
+}
+
+async function runStep(world: World, generated: Step, pick: Transition['pick']): Promise<Transition> {
+  world.wait(1_000)
+  const step = withAllKeys(world, await world.driver.resolve(generated))
+  const untouched = world.observe()
+  const previews = await previewsOf(world, step)
+  const before = world.observe()
+  if (writtenBetween(untouched, before).length > 0) throw new Error(`A preview has written: ${describeStep(generated)}`)
+  const outcome = await world.driver.run(step)
+  const after = world.observe()
+  world.past.push(after)
+  return { world, step, outcome, previews, before, after, differences: differencesOf(before, after), pick }
+}
+
+/** After a rename, both keys name the same flag. */
+function withAllKeys({ bed: { catalog } }: World, step: Step): Step {
+  const { namespace, flags } = step.effect ?? {}
+  if (namespace === undefined || !flags) return step
+  const current = flags.map((key) => catalog.currentKey(namespace, key))
+  const keys = catalog.ruleset.flags(namespace).map(({ key }) => key)
+  const others = keys.filter((key) => current.includes(catalog.currentKey(namespace, key)))
+  return { ...step, effect: { ...step.effect, flags: [...new Set([...flags, ...others])] } }
+}
+
+/** Time passes. Then an auditor asks for the past. */
+function waitCommand(minutes: number, seed: number): Command {
+  return {
+    check: () => true,
+    toString: () => `\nwait ${minutes} minutes`,
+    async run(recorder, world) {
+      const pick = picker(seed)
+      world.wait(minutes * 60_000)
+      recorder.count('wait', true)
+      const then = pick(world.past)
+      for (const check of [then ? checkPast(world, then, pick) : [], checkSavedLog(world, pick)])
+        for await (const violation of check) recorder.report(violation, `wait ${minutes} minutes`)
+    },
+  }
+}
+
+const seed = fc.noShrink(fc.noBias(fc.nat()))
+
+function commandsOf(generators: Generators): fc.Arbitrary<Command> {
+  const isUndone = fc.constantFrom(false, false, false, true)
+  return fc.oneof(
+    ...Object.entries(generators).map(([name, steps]) =>
+      fc.tuple(steps, seed, isUndone).map((drawn) => stepsCommand(name, ...drawn)),
+    ),
+  )
+}
+
+/** The longest wait exceeds the 90 days of the audit log. */
+const minutes = fc.constantFrom(1, 1, 20, 20, 100, 3_000, 3_000, 150_000)
+
+/** All commands of the model. Most of them change flags. */
+export const command: fc.Arbitrary<Command> = fc.noBias(
+  fc.oneof(
+    { weight: 6, arbitrary: commandsOf({ ...rulesetRequests, ...rulesetCommandLines }) },
+    { weight: 6, arbitrary: commandsOf({ ...requests, ...commandLines }) },
+    { weight: 1, arbitrary: commandsOf({ alert: requests['POST /alerts/{secret}'] as Generators[string] }) },
+    { weight: 1, arbitrary: commandsOf({ reading: readingCommandLine }) },
+    { weight: 2, arbitrary: fc.tuple(minutes, seed).map((drawn) => waitCommand(...drawn)) },
+  ),
+)

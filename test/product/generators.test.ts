@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest'
+import { createProgram } from '../../src/cli/commands.ts'
+import { recordingTerminal } from '../cli/recording-terminal.ts'
+import { commandLines } from '../generators/command-lines.ts'
+import { requests } from '../generators/requests.ts'
+import { createTestbed } from '../http/testbed.ts'
+
+/** Operations with a body that store no flags, keys or settings: they evaluate, count, preview or sign in. */
+const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream|login|sign-in|mesh\/bulk)\b/
+
+/** Commands that change nothing at a node. `mcp` sends the requests that have generators. */
+const readingCommands = [
+  ...['serve', 'members', 'top', 'list', 'get', 'environments list', 'rule list', 'segments list', 'eval', 'why'],
+  ...['whatif', 'diff', 'export', 'watch', 'audit export', 'audit verify', 'history', 'login', 'logout', 'profiles'],
+  ...['open', 'keys list', 'keygen', 'stale', 'guards', 'usage', 'proposals list', 'proposals show', 'people list'],
+  ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help'],
+]
+
+test('every operation of /openapi.json that writes has a generator', async () => {
+  const { send } = await createTestbed()
+  const { paths } = (await send('GET', '/openapi.json')).json as { readonly paths: Record<string, object> }
+  const writing = Object.entries(paths)
+    .flatMap(([path, methods]) => Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`))
+    .filter((operation) => !operation.startsWith('GET ') && !readingOperations.test(operation))
+  expect(Object.keys(requests).sort()).toEqual(writing.sort())
+})
+
+test('every command that writes has a generator', () => {
+  const names = createProgram({}, recordingTerminal().terminal).commands.flatMap((command) =>
+    command.commands.length === 0 ? command.name() : command.commands.map((one) => `${command.name()} ${one.name()}`),
+  )
+  expect(Object.keys(commandLines).sort()).toEqual(names.filter((name) => !readingCommands.includes(name)).sort())
+})

@@ -1,0 +1,62 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { company } from '../generators/companies.ts'
+import { randomSeed } from '../random-seed.ts'
+import { command, type Recorder } from './commands.ts'
+import { createWorld } from './world.ts'
+
+/** With a duration, the test runs until its end. Otherwise, it runs a fixed number of companies. See README.md. */
+const minutes = Number(process.env.FLAGS_PRODUCT_MINUTES ?? 0)
+/** Lists each kind of violation once, instead of shrinking the first one. */
+const isSurvey = process.env.FLAGS_PRODUCT_SURVEY !== undefined
+const companies = 12
+const commandsMax = 50
+
+test('generated steps keep all promises of the product in generated companies', async () => {
+  const counts = new Map<string, { done: number; rejected: number }>()
+  const violations = new Map<string, number>()
+  const recorder: Recorder = {
+    count(generator, isDone) {
+      counts.getOrInsert(generator, { done: 0, rejected: 0 })[isDone ? 'done' : 'rejected']++
+    },
+    report(violation, cause) {
+      if (!isSurvey) throw new Error(`${cause}\n${violation}`)
+      const kind = `${violation.split(': ', 1)[0]}`
+      const count = (violations.get(kind) ?? 0) + 1
+      violations.set(kind, count)
+      if (count <= examplesMax) console.log(`## ${violation.slice(0, 1_500)}\n   after ${cause.slice(0, 700)}`)
+    },
+  }
+  const startedMs = performance.now()
+  const isOver = () => minutes > 0 && performance.now() - startedMs > minutes * 60_000
+  const commands = fc.commands([command], { maxCommands: commandsMax, size: 'max' })
+  const property = fc.asyncProperty(fc.noBias(company), commands, async (requests, generated) => {
+    const world = await createWorld()
+    try {
+      const rejected = (await world.driver.setUp(requests)).filter(({ isDone }) => !isDone)
+      expect(rejected.map(({ out }) => out)).toEqual([])
+      world.past.push(world.observe())
+      await fc.asyncModelRun(() => ({ model: recorder, real: world }), generated)
+    } finally {
+      await world.close()
+    }
+  })
+
+  let round = 0
+  do await fc.assert(property, { numRuns: companies, seed: randomSeed + round++, unbiased: true })
+  while (minutes > 0 && !isOver())
+
+  const sum = (name: 'done' | 'rejected') => [...counts.values()].reduce((total, count) => total + count[name], 0)
+  const seconds = Math.round((performance.now() - startedMs) / 1_000)
+  console.log(
+    `${sum('done') + sum('rejected')} steps in ${seconds} s with the seed ${randomSeed}, ${sum('rejected')} of them rejected`,
+  )
+  if (isSurvey)
+    console.log([...counts].map(([name, { done, rejected }]) => `${name} ${done}/${done + rejected}`).join(', '))
+  expect(Object.fromEntries(violations)).toEqual({})
+  // Steps that the node rejects would keep all promises too.
+  expect(sum('done')).toBeGreaterThan(sum('rejected'))
+})
+
+/** Examples that a survey prints for each kind of violation. */
+const examplesMax = 3
