@@ -31,6 +31,7 @@ import {
   proposal,
   proposalEffect,
   steps,
+  unprotect,
 } from './requests.ts'
 import type { CommandLine, Effect, Generators, Step } from './steps.ts'
 
@@ -221,6 +222,7 @@ function deciding(verb: string, options: readonly string[], effect?: Effect) {
   return steps({ proposal, caller: decider }, ({ proposal, caller }): readonly Step[] => [
     ...proposal,
     defined({ caller, argv: ['proposals', verb, '{{proposal:0}}', ...options], effect }),
+    unprotect,
   ])
 }
 

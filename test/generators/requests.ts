@@ -111,10 +111,14 @@ export const decider = fc.oneof(fc.constant<Caller>('bob'), administrator)
 /** A proposal can contain any change of its namespace. */
 export const proposalEffect: Effect = { turnsOn: true }
 
+/** Ends the steps of a proposal, because the protection would reject most later steps. */
+export const unprotect = write({ caller: 'owner', namespace: 'shop' }, 'DELETE /protections/production')
+
 function deciding(line: string, details: Details = {}) {
   return steps({ proposal, caller: decider }, (drawn) => [
     ...drawn.proposal,
     send(drawn.caller, line.replace('ID', '{{proposal:0}}'), details),
+    unprotect,
   ])
 }
 

@@ -15,10 +15,10 @@ import type { World } from './world.ts'
 
 /** Receives what happens in a run. */
 export interface Recorder {
-  /** Counts a step of a generator. */
-  count(generator: string, isDone: boolean): void
+  /** Records a step of a generator. */
+  record(generator: string, step: string, isDone: boolean): void
   /** Throws to end the run. */
-  report(violation: string, cause: string): void
+  report(violation: string): void
 }
 
 type Command = fc.AsyncCommand<Recorder, World>
@@ -54,9 +54,9 @@ function stepsCommand(generator: string, steps: readonly Step[], seed: number, i
       for (const generated of steps) {
         const isLast = generated === steps.at(-1)
         const transition = await runStep(world, generated, pick)
-        recorder.count(isLast ? generator : 'preparation', transition.outcome.isDone)
+        recorder.record(generator, describeStep(generated), transition.outcome.isDone)
         for (const check of isUndone && isLast ? [...checks, checkUndo] : checks)
-          for await (const violation of check(transition)) recorder.report(violation, describeStep(generated))
+          for await (const violation of check(transition)) recorder.report(violation)
       }
     },
   }
@@ -93,10 +93,10 @@ function waitCommand(minutes: number, seed: number): Command {
     async run(recorder, world) {
       const pick = picker(seed)
       world.wait(minutes * 60_000)
-      recorder.count('wait', true)
+      recorder.record('wait', `wait ${minutes} minutes`, true)
       const then = pick(world.past)
       for (const check of [then ? checkPast(world, then, pick) : [], checkSavedLog(world, pick)])
-        for await (const violation of check) recorder.report(violation, `wait ${minutes} minutes`)
+        for await (const violation of check) recorder.report(violation)
     },
   }
 }

@@ -11,26 +11,32 @@ const minutes = Number(process.env.FLAGS_PRODUCT_MINUTES ?? 0)
 const isSurvey = process.env.FLAGS_PRODUCT_SURVEY !== undefined
 const companies = 12
 const commandsMax = 50
+/** Examples that a survey prints for each kind of violation. */
+const examplesMax = 3
 
 test('generated steps keep all promises of the product in generated companies', async () => {
   const counts = new Map<string, { done: number; rejected: number }>()
   const violations = new Map<string, number>()
+  /** The steps in the current company. */
+  let trail: string[] = []
   const recorder: Recorder = {
-    count(generator, isDone) {
+    record(generator, step, isDone) {
       counts.getOrInsert(generator, { done: 0, rejected: 0 })[isDone ? 'done' : 'rejected']++
+      trail.push(`${isDone ? 'done' : 'rejected'} ${step.slice(0, 500)}`)
     },
-    report(violation, cause) {
-      if (!isSurvey) throw new Error(`${cause}\n${violation}`)
-      const kind = `${violation.split(': ', 1)[0]}`
+    report(violation) {
+      if (!isSurvey) throw new Error(`${trail.at(-1)}\n${violation}`)
+      const [kind = ''] = violation.split(': ', 1)
       const count = (violations.get(kind) ?? 0) + 1
       violations.set(kind, count)
-      if (count <= examplesMax) console.log(`## ${violation.slice(0, 1_500)}\n   after ${cause.slice(0, 700)}`)
+      if (count <= examplesMax) console.log([`## ${violation.slice(0, 2_000)}`, ...trail].join('\n  '))
     },
   }
   const startedMs = performance.now()
   const isOver = () => minutes > 0 && performance.now() - startedMs > minutes * 60_000
   const commands = fc.commands([command], { maxCommands: commandsMax, size: 'max' })
   const property = fc.asyncProperty(fc.noBias(company), commands, async (requests, generated) => {
+    trail = []
     const world = await createWorld()
     try {
       const rejected = (await world.driver.setUp(requests)).filter(({ isDone }) => !isDone)
@@ -57,6 +63,3 @@ test('generated steps keep all promises of the product in generated companies', 
   // Steps that the node rejects would keep all promises too.
   expect(sum('done')).toBeGreaterThan(sum('rejected'))
 })
-
-/** Examples that a survey prints for each kind of violation. */
-const examplesMax = 3

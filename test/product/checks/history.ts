@@ -25,7 +25,8 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   const isHeld = ({ namespace }: { readonly namespace: string }) =>
     [...world.held.keys()].some((place) => place.startsWith(namespace))
   const unexplained = left.filter((one) => !isHeld(one))
-  if (unexplained.length > 0) yield `is not undone: ${unexplained.map(placeOf)}`
+  if (unexplained.length > 0)
+    yield `is not undone: ${unexplained.map(placeOf)} ${JSON.stringify([unexplained[0]?.before?.flag, unexplained[0]?.after?.flag])}`
 }
 
 /** Checks that an export and evaluations as of an earlier time return what was served, unless the log lacks it. */
