@@ -70,6 +70,7 @@ async function runStep(world: World, generated: Step, pick: Transition['pick']):
   const before = world.observe()
   if (writtenBetween(untouched, before).length > 0) throw new Error(`A preview has written: ${describeStep(generated)}`)
   const outcome = await world.driver.run(step)
+  await world.settle()
   const after = world.observe()
   world.past.push(after)
   return { world, step, outcome, previews, before, after, differences: differencesOf(before, after), pick }

@@ -33,7 +33,7 @@ test('generated steps keep all promises of the product in generated companies', 
     },
   }
   const startedMs = performance.now()
-  const isOver = () => minutes > 0 && performance.now() - startedMs > minutes * 60_000
+  const elapsedMs = () => performance.now() - startedMs
   const commands = fc.commands([command], { maxCommands: commandsMax, size: 'max' })
   const property = fc.asyncProperty(fc.noBias(company), commands, async (requests, generated) => {
     trail = []
@@ -48,15 +48,14 @@ test('generated steps keep all promises of the product in generated companies', 
     }
   })
 
-  let round = 0
-  do await fc.assert(property, { numRuns: companies, seed: randomSeed + round++, unbiased: true })
-  while (minutes > 0 && !isOver())
-
   const sum = (name: 'done' | 'rejected') => [...counts.values()].reduce((total, count) => total + count[name], 0)
-  const seconds = Math.round((performance.now() - startedMs) / 1_000)
-  console.log(
-    `${sum('done') + sum('rejected')} steps in ${seconds} s with the seed ${randomSeed}, ${sum('rejected')} of them rejected`,
-  )
+  let seed = randomSeed
+  do {
+    await fc.assert(property, { numRuns: companies, seed, unbiased: true })
+    const steps = `${sum('done') + sum('rejected')} steps, ${sum('rejected')} of them rejected`
+    console.log(`${steps}, after ${Math.round(elapsedMs() / 1_000)} s and the seed ${seed++}`)
+  } while (elapsedMs() < minutes * 60_000)
+
   if (isSurvey)
     console.log([...counts].map(([name, { done, rejected }]) => `${name} ${done}/${done + rejected}`).join(', '))
   expect(Object.fromEntries(violations)).toEqual({})

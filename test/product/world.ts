@@ -31,10 +31,15 @@ export interface World {
   observe(atMs?: number): State
   /** Sends a request, by default as the owner. */
   send(line: string, details?: Partial<Pick<Request, 'query' | 'body' | 'caller'>>): Promise<Outcome>
+  /** Updates former keys and the registers of stops, as a node does a second after a write. */
+  settle(): Promise<void>
   /** Moves the clock, and removes the entries of the audit log that expire. */
   wait(ms: number): void
   close(): Promise<void>
 }
+
+/** The author of the writes of `settle`. */
+export const settler = { id: 'stop', name: 'stop', from: 'test' }
 
 const startMs = Date.UTC(2031, 2, 3, 10)
 const retention = rulesRetention({ sha256: secrets.sha256 })
@@ -63,6 +68,11 @@ export async function createWorld(): Promise<World> {
     send(line, details) {
       const [method, path] = line.split(' ') as [Request['method'], string]
       return driver.run({ caller: 'owner', method, path, ...details })
+    },
+    async settle() {
+      const { ruleset, stopSettler } = bed.catalog
+      for (const { namespace, key } of ruleset.namespaces().flatMap((name) => ruleset.flags(name)))
+        if (stopSettler.isDue(namespace, key)) await stopSettler.settle(namespace, key, settler)
     },
     wait(ms) {
       vi.setSystemTime(Date.now() + ms)

@@ -6,7 +6,7 @@ import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { contexts } from '../../generators/names.ts'
 import { differencesOf, placeOf, type State, stateOf, writtenBetween } from '../state.ts'
 import type { Transition } from '../transition.ts'
-import type { World } from '../world.ts'
+import { settler, type World } from '../world.ts'
 
 /** Checks that an undo of the step restores all evaluations. A stop that holds is the exception. */
 export async function* checkUndo({ world, before, after }: Transition): AsyncIterable<string> {
@@ -14,13 +14,16 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   const { entries } = world.bed.catalog.log.query({ fromMs: after.atMs, limit: 100 })
   // Undo covers flags and segments, not the list of environments.
   if (entries.some(({ kind }) => kind === 'environment')) return
-  const writes = entries.filter(({ kind }) => kind === 'flag' || kind === 'segment').map(({ version }) => version)
+  const writes = entries
+    .filter(({ kind, actor }) => (kind === 'flag' || kind === 'segment') && actor.id !== settler.id)
+    .map(({ version }) => version)
   world.wait(1_000)
   for (const version of new Set(writes)) {
     const undone = await world.send('POST /undo', { query: { emergency: 'true', reason: 'undo' }, body: { version } })
     if (world.hasForgotten && undone.out.includes('the audit log no longer has')) return
     if (!undone.isDone) return yield `cannot be undone: ${undone.out}`
   }
+  await world.settle()
   const left = differencesOf(before, world.observe(before.atMs))
   const isHeld = ({ namespace }: { readonly namespace: string }) =>
     [...world.held.keys()].some((place) => place.startsWith(namespace))
