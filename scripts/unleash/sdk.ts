@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
 
 /** An evaluation context of the Unleash clients. */
@@ -34,11 +35,17 @@ export type Mode = (typeof modes)[number][1]
 export interface SdkOptions {
   readonly mode?: Mode
   readonly headers?: Readonly<Record<string, string>>
-  /**
-   * The polling interval. Clients that need no changes should fetch only once: if the SDK is destroyed during a request
-   * to a server that has just stopped, its error has no listener and ends the process.
-   */
+  /** The polling interval. */
   readonly refreshMs?: number
+}
+
+/** `destroy` of the SDK removes its listeners, so the error of a pending request would end the process. */
+class StoppableSdk extends Unleash {
+  override destroy(): void {
+    super.destroy()
+    const { repository } = this as unknown as { readonly repository: EventEmitter }
+    repository.on('error', () => undefined)
+  }
 }
 
 /** Creates an SDK client for the server at `url` and waits for its features. */
@@ -46,7 +53,7 @@ export async function connectSdk(
   url: string,
   { mode, headers, refreshMs = 3_600_000 }: SdkOptions = {},
 ): Promise<NodeSdk> {
-  const sdk = new Unleash({
+  const sdk = new StoppableSdk({
     url: `${url}/api`,
     appName: 'test',
     refreshInterval: refreshMs,
