@@ -56,3 +56,20 @@ test('a guard logs an error, unless another node or a user has changed the flag'
     deadline,
   )
 })
+
+test('a release that a guard has stopped stays off against an import, and resumes at its percentage', async () => {
+  const { catalog } = createMemoryCatalog()
+  const options = { actor: { id: 'k', name: 'k', from: '127.0.0.1' } }
+  const split = (on: number) => [
+    { variation: 'on', weight: on },
+    { variation: 'off', weight: 10_000 - on },
+  ]
+  const rollout = { weights: split(3_000), schedule: [{ at: '2099-01-01T00:00:00Z', weights: split(10_000) }] }
+  const file = { key: 'risky', enabled: true, fallthrough: { rollout } }
+  startFired(catalog, (await catalog.flags.create('default', file, options)).value)
+  await vi.waitFor(() => expect(catalog.flags.get('default', 'risky')?.enabled).toBe(false), deadline)
+  await catalog.importDocument({ flags: [file] }, 'merge', 'default', options)
+  expect(catalog.flags.get('default', 'risky')?.enabled).toBe(false)
+  const { value } = await catalog.flags.patch('default', 'risky', { enabled: true }, options)
+  expect([value.enabled, value.fallthrough]).toEqual([true, { rollout: { weights: split(3_000) } }])
+})
