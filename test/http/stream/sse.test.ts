@@ -170,6 +170,22 @@ test('when too much waits in all streams together, those are cut off that have n
   expect(warnings).toHaveLength(1)
 })
 
+test('streams that wait for the same large frames stay open, unless each encrypts its own copy', () => {
+  const frames = [streamsBacklogBytesMax + 1, streamsBacklogBytesMax / 4].map((bytes) => Buffer.alloc(bytes))
+  const openAfter = (socket: object) => {
+    const { streams } = createStreams()
+    for (let i = 0; i < 50; i++) {
+      const reader = Object.assign(new Reader(), { socket })
+      const stream = streams.open(options(reader))
+      reader.reads = false
+      stream.push(frames[i % 2] as Buffer)
+    }
+    return streams.count
+  }
+  expect(openAfter({})).toBe(50)
+  expect(openAfter({ encrypted: true })).toBeLessThan(5)
+})
+
 test('a stream that is not read for a minute is closed', () => {
   vi.useFakeTimers()
   const { streams } = createStreams()
