@@ -45,6 +45,9 @@ function runWith(node) {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal))
   child.on('error', (error) => {
     console.error(`flags-mesh could not start ${node}: ${error.message}`)
+    // The file exists, so its loader is missing. npm installs the package regardless of the C library.
+    if (error.code === 'ENOENT' && existsSync(node))
+      console.error(`It needs glibc. On a system with musl, such as Alpine, install Node.js ${nodeMajorMin}.`)
     process.exit(1)
   })
   child.on('exit', (code, signal) => process.exit(code ?? 128 + constants.signals[signal]))

@@ -204,6 +204,8 @@ export class RegisterFile {
     // The exclusive lock comes before the journal mode, so that the write-ahead log needs no shared memory and the
     // first read takes the lock.
     this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL')
+    // macOS flushes the cache of the disk only with this. Other systems ignore it.
+    this.#database.exec('PRAGMA fullfsync = ON')
     // Otherwise the log keeps the size of the largest import.
     this.#database.exec(`PRAGMA journal_size_limit = ${logBytesMax}`)
     this.#database.exec(`PRAGMA cache_size = -${cacheKilobytes}`)

@@ -10,7 +10,7 @@ const encodedObject = /\beyJ[\w-]+/g
 const shownInReads = new Set(['namespace', 'environment'])
 const shownInWrites = new Set([
   ...shownInReads,
-  ...'ack timeoutMs propose emergency reason from dryRun format mode keepUnset skipInvalid'.split(' '),
+  ...'ack timeoutMs propose emergency reason from dryRun format mode keepUnset skipInvalid hold turnOn'.split(' '),
 ])
 
 /** True for routes that change flags, keys or other stored data. */
