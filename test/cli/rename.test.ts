@@ -67,7 +67,9 @@ test('off of the former key turns off the flag, and a file from before the renam
   const { run, as, variations } = await startShop()
   const file = (await as(adminKey, 'GET', '/export')).json
   await run('rename', 'chk', 'checkout')
-  expect((await run('off', 'chk')).err).toContain('chk was renamed, so the change applies to checkout')
+  const { out, err } = await run('off', 'chk')
+  expect(err).toContain('chk was renamed, so the change applies to checkout')
+  expect(out).toContain('so banner, which requires this flag')
   const { json } = await as(adminKey, 'POST', '/import', file)
   expect(json).toMatchObject({ warnings: expect.arrayContaining([expect.objectContaining({ code: 'FORMER_KEY' })]) })
   for (const key of ['chk', 'checkout', 'banner']) expect(new Set(await variations(key))).toEqual(new Set(['off']))

@@ -3,6 +3,7 @@ import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { flagsThatName } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, Prerequisite } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 
@@ -25,7 +26,8 @@ export function turnOffWarnings(
   if (off.length === 0) return []
   const unwritten = flagsThatName(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
   const candidates = [...unwritten, ...written.values().filter((flag) => flag !== null)]
-  const stopped = candidates.filter((flag) =>
+  const others = candidates.filter((flag) => renamedTo(flag) === undefined)
+  const stopped = others.filter((flag) =>
     off.some((name) => {
       const { enabled, targeting } = settingsIn(view.flag(flag), name)
       const { offVariation = '' } = settingsIn(after, name).targeting
