@@ -12,7 +12,7 @@ const fileOf = (key: string) => ({ key, enabled: true })
 
 /**
  * Turns a flag on at one node and off at another one, and then imports a file in which it is on at a third. The flag
- * must end up off, whatever these nodes have seen of each other.
+ * must end up off, also if these nodes have not seen the writes of the others.
  */
 export class Switches {
   readonly #cluster: Cluster
