@@ -37,3 +37,14 @@ test('previews announce no approval to a key whose changes are reviewed elsewher
     expect([batch, whatIf].map(({ text }) => text.includes('"approvals"'))).toEqual([!reviewed, !reviewed])
   }
 })
+
+test('neither a rename nor its dry run repeats the warnings of a dependent', async () => {
+  const { as } = await createNodeToAsk()
+  const cart = { key: 'cart', enabled: true, prerequisites: [{ flag: 'pay', variations: ['on'] }] }
+  const { text } = await as(adminKey, 'POST', '/import', { flags: [{ key: 'pay' }, cart] })
+  expect(text).toContain('PREREQUISITE_NEVER_MET')
+  for (const dryRun of [true, false]) {
+    const renamed = await as(adminKey, 'POST', `/flags/pay/rename?dryRun=${dryRun}`, { to: 'wallet' })
+    expect([renamed.status, renamed.text.includes('PREREQUISITE_NEVER_MET')]).toEqual([200, false])
+  }
+})

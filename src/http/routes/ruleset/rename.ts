@@ -51,8 +51,8 @@ export function renameRoute(
         approvals,
         warnings: [...warnings, ...renameWarnings(flag, to)],
       }
-      // Both keys keep what the flag had, so only the others can have new mistakes.
-      return sendChanges(reply, { ...written, changes: others, value }, warningCollector)
+      // All flags keep what they had. The warnings of dependents would only repeat with the new key.
+      return sendChanges(reply, { ...written, changes: [], value }, warningCollector)
     },
   })
 }
