@@ -10,11 +10,11 @@ import {
   newFlagKey,
   otherEnvironment,
   percentage,
+  removedUser,
   segmentKey,
   sometimes,
   someUsers,
   text,
-  user,
   variation,
 } from './names.ts'
 import {
@@ -133,7 +133,7 @@ const flagCommands: Generators = {
   rename: steps({ ...inFlag, next: newFlagKey }, (drawn) =>
     write(drawn, ['rename', drawn.key, drawn.next], { flags: [], creates: drawn.next }),
   ),
-  user: steps({ ...common, user }, (drawn) =>
+  user: steps({ ...common, user: removedUser }, (drawn) =>
     write(drawn, ['user', drawn.user, '--remove', '--yes'], { users: [drawn.user] }),
   ),
   copy: steps({ ...inFlag, to: environment }, (drawn) =>

@@ -34,6 +34,8 @@ export const flagKey = fc.constantFrom<string>(...flagKeys, ...flagKeys, ...flag
 export const newFlagKey = fc.constantFrom<string>(...newFlagKeys, 'wallet', 'wallet', 'wallet', 'pay')
 export const segmentKey = fc.constantFrom<string>(...segmentKeys)
 export const user = fc.constantFrom<string>(...users)
+/** The id that also names a company, in half of the cases. */
+export const removedUser = fc.oneof(user, fc.constant('42'))
 export const someUsers = fc.uniqueArray(user, { minLength: 1, maxLength: 2 })
 export const variation = fc.constantFrom('on', 'off')
 export const percentage = fc.constantFrom(0, 10, 50, 50, 75, 100)

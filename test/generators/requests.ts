@@ -13,12 +13,12 @@ import {
   newFlagKey,
   otherEnvironment,
   percentage,
+  removedUser,
   segmentKey,
   segmentKeys,
   sometimes,
   someUsers,
   text,
-  user,
 } from './names.ts'
 import type { Effect, Generators, Request } from './steps.ts'
 
@@ -230,7 +230,7 @@ const flagRequests: Generators = {
       effect: { namespace: drawn.namespace, flags: [], creates: to },
     }),
   ),
-  'POST /users/remove': steps({ ...common, id: user }, ({ id, ...drawn }) =>
+  'POST /users/remove': steps({ ...common, id: removedUser }, ({ id, ...drawn }) =>
     write(drawn, 'POST /users/remove', { body: { id }, effect: { namespace: drawn.namespace, users: [id] } }),
   ),
   'POST /undo': steps({ ...common, age }, ({ age, ...drawn }) => {
