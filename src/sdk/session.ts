@@ -4,7 +4,6 @@ import { released } from './connection/release-process.ts'
 import { toClientError } from './errors.ts'
 import type { Evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
-import { remembering } from './remembering.ts'
 import { UsageTally } from './reports/usage-tally.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
@@ -48,8 +47,8 @@ export class Session extends Connection implements ResultSource {
   find(key: string): Evaluable | undefined {
     const flag = this.#ruleset.find(key)
     if (flag && this.#ruleset.isForced(key)) return forced(flag)
-    const { assignments } = this
-    if (!flag || !assignments) return flag
+    const { assignments, remembering } = this
+    if (!flag || !assignments || !remembering) return flag
     return remembering({ assignments, targetingOf: (name) => this.#ruleset.targeting(name) }, flag, key)
   }
 

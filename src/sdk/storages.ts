@@ -1,7 +1,14 @@
 import { Assignments } from './assignments.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { Settings } from './options.ts'
+import { remembering } from './remembering.ts'
 import { type CacheDeps, CacheKeeper, type SavedContent } from './ruleset/cache-keeper.ts'
+
+interface Storages {
+  readonly assignments: Assignments | undefined
+  readonly cache: CacheKeeper | undefined
+  readonly remembering: typeof remembering
+}
 
 /**
  * Opens the storages of the application, and passes the content that an earlier process has saved to `use`. Clients
@@ -11,8 +18,8 @@ export async function openStorages(
   { cache, assignments }: Pick<Settings, 'cache' | 'assignments'>,
   scope: Scope,
   { use, ...deps }: Omit<CacheDeps, 'cache'> & { readonly use: (saved: SavedContent) => unknown },
-): Promise<{ readonly assignments?: Assignments | undefined; readonly cache?: CacheKeeper | undefined }> {
+): Promise<Storages> {
   const keeper = cache && new CacheKeeper({ ...deps, cache })
   await keeper?.load(use)
-  return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper }
+  return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper, remembering }
 }

@@ -2,6 +2,7 @@ import type { Assignments } from '../assignments.ts'
 import { FlagsClientError } from '../errors.ts'
 import { Listeners } from '../listeners.ts'
 import type { Settings } from '../options.ts'
+import type { remembering } from '../remembering.ts'
 import type { ClientEvents, ClientStatus } from '../reports/client-events.ts'
 import { Reporter } from '../reports/reporter.ts'
 import type { UsageTally } from '../reports/usage-tally.ts'
@@ -35,6 +36,8 @@ export abstract class Connection {
   /** The warning of the last response, or about the bootstrap. */
   protected warning: FlagsClientError | undefined
   protected assignments: Assignments | undefined
+  /** Loaded together with the storages. */
+  protected remembering: typeof remembering | undefined
   #failures = 0
   #staleTimer: ReturnType<typeof setTimeout> | undefined
   #follower: Follower | undefined
