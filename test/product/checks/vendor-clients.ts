@@ -46,7 +46,8 @@ async function* unleash(subject: Subject): AsyncIterable<string> {
   type Features = Parameters<typeof createUnleashClient>[0]
   const { document, flags } = await download<Features>(subject, 'unleash', 'GET /api/client/features')
   const client = createUnleashClient(document)
-  const booleans = flags.filter(({ flag }) => flag.type === 'boolean')
+  // Unleash has no default of the caller for a flag that serves nothing.
+  const booleans = flags.filter(({ evaluations }) => evaluations.every(({ value }) => typeof value === 'boolean'))
   yield* compare('Unleash', booleans, ({ key }, { targetingKey: userId, ...properties }) =>
     client.isEnabled(key, { userId, properties }),
   )
