@@ -1,11 +1,14 @@
-import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
+import type { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
 import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
 import type { EvaluationContext, Targeting } from '../evaluation/model/model.ts'
-import { flagReferences, reachableFrom } from '../evaluation/model/references.ts'
+import type { flagReferences } from '../evaluation/model/references.ts'
 import { type Assignments, flagIn, without } from './assignments.ts'
 import type { Evaluable } from './evaluable.ts'
 
+/** The caller passes the functions of the evaluation, so that `RemoteFlagsClient` loads none of them. */
 export interface RememberingDeps {
+  readonly compileSubject: typeof compileSubject
+  readonly flagReferences: typeof flagReferences
   readonly assignments: Assignments
   readonly targetingOf: (key: string) => Targeting | undefined
 }
@@ -14,10 +17,12 @@ export interface RememberingDeps {
  * Returns the flag with stored variations in its contexts. A variation belongs to the subject that the rollout splits
  * by. So a rollout by workspace keeps it for all users of the workspace, and not for their other workspaces.
  */
-export function remembering({ assignments, targetingOf }: RememberingDeps, flag: Evaluable, key: string): Evaluable {
+export function remembering(deps: RememberingDeps, flag: Evaluable, key: string): Evaluable {
+  const { assignments, targetingOf, flagReferences } = deps
+
   /** Returns the variation of a flag that is stored for another subject than the user. */
   function ofSubject(name: string, context: EvaluationContext): readonly string[] {
-    const { subject, former } = subjectsOf(targetingOf(name), context)
+    const { subject, former } = subjectsOf(deps, name, context)
     const load = (from: string) => assignments.load(from).filter((one) => flagIn(one) === name)
     if (subject === undefined) return []
     const own = load(subject)
@@ -33,7 +38,8 @@ export function remembering({ assignments, targetingOf }: RememberingDeps, flag:
   }
 
   function withStored(ofUser: EvaluationContext): EvaluationContext {
-    const asked = reachableFrom([key], (name) => flagReferences(targetingOf(name) ?? {}).flags.keys())
+    const asked = new Set([key])
+    for (const name of asked) for (const other of flagReferences(targetingOf(name) ?? {}).flags.keys()) asked.add(other)
     const stored = [...asked].flatMap((name) => ofSubject(name, ofUser))
     if (stored.length === 0) return ofUser
     return {
@@ -57,7 +63,7 @@ export function remembering({ assignments, targetingOf }: RememberingDeps, flag:
       const ofUser = assignments.addTo(context)
       const result = flag.evaluate(withStored(ofUser), nowMs)
       if (result.reason !== 'SPLIT' || result.variation === undefined) return result
-      const { subject } = subjectsOf(targetingOf(key), context)
+      const { subject } = subjectsOf(deps, key, context)
       if (subject !== undefined) keep(subject, [assignedText(key, result.variation)])
       else if (ofUser !== context) assignments.store(ofUser, [{ ...result, key }])
       return result
@@ -72,7 +78,12 @@ interface Subjects {
   readonly former: readonly string[]
 }
 
-function subjectsOf({ rules = [], fallthrough }: Targeting = {}, context: EvaluationContext): Subjects {
+function subjectsOf(
+  { targetingOf, compileSubject }: RememberingDeps,
+  key: string,
+  context: EvaluationContext,
+): Subjects {
+  const { rules = [], fallthrough } = targetingOf(key) ?? {}
   const serves = [...rules.map(({ serve }) => serve), fallthrough]
   const splits = serves.flatMap((serve) =>
     serve && 'rollout' in serve ? [[serve.rollout.bucketBy ?? 'targetingKey'].flat()] : [],

@@ -1,3 +1,5 @@
+import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
+import { flagReferences } from '../evaluation/model/references.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeApi, Scope } from './connection/node-api.ts'
 import { released } from './connection/release-process.ts'
@@ -49,7 +51,11 @@ export class Session extends Connection implements ResultSource {
     if (flag && this.#ruleset.isForced(key)) return forced(flag)
     const { assignments, remembering } = this
     if (!flag || !assignments || !remembering) return flag
-    return remembering({ assignments, targetingOf: (name) => this.#ruleset.targeting(name) }, flag, key)
+    return remembering(
+      { assignments, compileSubject, flagReferences, targetingOf: (name) => this.#ruleset.targeting(name) },
+      flag,
+      key,
+    )
   }
 
   keys(): string[] {
