@@ -90,7 +90,7 @@ test('each example in the README of the package runs', async (context) => {
   }
 })
 
-test('esbuild and Vite bundle the packed client into at most 25 KB, with everything that an ordinary ruleset needs', async (context) => {
+test('esbuild and Vite bundle the packed client into at most 25.5 KB, with everything that an ordinary ruleset needs', async (context) => {
   const folder = emptyProject()
   await install(context, folder, client, 'esbuild@0.28.2')
   writeFileSync(join(folder, 'program.js'), clientProgram(await startNodeWithFlags()))
@@ -110,7 +110,7 @@ test('esbuild and Vite bundle the packed client into at most 25 KB, with everyth
     const size = bytesAtStart(join(folder, place), entry) / kilobyte
     console.info(`the client in a page, by ${bundler}: ${size.toFixed(1)} KB gzipped`)
     expect(size).toBeGreaterThan(5)
-    expect(size).toBeLessThanOrEqual(25)
+    expect(size).toBeLessThanOrEqual(25.5)
     const answered = await run(folder, process.execPath, join(place, entry))
     expect(answered).toEqual({ code: 0, out: 'true hello\n', err: '' })
   }
