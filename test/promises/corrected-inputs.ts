@@ -23,6 +23,11 @@ export const correctedInputs: readonly CorrectedInput[] = [
     field: '',
     reason: '1b8a737 made booleans of the texts that earlier releases have stored.',
   },
+  {
+    input: 'create historic; off historic',
+    field: 'result.versions',
+    reason: 'The switch-off of a flag that was off was lost, also if another node had just turned it on.',
+  },
   { input: "'beta eq TRUE'", field: 'if.values', reason: 'The condition matches both the text and the boolean.' },
   {
     input: 'flags.yaml',
