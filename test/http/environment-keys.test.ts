@@ -65,3 +65,14 @@ test('the errors of an import name no other environment to a key for one', async
     expect([status >= 400, text.includes('secret')]).toEqual([true, false])
   }
 })
+
+test('a key that adds a reason to a change of another environment does not learn its name', async () => {
+  const { as, makeKey } = await createNode()
+  const environments = { qa: { enabled: true }, secret: { enabled: true } }
+  const { headers } = await as(adminKey, 'PATCH', '/flags/checkout', { environments })
+  const own = await makeKey({ role: 'write', environments: ['qa'] })
+  const { status, text } = await as(own, 'POST', `/flags/checkout/history/${headers['flags-write']}/reason`, {
+    reason: 'x',
+  })
+  expect([status, text.includes('secret')]).toEqual([403, false])
+})

@@ -231,7 +231,8 @@ export class Permissions {
     const own = `The key is restricted to the environment ${this.environments.join(', ')}, but the request would change`
     const outside = registers.find((register) => !this.environments?.includes(environmentOf(register) ?? ''))
     if (outside !== undefined) {
-      const what = environmentOf(outside) ?? 'settings of all environments'
+      // The key has not always sent the name, for example with a version from the history.
+      const what = environmentOf(outside) === undefined ? 'settings of all environments' : 'another environment'
       const message = `${own} ${what}. Nothing was changed. Use PATCH with only the properties of your environment.`
       throw new FlagsError('FORBIDDEN', message)
     }
