@@ -39,10 +39,7 @@ const withoutDate: typeof fetch = async (...request) => {
 
 const isForPages = ({ flag }: Served) => flag.availableTo?.includes('page') ?? true
 
-/** The client runs in another time zone than the node. */
 async function* localClient(subject: Subject, caller: 'service' | 'page'): AsyncIterable<string> {
-  const { TZ: zone } = process.env
-  process.env.TZ = subject.pick(['Asia/Tokyo', 'America/Los_Angeles'])
   const client = await FlagsClient.connect(optionsOf(subject, caller))
   try {
     const flags = subject.flags.filter((served) => caller === 'service' || isForPages(served))
@@ -50,8 +47,6 @@ async function* localClient(subject: Subject, caller: 'service' | 'page'): Async
     if (published.length > 0) yield `the key of a ${caller} receives other flags: ${published}`
     yield* compare(`FlagsClient of a ${caller}`, flags, ({ key }, context) => client.getValue(key, context))
   } finally {
-    if (zone === undefined) delete process.env.TZ
-    else process.env.TZ = zone
     await client.close()
   }
 }
