@@ -7,7 +7,7 @@ export const environments = ['default', 'staging', 'production', 'canary'] as co
 /** A flag refers only to those before it, so references have no cycles. `Old_Flag` violates the pattern for keys. */
 export const flagKeys = ['pay', 'cart', 'Old_Flag', 'theme', 'search'] as const
 /** Keys that no company has at its start. */
-const newFlagKeys = ['wallet', 'New_Flag'] as const
+export const newFlagKeys = ['wallet', 'New_Flag'] as const
 export const segmentKeys = ['testers', 'Key_Accounts'] as const
 /** `42` is also the id of a company. */
 const users = ['user-1', 'user-2', 'user-3', 'user-4', 'user-5', '42'] as const
