@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { roles } from '../../base/roles.ts'
-import { CommandError, RejectedError } from '../../cli/command-error.ts'
+import { RejectedError } from '../../cli/command-error.ts'
 import { roleText } from '../../cli/commands/access/keys.ts'
 import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
@@ -73,31 +73,32 @@ export function addPeopleCommands(program: Command, start: Start): void {
     .argument('<name>', 'name or id, as the history shows it')
     .addOption(reasonOption())
   talking(end).action(
-    start(async ({ api, print }, name: string, { reason }: { readonly reason?: string }) => {
+    start(async ({ api, print, warn }, name: string, { reason }: { readonly reason?: string }) => {
       await api.request({ method: 'DELETE', path: pathOf('sessions', name), query: { reason } })
-      await checkKnown(api, name)
-      await print({ ended: name }, () => `Ended the sessions of ${name}.\n`)
+      const unknown = await whyUnknown(api, name)
+      if (unknown !== undefined) warn(unknown)
+      await print({ ended: name }, () => (unknown === undefined ? `Ended the sessions of ${name}.\n` : ''))
     }),
   )
 }
 
-/** Throws CommandError if no person with this name or id has signed in. Older nodes do not know it. */
-async function checkKnown(api: ApiClient, who: string): Promise<void> {
+/** Returns a warning if no person with this name or id has signed in. Older nodes do not know it. */
+async function whyUnknown(api: ApiClient, who: string): Promise<string | undefined> {
   const response = await api.request({ method: 'GET', path: '/sessions' }).catch((error: unknown) => {
     if (error instanceof RejectedError && error.status === 404) return undefined
     throw error
   })
-  if (response === undefined) return
+  if (response === undefined) return undefined
   const { people } = response as { readonly people: readonly { readonly id: string; readonly name: string }[] }
   const isNamed = (text: string) => text.toLowerCase() === who.toLowerCase()
-  if (people.some(({ id, name }) => isNamed(id) || isNamed(name))) return
+  if (people.some(({ id, name }) => isNamed(id) || isNamed(name))) return undefined
   const names = [...new Set(people.map(({ name }) => name))]
   const known =
     names.length === 0 ? 'No person has signed in' : `Those who have: ${names.slice(0, namesMax).join(', ')}`
-  throw new CommandError(`No person named ${who} has signed in during the last 90 days, so no session ended. ${known}.`)
+  return `no person named ${who} has signed in during the last 90 days, so no session ended. ${known}`
 }
 
-/** Maximum names in an error. */
+/** Maximum names in a warning. */
 const namesMax = 20
 
 function tableOf(grants: readonly ListedGrant[]): string {

@@ -39,8 +39,9 @@ test('a person signs in from the command line, and the session renews itself', a
 
   env.FLAGS_API_KEY = adminKey
   expect(await run('people', 'end', 'adda@example.org')).toMatchObject({
-    code: 1,
-    err: expect.stringContaining('Those who have: ada@example.org.'),
+    code: 0,
+    out: '',
+    err: expect.stringMatching(/^warning: no person named .* Those who have: ada@example.org\n$/),
   })
   expect((await run('people', 'end', 'ada@example.org')).code).toBe(0)
   expect((await run('people', 'list')).out).toMatch(/groups=platform +write +all/)
