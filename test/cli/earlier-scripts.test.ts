@@ -89,3 +89,15 @@ test('export keeps the permissions and the hard links of its file', async () => 
   await run('export', file)
   expect(readFileSync(link, 'utf8')).toContain('later')
 })
+
+test('a key for default cannot copy settings to another environment', async () => {
+  const { run, as, env } = await createNodeToAsk()
+  await run('create', 'a', '--on')
+  await run('off', 'a', '-e', 'staging')
+  const limited = { name: 'developer', role: 'write', environments: ['default'] }
+  env.FLAGS_API_KEY = ((await as(adminKey, 'POST', '/keys', limited)).json as { secret: string }).secret
+  expect(await run('copy', 'a', '--to', 'staging')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('restricted'),
+  })
+})

@@ -88,6 +88,8 @@ export function bulkFlagsRoute(
         if (from !== catalog.ruleset.environment(namespace, from as string)) throw noSettings(from as string)
       }
       const to = environment ?? defaultEnvironment
+      // A key sees no settings of other environments, so its copy to one of them would change nothing.
+      if (copy && to !== defaultEnvironment) view.checkEnvironments([to])
       const isNew = to !== catalog.ruleset.environment(namespace, to)
       const all =
         copy && Object.keys(body).length === 0
