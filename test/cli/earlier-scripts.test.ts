@@ -101,3 +101,12 @@ test('a key for default cannot copy settings to another environment', async () =
     err: expect.stringContaining('restricted'),
   })
 })
+
+test('environment NAME does not turn off the flags of the environment of a key', async () => {
+  const { run, as, env } = await createNodeToAsk()
+  await run('create', 'a')
+  await run('on', 'a', '-e', 'staging')
+  const limited = { name: 'tester', role: 'write', environments: ['staging'] }
+  env.FLAGS_API_KEY = ((await as(adminKey, 'POST', '/keys', limited)).json as { secret: string }).secret
+  expect(await run('environment', 'staging')).toMatchObject({ code: 1, err: expect.stringContaining('exists') })
+})

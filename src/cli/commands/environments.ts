@@ -116,9 +116,9 @@ function addInheritingCommand(command: Command, start: Start): void {
     start(async (session, name: string, { from, reason }: CreateOptions) => {
       const { api, namespace, print, warn } = session
       const flags = await readPages<Flag>(api, 'flags', { namespace })
-      const isKnown =
-        flags.length === 0 ? (await environmentNames(session)).includes(name) : hasEnvironment(flags, name)
-      if (isKnown) throw new CommandError(`The environment ${name} already exists.`)
+      // The flags of a key for one environment name no environments.
+      if ((await environmentNames(session)).includes(name))
+        throw new CommandError(`The environment ${name} already exists.`)
       checkSource(flags, from)
       const report = await writeFirstSettings(session, flags, { name, from, reason })
       const created = `Created ${name}${from === undefined ? '' : ` like ${from}`}.\n`
