@@ -49,7 +49,7 @@ test('a node of 1b8a737 serves the flags of a new environment as off, and writes
   expect(out).toContain(manifest.version)
 })
 
-test('a node of 8042f97 lacks only stops, although it reports the same version', async () => {
+test('a node of 8042f97 lacks stops, but has the freezes that 1b8a737 with the same version lacks', async () => {
   const { current, run } = await startMixedMesh('8042f97')
   const warning = 'old (0.3.0) runs an earlier release, where an import or a rollback turns on a flag that is held off'
   await run('create', 'b', '--on')
@@ -59,7 +59,7 @@ test('a node of 8042f97 lacks only stops, although it reports the same version',
   expect(err).toContain(warning)
   const alerted = await fetch(`${current.url}/alerts/${JSON.parse(out).secret}`, { method: 'POST' })
   expect(alerted.headers.get('flags-warning')).toContain(warning)
-  expect((await run('members')).out).toContain(warning)
+  expect((await run('members')).out).toMatch(/old \(0.3.0\) runs an earlier release, where .*a flag that is held off/)
   expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
   expect((await run('members')).out).not.toContain('freezes')
 })
