@@ -122,7 +122,7 @@ function wordsOf(line: string): string[] {
 }
 
 /** Returns JSON without times, versions and random keys. Texts for people can change. */
-function resultOf(text: string): unknown {
+export function resultOf(text: string): unknown {
   try {
     return stable(withoutIgnored(JSON.parse(text)))
   } catch {

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 
@@ -29,8 +29,10 @@ export async function runScript(
   { program, env, cwd, hasTerminal }: ScriptOptions,
 ): Promise<ScriptOutcome> {
   const command = `#!/bin/sh\nexec ${JSON.stringify(process.execPath)} ${JSON.stringify(program)} "$@"\n`
-  writeFileSync(join(cwd, 'flags-mesh'), command, { mode: 0o755 })
-  const variables = { ...process.env, ...env, SHELL: '/bin/bash', PATH: `${cwd}:${process.env.PATH}` }
+  const bin = join(cwd, 'bin')
+  mkdirSync(bin, { recursive: true })
+  writeFileSync(join(bin, 'flags-mesh'), command, { mode: 0o755 })
+  const variables = { ...process.env, ...env, SHELL: '/bin/bash', PATH: `${bin}:${process.env.PATH}` }
   const [file, ...words] = hasTerminal ? ['script', '-qec', lines, '/dev/null'] : ['bash', '-c', lines]
   // `script` passes the end of its input to the terminal, so its input stays open.
   const child = spawn(file as string, words, {
