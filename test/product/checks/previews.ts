@@ -104,7 +104,12 @@ export function* checkPreviews(transition: Transition): Iterable<string> {
 /** Checks that a batch or an import has the result of the single write, and that a repeated import succeeds. */
 export async function* checkOtherWays(transition: Transition): AsyncIterable<string> {
   const { world, step, outcome, previews } = transition
-  if (previews.otherWay) yield* compare('a batch or an import', previews.otherWay, transition)
+  const { otherWay } = previews
+  // `PUT` asks to turn its flag on, and an import does not.
+  const isPut = isRequest(step) && step.method === 'PUT'
+  const meetsStop =
+    isPut && otherWay && warningCodes(otherWay).some((code) => /^(STOP_HOLDS|SWITCH_OFF_ENDED)$/.test(code))
+  if (otherWay && !meetsStop) yield* compare('a batch or an import', otherWay, transition)
   const plan = previews.dryRun && reportOf(previews.dryRun).plan
   if (plan === undefined || !outcome.isDone) return
   const root = world.bed.catalog.root()
