@@ -51,11 +51,6 @@ export const correctedInputs: readonly CorrectedInput[] = [
     reason: 'The data was in a directory with the name "~". The error names it if it exists.',
   },
   {
-    input: 'create historic; off historic',
-    field: 'outcomes.3.result.versions',
-    reason: 'A switch-off of a flag that was already off was not recorded, so a concurrent write could undo it.',
-  },
-  {
     release: '8042f97',
     input: '',
     field:
