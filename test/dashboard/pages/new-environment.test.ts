@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest'
-import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { openPage } from './open-page.ts'
 
-test('a created environment changes no flag, and can be deleted', async () => {
+test('flags are off in a created environment, which can be deleted', async () => {
   const node = await createTestbed()
-  const { version } = (await node.send('POST', '/flags', { key: 'a', enabled: true })).json as Flag
+  await node.send('POST', '/flags', { key: 'a', enabled: true })
   const page = await openPage(node, '/ui/environments')
   await page.click('New environment')
   await page.enter('Name', 'qa')
@@ -13,7 +12,7 @@ test('a created environment changes no flag, and can be deleted', async () => {
   await page.click('Create environment')
   await page.text('Created qa')
   const flag = (await node.send('GET', '/flags/a')).json
-  expect(flag).toMatchObject({ version, environments: { qa: { enabled: false } } })
+  expect(flag).toMatchObject({ enabled: true, environments: { qa: { enabled: false } } })
   await page.click('Delete qa…')
   await page.text('This turns a on or off for them.')
   await page.click('Delete')

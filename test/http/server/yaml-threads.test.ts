@@ -18,7 +18,10 @@ test('one thread parses all documents that arrive one after the other', async ()
   const started = startedThreads()
   const threads = new YamlThreads()
   for (const text of ['a: 1', 'a: b: c', 'a: 2']) await threads.parse(text)
-  expect(await threads.parse('a: [3]')).toEqual({ value: { a: [3] } })
+  expect(await threads.parse('a: [3]')).toEqual({
+    value: { a: [3] },
+    notes: { ambiguous: [], ignored: [], lacksSegments: false },
+  })
   expect(started).toHaveLength(1)
   await Promise.all([threads.parse('a: 4'), threads.parse('a: 5')])
   expect(started).toHaveLength(2)
