@@ -1,5 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import { issuesListedMax, pageEntriesMax } from '../../base/limits.ts'
+import { firstNames } from '../../base/list-text.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
@@ -25,6 +26,8 @@ export function createBatchWrites(deps: BatchDeps & RecentUndoDeps): BatchWrites
   const applyBatch = createApplyBatch(deps)
   return { applyBatch, undo: createUndo(deps, applyBatch) }
 }
+
+const expiredReason = 'had an earlier version that the audit log no longer has'
 
 /** Thrown to repeat an undo that found a part of a segment that stays, because the whole segment then stays. */
 class PartKept extends Error {}
@@ -73,7 +76,10 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
     const written = await write().catch(async (error) => {
       const created = entries.filter((entry) => entry.before === null && !kept.has(idOf(wholeOf(entry))))
       const needed = request.again ? [] : await neededBy(ruleset, created, pause)
-      if (needed.length === 0) throw error
+      if (needed.length === 0) {
+        const expired = [...wholes].filter(([id]) => kept.get(id) === expiredReason).map(([, { key }]) => key)
+        throw withExpired(error, expired)
+      }
       for (const entry of needed) kept.set(idOf(wholeOf(entry)), 'is used by others that stay')
       return write()
     })
@@ -87,6 +93,13 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
     }
     return kept.size === 0 ? written : { ...written, value: { ...written.value, kept: faults } }
   }
+}
+
+/** Names the flags and segments that cannot be restored, because those that can may refer to them. */
+function withExpired(error: unknown, keys: readonly string[]): unknown {
+  if (!(error instanceof FlagsError) || error.code !== 'INVALID' || keys.length === 0) return error
+  const message = `${error.message} A possible cause: ${firstNames(keys, 5)} ${expiredReason}.`
+  return new FlagsError(error.code, message, { faults: error.faults })
 }
 
 /** An undo keeps later changes, and so later switch-offs, also those that found the flag off. */
@@ -143,11 +156,7 @@ function revisionOf(
       const isExpired = before === null && replaced !== null
       const next = isExpired ? 'expired' : revert(from, to, held, again)
       if (next !== 'changed' && next !== 'expired') return next
-      keep(
-        isExpired
-          ? 'had an earlier version that the audit log no longer has'
-          : 'has newer changes to the same settings',
-      )
+      keep(isExpired ? expiredReason : 'has newer changes to the same settings')
       return undefined
     },
   }
