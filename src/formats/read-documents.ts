@@ -14,8 +14,8 @@ export function readDocuments(text: string, options: { readonly keepsZeros?: boo
   return read(text).flatMap((document) => unwrapResources(document, read))
 }
 
-/** A value that begins with a zero and another digit, such as `01067`, but not the month of a date. */
-const leadingZero = /[\s[,][-+]?0\d[\d.]*(?:[\s,\]}]|$)/
+/** A value that begins with a zero and another digit, such as `01067`, but no date or time. */
+const leadingZero = /[\s[,][-+]?0\d(?![:-])/
 
 /** Returns the values in the `documents` of a text that can be numbers or texts. */
 export function findAmbiguousNumbers(text: string, documents: readonly unknown[]): AmbiguousNumber[] {

@@ -90,7 +90,7 @@ export async function verifySavedLog(
     if (line.trim() === '') continue
     linesOfFile++
     if (marks.endsWith(end)) {
-      const [, count] = /"([ \t]+)\}$/.exec(line) ?? []
+      const [, count] = /"([ \t]{1,64})\}$/.exec(line) ?? []
       if (!isOpen || (count !== undefined && count !== countMark(linesOfFile))) miscounted.push(number)
       isOpen = false
     }

@@ -1,11 +1,14 @@
-/** `Z`, an offset after the time, or a name of a zone that `Date.parse` knows. */
-const zone = /[\d\s]z\b|\b(?:utc?|gmt|[ecmp][sd]t)\b|:\d\d(?:\.\d+)?\s*(?:[ap]m\s*)?[+-]\d/i
+/** `Z`, or a name of a zone that `Date.parse` knows. */
+const zone = /[\d\s]z\b|\b(?:utc?|gmt|[ecmp][sd]t)\b/i
+/** An offset after the time, in a text without spaces and fractions of seconds. */
+const offset = /:\d\d(?:[ap]m)?[+-]\d/i
 /** ECMAScript reads these forms as UTC. */
 const isoDate = /^(?:\d{4}|[+-]\d{6})(?:-\d\d){0,2}$/
 
 /** Returns whether `Date.parse` would read a text in the time zone of the process. */
 export function lacksZone(text: string): boolean {
-  return !zone.test(text) && !isoDate.test(text) && !Number.isNaN(Date.parse(text))
+  if (zone.test(text) || offset.test(text.replace(/\s|\.\d+/g, ''))) return false
+  return !isoDate.test(text) && !Number.isNaN(Date.parse(text))
 }
 
 /**

@@ -86,7 +86,8 @@ export function withoutUser<T extends Named>(
       return value
     }
     // Targets are grouped by their attribute.
-    const [, targeted] = /(?:^|\.)overrides\.(.+)$/.exec(path) ?? []
+    const [, ...below] = `.${path}`.split('.overrides.')
+    const targeted = below.length > 0 ? below.join('.overrides.') : undefined
     const isTarget = targeted !== undefined && Object.hasOwn(value, id)
     if (isTarget) note(path, namesUsers(targeted), targeted)
     const kept = Object.entries(value).filter(([name]) => !(isTarget && name === id && namesUsers(targeted)))
