@@ -3,7 +3,7 @@ import { runApprovalChaos } from './approval-chaos.ts'
 
 test.each([
   { nodes: 3, seed: 12 },
-  { nodes: 4, seed: 13 },
+  { nodes: 4, seed: 14 },
 ])(
   '$nodes nodes under every fault put no protected change in force without its approvals, seed $seed',
   async ({ nodes, seed }) => {

@@ -116,10 +116,8 @@ test('a chat gets a switch-off before the summary of an earlier import, and othe
   acceptedMs = Date.now() + 1_000
   await pass(1)
   await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
-  for (const count of [1, 2]) {
-    await pass(1)
-    await expect.poll(() => nodes[0]?.counters.delivered).toBe(count === 1 ? 303 : 604)
-  }
+  // Polling moves the fake time too, so the counts in between depend on the speed of the other receiver.
+  await expect.poll(() => nodes[0]?.counters.delivered).toBe(604)
   expect(accepted).toEqual([
     'flag f7 updated by anonymous\n• enabled: true -> false',
     expect.stringMatching(/^301 events\n• flag f\d+ imported by anonymous, with 299 more: .*\n• flag f8 .*owner/),
