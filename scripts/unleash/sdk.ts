@@ -39,12 +39,16 @@ export interface SdkOptions {
   readonly refreshMs?: number
 }
 
-/** `destroy` of the SDK removes its listeners, so the error of a pending request would end the process. */
+/** Call it after `destroy`. Otherwise, the error of a pending request has no listener and ends the process. */
+export function ignoreLateErrors(sdk: object): void {
+  const { repository } = sdk as { readonly repository: EventEmitter }
+  repository.on('error', () => undefined)
+}
+
 class StoppableSdk extends Unleash {
   override destroy(): void {
     super.destroy()
-    const { repository } = this as unknown as { readonly repository: EventEmitter }
-    repository.on('error', () => undefined)
+    ignoreLateErrors(this)
   }
 }
 

@@ -116,7 +116,7 @@ test('evaluators that double each other, or go on and on, cannot fill the memory
   expect(rejected(50_000, going, {})).toEqual(['INVALID', expect.stringContaining('in a circle or too far')])
 })
 
-test('whatever is sent is taken or rejected with a code', () => {
+test('any input is accepted, or rejected with a code', () => {
   const format = fc.constantFrom<VendorFormat[]>('flagd', 'unleash')
   const thing = fc.oneof(fc.jsonValue(), fc.constant({}), fc.constant([]))
   const body = fc.oneof(

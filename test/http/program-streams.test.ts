@@ -18,7 +18,7 @@ test('forked workers with one id confirm a change when all have reported', () =>
   expect(confirmedAfter([0, 2_000], [1, 3_500], [2, 5_000])).toBe(3)
 })
 
-test('workers do not confirm for one that hangs, neither with frequent reports nor with new connections', () => {
+test('frequent reports and new connections of other workers do not confirm for a worker that hangs', () => {
   expect(confirmedAfter([0, 2_000], [1, 2_100], [0, 2_200], [1, 2_300])).toBe(0)
   expect(confirmedAfter([0, 2_000], [1, 2_100], [2, 7_000], [3, 7_100])).toBe(0)
 })

@@ -215,7 +215,7 @@ test('the list of stops has author, time and reason, but no author for a key of 
   expect((await bed.as(own, 'GET', '/stops')).json).toEqual({ stops: [stop] })
 })
 
-test('an earlier proposal leaves a flag off, and a later one that asks for it turns it on', async () => {
+test('only a proposal from after a stop can turn the flag on', async () => {
   const node = await createNode()
   const off = (query: string) =>
     node.as(adminKey, 'PATCH', `/flags/checkout?environment=production${query}`, { enabled: false })

@@ -49,7 +49,7 @@ export function Stops({ flag, environment }: StopsProps) {
 }
 
 function StopLine({ stop, isLinked }: { readonly stop: ListedStop; readonly isLinked: boolean }) {
-  const { key, environment, action, at, by = t.somebody, reason } = stop
+  const { key, environment, action, at, by = t.unknownAuthor, reason } = stop
   return (
     <p class="strip stopped">
       <b>{t.stopped}</b>

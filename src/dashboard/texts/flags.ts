@@ -47,7 +47,7 @@ export const flagsTexts = {
   switchOff: {
     heading: (key: string) => `Turn off ${key}?`,
     text: (variation: string) => `All users get ${variation}.`,
-    holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until somebody turns it on.',
+    holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until a user turns it on.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
@@ -60,7 +60,7 @@ export const flagsTexts = {
 
   stops: {
     stopped: 'Stopped',
-    somebody: 'Somebody',
+    unknownAuthor: 'A user',
     deeds: { off: 'turned off', back: 'set back the rollout of', pause: 'paused the rollout of' },
     more: (count: number) => counted(count, 'earlier stop'),
   },

@@ -1,5 +1,6 @@
 import { init } from '@launchdarkly/node-server-sdk'
 import { InMemStorageProvider, Unleash } from 'unleash-client'
+import { ignoreLateErrors } from '../../../scripts/unleash/sdk.ts'
 import { FlagsClient } from '../../../src/sdk/index.ts'
 
 /** A program of the company, which evaluates in process. */
@@ -58,6 +59,9 @@ export function unleashService(name: string, url: string, key: string, type: 'po
     // The SDK doubles its delay of two seconds each time that a stream ends within a minute, here up to four times.
     intervalMs: type === 'streaming' ? 16_000 : 1_000,
     isOn: (flag, userId) => client.isEnabled(flag, { userId }),
-    close: () => client.destroy(),
+    close() {
+      client.destroy()
+      ignoreLateErrors(client)
+    },
   }
 }

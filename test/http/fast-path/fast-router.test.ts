@@ -36,7 +36,7 @@ async function ask({ app }: Testbed, { method, url, body = { context }, headers 
   )
   return {
     status: response.status,
-    headers: told(Object.fromEntries(response.headers)),
+    headers: comparedHeaders(Object.fromEntries(response.headers)),
     text: timeless(await response.text()),
     short: response.status < 400 && handled === before,
   }
@@ -47,7 +47,7 @@ function timeless(text: string): string {
 }
 
 /** Removes the headers that depend on the connection. */
-function told({ date, connection, 'keep-alive': _, ...headers }: Readonly<Record<string, unknown>>): object {
+function comparedHeaders({ date, connection, 'keep-alive': _, ...headers }: Readonly<Record<string, unknown>>): object {
   return { ...headers, ...('content-length' in headers && { 'content-length': String(headers['content-length']) }) }
 }
 
@@ -144,7 +144,7 @@ test('the fast handler of a route answers the usual request as its handler does,
       expect({ asked, ...response }).toEqual({
         asked,
         status,
-        headers: told(headers),
+        headers: comparedHeaders(headers),
         text: timeless(text),
         short: usual.includes(asked),
       })
@@ -164,7 +164,7 @@ test('a known Unleash SDK that is up to date gets its response on the fast path,
   const { status, headers: wanted, text } = await shop.send('GET', url, undefined, headers)
   expect(status).toBe(304)
   const asked = { method: 'GET', url, headers } as const
-  expect(await ask(shop, asked)).toEqual({ status, headers: told(wanted), text, short: true })
+  expect(await ask(shop, asked)).toEqual({ status, headers: comparedHeaders(wanted), text, short: true })
   await shop.send('PATCH', '/flags/shop%2Fcheckout', { enabled: false })
   expect(await ask(shop, asked)).toMatchObject({ status: 200, short: false })
 })

@@ -109,14 +109,14 @@ test.each<Row>([
     { ...seeds('met', 'unanswered'), liveCount: () => 3 },
   ],
 ])('%s causes a hint, and %s causes none', (_problem, _healthy, hint, parts, similar) => {
-  const nobody = () => []
+  const noHosts = () => []
   const quiet: HintDeps = {
-    incompatibleHosts: nobody,
-    otherKeyHosts: nobody,
-    seeds: nobody,
-    unreachable: nobody,
-    silent: nobody,
-    lost: nobody,
+    incompatibleHosts: noHosts,
+    otherKeyHosts: noHosts,
+    seeds: noHosts,
+    unreachable: noHosts,
+    silent: noHosts,
+    lost: noHosts,
     isOffline: () => false,
     liveCount: () => 0,
     self: () => '10.0.0.1:7946',

@@ -90,7 +90,7 @@ class FlagTranslation {
       for (const [name, value] of Object.entries(step.variations ?? {})) {
         const known = Object.hasOwn(variations, name) ? variations[name] : value
         if (JSON.stringify(known) !== JSON.stringify(value))
-          this.#issue(`.scheduledRollout[${index}].variations`, `gives "${name}" another value: name it anew`)
+          this.#issue(`.scheduledRollout[${index}].variations`, `gives "${name}" another value: use a new name`)
         variations[name] = known as Json
       }
     }

@@ -237,7 +237,7 @@ test('a disabled flag gives nothing', () => {
   expect(flagds(document)('f', {})).toBe('nothing')
 })
 
-test('metadata of the document and of the flag is told with every result, the flag’s before the document’s', () => {
+test('every result has the metadata of the document and of the flag, and that of the flag wins', () => {
   const document = { metadata: { team: 'shop', tier: 1 }, ...documentOf('on', { metadata: { tier: 2 } }) }
   expect(importFlagd(document).find('default', 'default', 'f')?.metadata).toEqual({ team: 'shop', tier: 2 })
 })

@@ -136,7 +136,7 @@ const exported = {
   featureEnvironments: [{ featureName: 'f', environment: 'default', enabled: true }],
 }
 
-test('an export whose segments have lost their constraints is rejected: they would hold for everybody', () => {
+test('an export whose segments have lost their constraints is rejected, because they would match all users', () => {
   const featureStrategies = [{ id: '1', name: 'default', featureName: 'f', segments: [7] }]
   const read = (segment: object) => () => rulesOf({ ...exported, featureStrategies, segments: [segment] })
   expect(read({ id: 7, name: 's' })).toThrow(
