@@ -86,8 +86,12 @@ function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowM
     throw invalid('percentage', 'must be from 0 to 100 in steps of 0.01')
   }
   if (variation === undefined) {
-    const [first] = Object.keys(flag.variations)
-    throw invalid('variation', `is required, such as ${first}, because the flag has no variation "on"`)
+    // A variation that all users have would leave its percentage, and the others would change.
+    const served = weightsOf(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
+    const names = Object.keys(flag.variations).filter((name) => name !== targeting.offVariation)
+    const unserved = names.filter((name) => !served.some((one) => one.variation === name))
+    const advice = unserved.length > 0 ? `. No user gets these yet: ${unserved.join(', ')}` : ''
+    throw invalid('variation', `is required, because the flag has no variation "on"${advice}`)
   }
   const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, variation)
   if (typeof serve !== 'string') return serve

@@ -87,7 +87,7 @@ const senseless: [name: string, body: object, fault: string][] = [
   [
     'a flag of more than 64 KiB',
     { key: 'a', description: 'd', variations: { on: 'x'.repeat(65_452) }, fallthrough: { variation: 'on' } },
-    'it is 65537 bytes of JSON, and at most 65536 are allowed: move long lists of values to a segment, with flags-mesh segments set KEY --users FILE. For the values of an attribute, add --by ATTRIBUTE',
+    'it is 65537 bytes of JSON, and at most 65536 are allowed: most of it is its variations. Store large values elsewhere, and serve their URL or id',
   ],
   [
     'a thousand and one conditions',

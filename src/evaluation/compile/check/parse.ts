@@ -18,6 +18,7 @@ import { compileSegment, noFlagsInSegments } from '../conditions/segment-tests.t
 import { withFinerBuckets } from '../serve/finer-buckets.ts'
 import { formatInstant, parseInstant } from '../time/instant.ts'
 import { isSwitchingOnly, newIssues } from './edited-flag.ts'
+import { sizeAdvice } from './size-advice.ts'
 
 provideAllLibraries()
 
@@ -134,14 +135,17 @@ function namespaceIssues(namespace: string, document: { readonly namespace?: str
   return [{ path: 'namespace', message: `is "${document.namespace}", but the request is for "${namespace}"` }]
 }
 
-function sizeIssues(document: object, bytesMax: number, advice = moveToSegment): InputIssue[] {
+function sizeIssues(document: object, bytesMax: number, advice?: string): InputIssue[] {
   const bytes = bytesOf(document, bytesMax)
   if (bytes <= bytesMax) return []
-  return [{ path: '', message: `is ${bytes} bytes of JSON, and at most ${bytesMax} are allowed: ${advice}` }]
+  return [
+    {
+      path: '',
+      message: `is ${bytes} bytes of JSON, and at most ${bytesMax} are allowed: ${advice ?? sizeAdvice(document)}`,
+    },
+  ]
 }
 
-const moveToSegment =
-  'move long lists of values to a segment, with flags-mesh segments set KEY --users FILE. For the values of an attribute, add --by ATTRIBUTE'
 const splitSegment = 'split it into several segments, and combine them with "any" in another one'
 
 /**
