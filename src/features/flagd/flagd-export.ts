@@ -21,6 +21,9 @@ import { flagdFormat, shortFlagdFormat } from './sdk-format.ts'
  */
 const strictProviders = /^grpc-(java|node-js|python)/
 
+/** Ends the `User-Agent` of the requests with which a node fills its own cache. They do not count as a provider. */
+export const preparation = 'flags-preparation'
+
 /** Returns a function that sends the flags of one namespace and environment as a document of flagd. */
 export function createFlagdExport({
   catalog,
@@ -40,11 +43,12 @@ export function createFlagdExport({
     if (request.caller) confine(request, readingUnleash, request.caller)
     const scope = scopeOfRequest(request)
     warnOfScope(reply, meter, scope, catalog.ruleset)
-    const [, language] = strictProviders.exec(request.headers['user-agent'] ?? '') ?? []
+    const userAgent = request.headers['user-agent'] ?? ''
+    const [, language] = strictProviders.exec(userAgent) ?? []
     const translation = await translations.in(language ? shortFlagdFormat : flagdFormat).of(scope)
     const { items, environment, etag } = translation
     reply.header('etag', etag).header('cache-control', revalidated)
-    reportOmitted(reply, scope, translation)
+    if (!userAgent.endsWith(preparation)) reportOmitted(reply, scope, translation)
     if (knows(request, etag)) return reply.code(304).send()
     const parts = async () => {
       const sent = language ? await yieldEvery(shareConditions(items, language === 'python')) : items

@@ -1,5 +1,6 @@
 import type { Catalog } from '../../catalog/ports.ts'
 import type { App } from '../../http/types.ts'
+import { preparation } from './flagd-export.ts'
 
 interface PrepareDeps {
   readonly catalog: Pick<Catalog, 'onChange' | 'ruleset'>
@@ -45,7 +46,10 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
       for (const userAgent of userAgents) {
         if (isStopped) return true
         const url = `/export?${new URLSearchParams({ format: 'flagd', ...scope })}`
-        const { statusCode } = await app.inject({ url, headers: { 'user-agent': userAgent, ...key } })
+        const { statusCode } = await app.inject({
+          url,
+          headers: { 'user-agent': `${userAgent} ${preparation}`, ...key },
+        })
         if (statusCode >= 500) return false
       }
     }

@@ -2,7 +2,7 @@ import type { DocumentFormat } from '../../base/document-formats.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { type KeyUses, sdkUse } from '../../counters/key-uses.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { EnvironmentSettings, FlagDefinition } from '../../evaluation/model/model.ts'
+import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Scope } from '../schemas.ts'
 import type { WarnOfClients } from '../writes/change-warnings.ts'
@@ -28,42 +28,53 @@ export class SdkUses {
    * Warns that these SDKs do not receive a flag. Their programs would get their own default, without another sign of
    * the mistake.
    */
-  readonly warningsOf: WarnOfClients = (flag, view, result) =>
-    this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
+  readonly warningsOf: WarnOfClients = (flag, view, result) => {
+    const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, namespace, environment = ''] = use.split('|')
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
       const reasonAgainst = (one: FlagDefinition) =>
         this.#translations.in(known).reasonAgainst(one, environment, result)
-      return warningOf(flag, environment, { ...known, reasonAgainst })
+      return { ...known, environment, reasonAgainst }
     })
+    const byEnvironment = Map.groupBy(connected, ({ environment }) => environment)
+    return [...byEnvironment].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks))
+  }
 }
 
 interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
   readonly reasonAgainst: (flag: FlagDefinition) => string | undefined
 }
 
-function warningOf(
-  flag: FlagDefinition,
-  environment: string,
-  { algorithms, server, reasonAgainst }: Sdks,
-): readonly Warning[] {
+/** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
+function warningOf(flag: FlagDefinition, environment: string, connected: readonly Sdks[]): readonly Warning[] {
   // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
   const isOn = changed(flag, environment, { enabled: true })
-  const reason = reasonAgainst(isOn)
-  if (reason === undefined) return []
+  const failing = connected.filter(({ reasonAgainst }) => reasonAgainst(isOn) !== undefined)
+  const [first] = failing
+  if (!first) return []
   const { targeting, pathOf } = settingsIn(flag, environment)
   const { fallthrough } = targeting
-  const path = pathOf('fallthrough')
-  const algorithm = algorithms.find((one) => {
+  const isServed = ({ reasonAgainst }: Sdks, algorithm: RolloutAlgorithm) => {
     if (!fallthrough || !('rollout' in fallthrough)) return false
-    const rollout = { ...fallthrough.rollout, algorithm: one }
+    const rollout = { ...fallthrough.rollout, algorithm }
     return reasonAgainst(changed(isOn, environment, { fallthrough: { rollout } })) === undefined
-  })
-  const solution = algorithm === undefined ? '' : `. Set ${path}.rollout.algorithm to "${algorithm}"`
-  const message = `does not reach the SDKs of ${server} in ${environment}, which return the default of the program: ${reason}${solution}`
-  return [{ code: 'SDK_UNSUPPORTED', path, message, ...(algorithm !== undefined && { algorithm }) }]
+  }
+  const algorithm = first.algorithms.find((one) => connected.every((sdks) => isServed(sdks, one)))
+  const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
+  const advice =
+    algorithm !== undefined
+      ? `To fix this, use the algorithm "${algorithm}", which assigns users again.`
+      : isConflict
+        ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
+        : `The reason: ${first.reasonAgainst(isOn)}.`
+  const message = `Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
+  return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
+}
+
+function serversOf(sdks: readonly Sdks[]): string {
+  return sdks.map(({ server }) => server).join(' and ')
 }
 
 function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {

@@ -134,10 +134,10 @@ test('a percentage that SDKs of Unleash cannot evaluate is corrected with one cl
   await node.send('GET', '/api/client/features')
   const page = await openPage(node, '/ui/flags/checkout')
   await page.enter('Percentage of users that get on', '20')
-  await page.text(/Everyone else.*does not reach the SDKs of Unleash in default/)
+  await page.text(/Services with the SDKs of Unleash will not receive \S+ in default/)
   await page.click('Review')
   await page.click('Use this algorithm')
-  await expect.poll(() => document.body.textContent).not.toContain('does not reach the SDKs')
+  await expect.poll(() => document.body.textContent).not.toContain('will not receive')
   await page.click(/^Save/)
   const features = async () => (await node.send('GET', '/api/client/features')).text
   await expect.poll(features).toContain('"rollout":"20"')

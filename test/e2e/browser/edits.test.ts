@@ -186,7 +186,7 @@ test('a new flag with texts needs different values, and the page shows the warni
   await dialog.getByLabel('Value').first().fill('[1]')
   await create.click()
   await page.getByRole('heading', { name: 'sizes' }).waitFor()
-  const warning = page.getByRole('status').getByText(/^Saved with warnings.*does not reach the SDKs of flagd/)
+  const warning = page.getByRole('status').getByText(/^Saved with warnings.*SDKs of flagd will not receive/)
   await warning.waitFor()
   await page.getByRole('status').getByRole('button', { name: 'Close' }).click()
   await warning.waitFor({ state: 'detached' })

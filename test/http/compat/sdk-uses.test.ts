@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { prepareFlagd } from '../../../src/features/flagd/prepare-flagd.ts'
 import { createNewTestbed } from '../testbed.ts'
 
 const fetches = [
@@ -32,8 +33,8 @@ test.each(fetches)(
     await node.send('POST', '/flags', { key: 'search' })
     const [warning, ...others] = await warningsOf(rollout('search', 20))
     expect(others).toEqual([])
-    expect(warning).toMatch(`fallthrough does not reach the SDKs of ${server} in default`)
-    expect(warning).toContain(`Set fallthrough.rollout.algorithm to "${algorithm}"`)
+    expect(warning).toMatch(`fallthrough Services with the SDKs of ${server} will not receive search in default`)
+    expect(warning).toContain(`use the algorithm "${algorithm}"`)
     const draft = { key: 'checkout', patch: { description: 'x' }, contexts: [] }
     expect(await warningsOf(['POST', '/whatif', draft])).toHaveLength(1)
     // A later change of the percentage does not repeat the warning, and the solution ends it.
@@ -54,4 +55,24 @@ test('a stale flag names providers of flagd as its clients, because they do not 
   const clientsOf = (name: string) => flags.find(({ namespace }) => namespace === name)?.blockedBy.clients
   expect(clientsOf('shop')).toEqual(['providers of flagd (not counted)'])
   expect(clientsOf('ops')).toEqual([])
+})
+
+test('two kinds of SDKs cause one warning, which recommends no algorithm that breaks the other kind', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  for (const path of ['/api/client/features', '/ld/sdk/latest-all']) await send('GET', path)
+  const message = expect.stringMatching(/No algorithm for percentages serves the SDKs of Unleash and LaunchDarkly/)
+  const warnings = [{ code: 'SDK_UNSUPPORTED', path: 'fallthrough', message }]
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toHaveProperty('warnings', warnings)
+  const forOne = await send('PATCH', '/flags/pay', { fallthrough: { rollout: { algorithm: 'launchdarkly' } } })
+  expect(forOne.json).toHaveProperty('warnings', warnings)
+})
+
+test('the requests with which a node prepares flags for flagd do not count as a provider', async () => {
+  const { app, catalog, send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  const inject = vi.spyOn(app, 'inject')
+  onTestFinished(prepareFlagd(app, { catalog, adminKey: undefined }))
+  await expect.poll(() => inject.mock.calls.length).toBeGreaterThan(1)
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).not.toHaveProperty('warnings')
 })
