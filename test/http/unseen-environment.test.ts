@@ -73,7 +73,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
       .replaceAll(/"requestId":"[^"]*"/g, 'REQUEST')
       // Evaluations count since the time of the version.
       .replaceAll(
-        /(\d+ evaluations|The event .{5,9} arrives, but no client reported an evaluation) by [^."]*[^"]*/g,
+        /(\d+ evaluations by |The event .{5,9} arrives, but no program has evaluated)[^"]*/g,
         'LACKS',
       )
       // SDKs of LaunchDarkly need versions that are numbers.

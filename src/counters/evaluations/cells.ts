@@ -6,6 +6,8 @@ import { readJson, writeJson } from '../json-value.ts'
 export const missingReason = 'FLAG_NOT_FOUND'
 /** Marks a client family, which is stored as `variation`. Counted about once per hour. */
 export const clientReason = 'CLIENT'
+/** Precedes the name of an API key in a cell with `clientReason`. Client families contain no slash. */
+export const servicePrefix = 'key/'
 
 /** Evaluations with equal properties, which share a count. */
 export interface Cell {

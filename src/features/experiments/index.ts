@@ -6,7 +6,7 @@ import { guardRollouts } from './guards.ts'
 import { addGuardMetric, addMissingDataMetric } from './metrics.ts'
 import { keepOutcomes } from './outcomes.ts'
 import { restartWarning } from './restart-warning.ts'
-import { experimentRoute, guardsRoute } from './routes.ts'
+import { allGuardsRoute, eventsRoute, experimentRoute, guardsRoute } from './routes.ts'
 import { trackRoute } from './track-route.ts'
 import type { TrackResponse } from './track-schemas.ts'
 
@@ -22,8 +22,8 @@ export function experiments(node: NodeServices, usage: Usage): Feature {
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
     routes(app, services) {
-      experimentRoute(app, { ...services, tracker, comparisons })
-      guardsRoute(app, { ...services, tracker, comparisons })
+      for (const addRoute of [experimentRoute, guardsRoute, allGuardsRoute, eventsRoute])
+        addRoute(app, { ...services, tracker, comparisons })
     },
     warnings: restartWarning(catalog.ruleset, tracker),
     hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),

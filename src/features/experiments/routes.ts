@@ -5,10 +5,18 @@ import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
 import { missing as notFound } from '../../http/openapi/operation.ts'
 import { keyParams, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
+import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 import type { ComparisonData } from './comparison-data.ts'
+import { guardsIn } from './model/comparison.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
-import { experimentResponse, guardsResponse } from './schemas.ts'
+import {
+  allGuardsResponse,
+  eventsResponse,
+  experimentResponse,
+  type GuardedRollout,
+  guardsResponse,
+} from './schemas.ts'
 
 export type ExperimentDeps = Pick<RouteServices, 'catalog' | 'meter'> & {
   readonly tracker: OutcomeTracker
@@ -74,5 +82,49 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
       const own = missing.filter(({ kind }) => kind !== 'experiment')
       return { guards: tracker.guards(flag, measured), warnings: own.map(({ message }) => message) }
     },
+  })
+}
+
+/** Adds `GET /guards`, which returns the guards of all rollouts in an environment. */
+export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons }: ExperimentDeps): void {
+  app.route({
+    method: 'GET',
+    url: '/guards',
+    config: {
+      access: explaining,
+      operation: { tag: 'Experiments', summary: 'List the guarded rollouts', responses: { 200: allGuardsResponse } },
+    },
+    schema: { querystring: scopeQuery },
+    async handler({ query: { namespace, environment }, view }) {
+      const measured = view.measured(environment, ruleset.environment(namespace, environment))
+      const missing = (await comparisons.missing()).filter(
+        (one) => one.kind === 'guards' && one.namespace === namespace && one.environment === measured,
+      )
+      const guarded = ruleset.flags(namespace).filter((flag) => guardsIn(flag, measured).length > 0)
+      const rollouts: GuardedRollout[] = []
+      await forEachYielding(guarded, (flag) => {
+        const warnings = missing.filter(({ key }) => key === flag.key).map(({ message }) => message)
+        rollouts.push({ key: flag.key, guards: tracker.guards(flag, measured).map((one) => ({ ...one })), warnings })
+      })
+      return { rollouts }
+    },
+  })
+}
+
+/** Adds `GET /guards/events`, which returns the events that a guard can watch. */
+export function eventsRoute(app: App, { tracker }: ExperimentDeps): void {
+  app.route({
+    method: 'GET',
+    url: '/guards/events',
+    config: {
+      access: explaining,
+      operation: {
+        tag: 'Experiments',
+        summary: 'List the events that programs report',
+        responses: { 200: eventsResponse },
+      },
+    },
+    schema: { querystring: scopeQuery },
+    handler: ({ query: { namespace, environment } }) => ({ events: tracker.events(namespace, environment) }),
   })
 }

@@ -71,5 +71,13 @@ export const guardsResponse = () =>
     warnings,
   })
 
+const guardedRollout = () => guardsResponse().extend({ key: z.string() })
+export const allGuardsResponse = () => z.object({ rollouts: z.array(guardedRollout()) })
+
+export const eventsResponse = () =>
+  z.object({ events: z.array(z.string()).describe('The names that have arrived at any node, up to 500 of each') })
+
+export type GuardedRollout = z.infer<ReturnType<typeof guardedRollout>>
+export type EventsResponse = z.infer<ReturnType<typeof eventsResponse>>
 export type ExperimentResponse = z.infer<ReturnType<typeof experimentResponse>>
 export type GuardsResponse = z.infer<ReturnType<typeof guardsResponse>>

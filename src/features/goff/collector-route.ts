@@ -8,6 +8,7 @@ import { scopeOfRequest } from '../../http/access/scope.ts'
 import { countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
+import { clientLabel } from '../../http/metering/client-label.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import { forEachYielding } from '../../http/transport/yield-every.ts'
@@ -87,7 +88,7 @@ export function collectorRoute(app: App, deps: CollectorDeps): void {
       await forEachYielding([...counts], ([key, times]) => {
         const total = times.values().reduce((sum, count) => sum + count, 0)
         const timesOf = (variations: object) => summed(times, variations)
-        countReported(deps, scope, { key, total, timesOf }, request.headers['user-agent'])
+        countReported(deps, scope, { key, total, timesOf }, clientLabel(request))
       })
       // The providers treat 202 as an error.
       return reply.code(200).send({ ingestedContentCount: sent.length })

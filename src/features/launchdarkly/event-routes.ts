@@ -10,6 +10,7 @@ import { countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { prepareOutcomes, type SentOutcome } from '../../http/evaluation/tracked-events.ts'
 import { stepsAnItem } from '../../http/evaluation/work-budget.ts'
+import { clientLabel } from '../../http/metering/client-label.ts'
 import { RecentBatches } from '../../http/metering/repeated-reports.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
@@ -113,7 +114,7 @@ export function eventRoutes(app: App, urls: readonly string[], access: Access, d
           await prepareOutcomes(deps, request, scope, outcomes)()
           const summaries = events.filter(({ kind }) => kind === 'summary').map(countersIn)
           for (const summary of isUnsummarized && summaries.length === 0 ? [summaryOf(events)] : summaries)
-            await countSummary(scope, summary, request.headers['user-agent'])
+            await countSummary(scope, summary, clientLabel(request))
         }
         const { 'x-launchdarkly-payload-id': id } = request.headers
         const name = JSON.stringify([request.caller?.id, scope.namespace, scope.environment, id])

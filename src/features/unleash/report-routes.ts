@@ -9,6 +9,7 @@ import type { Access } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import { type CountDeps, countReported } from '../../http/compat/count-reported.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
+import { clientLabel } from '../../http/metering/client-label.ts'
 import type { Scope } from '../../http/schemas.ts'
 import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
@@ -66,7 +67,7 @@ export function unleashReportRoutes(app: App, { access, catalog, meter }: Unleas
       // A node has no more flags than one import can contain. Larger reports are truncated, because SDKs discard a
       // rejected one.
       const reported = Object.entries(request.body.bucket?.toggles ?? {}).slice(0, importedAtOnceMax)
-      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, request.headers['user-agent']))
+      await forEachYielding(reported, ([key, counts]) => count(scope, key, counts, clientLabel(request)))
       return accepted(reply)
     },
   })

@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { reading, readingOverview, reportingAll } from '../../http/access/access.ts'
 import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
 import { invalid, missing } from '../../http/openapi/operation.ts'
@@ -10,9 +11,10 @@ import type { RouteServices } from '../../http/services.ts'
 import { yieldEvery } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 import { allUsage, hoursMax } from './model/all-usage.ts'
+import { environmentUsage } from './model/environment-usage.ts'
 import { flagUsage } from './model/flag-usage.ts'
 import type { Usage } from './model/usage.ts'
-import { allUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
+import { allUsageResponse, environmentUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
 import { staleReport } from './stale-report.ts'
 
 const [hourMs, weekMs] = [3_600_000, 604_800_000]
@@ -44,10 +46,40 @@ const usageQuery = z.strictObject({
 
 export type UsageDeps = Pick<RouteServices, 'catalog' | 'keyUses' | 'meter'> & { readonly usage: Usage }
 
-/** Adds the evaluation counts of the whole mesh: `GET /flags/:key/usage` for one flag, `GET /usage` for all flags. */
+/** Adds the evaluation counts of the whole mesh: for one flag, for all flags, and for the environments. */
 export function usageRoutes(app: App, deps: UsageDeps): void {
   flagUsageRoute(app, deps)
   allUsageRoute(app, deps)
+  environmentUsageRoute(app, deps)
+}
+
+function environmentUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): void {
+  app.route({
+    method: 'GET',
+    url: '/usage/environments',
+    config: {
+      access: reading,
+      operation: {
+        tag: 'Usage',
+        summary: 'Read the recent evaluation counts of the environments',
+        responses: { 200: environmentUsageResponse },
+      },
+    },
+    schema: { querystring: z.strictObject({ namespace, environment }) },
+    async handler({ query, view }) {
+      const counts = await yieldEvery(environmentUsage(usage, nodeTime.now(), query.namespace))
+      const created = ruleset.startingOff(query.namespace)
+      const names = [defaultEnvironment, ...[...ruleset.others(query.namespace).environments.keys()].sort()]
+      const seen = names.filter((name) => view.seesEnvironment(name) && (query.environment ?? name) === name)
+      return {
+        environments: seen.map((name) => ({
+          name,
+          startsOff: created.includes(name),
+          evaluations: counts.get(name) ?? 0,
+        })),
+      }
+    },
+  })
 }
 
 function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageDeps): void {
@@ -77,7 +109,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
       if (environment !== undefined)
         warnOfEnvironment(reply, meter, { namespace, environment }, ruleset.environment(namespace, environment))
       const query = { namespace, flag, fromMs, toMs, by, environments: environmentsAsked(request) }
-      const { evaluations, lastEvaluatedMs, counts, clients } = await yieldEvery(flagUsage(usage, now, query))
+      const { evaluations, lastEvaluatedMs, counts, clients, services } = await yieldEvery(flagUsage(usage, now, query))
       return {
         namespace,
         key: flag,
@@ -89,6 +121,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
           from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },
         ),
         clients,
+        ...(request.view.authors && services.length > 0 && { services }),
       }
     },
   })

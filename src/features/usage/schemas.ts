@@ -1,8 +1,12 @@
 import { z } from 'zod'
 import { flagDocumentSchema } from '../../evaluation/model/schema.ts'
 import { instant } from '../../schemas/common.ts'
+import { environment } from '../../schemas/environments.ts'
 
 /** Answers about the usage of flags, only for the API document. */
+
+const services = () =>
+  z.array(z.string()).optional().describe('Names of the API keys that evaluated the flag. Absent without any')
 
 const partialCount = () =>
   z.object({
@@ -27,6 +31,7 @@ export const flagUsageResponse = () =>
       ),
     counts: z.array(partialCount()),
     clients: z.array(z.string()).describe('Clients that evaluated the flag, from the header User-Agent'),
+    services: services(),
   })
 const partial = () =>
   z
@@ -64,6 +69,9 @@ export const allUsageResponse = () =>
       .describe('Requested flags that do not exist, the most frequent first'),
   })
 
+export const environmentUsageResponse = () =>
+  z.object({ environments: z.array(environment.extend({ evaluations: z.int().describe('Today and yesterday') })) })
+
 export const staleFlagsResponse = () =>
   z.object({
     partial: partial(),
@@ -84,7 +92,12 @@ export const staleFlagsResponse = () =>
         lifecycle: flagDocumentSchema.shape.lifecycle,
         expectedUntil: flagDocumentSchema.shape.expectedUntil,
         blockedBy: z
-          .object({ flags: z.array(z.string()), segments: z.array(z.string()), clients: z.array(z.string()) })
+          .object({
+            flags: z.array(z.string()),
+            segments: z.array(z.string()),
+            clients: z.array(z.string()),
+            services: services(),
+          })
           .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
       }),
     ),
@@ -94,5 +107,6 @@ export const usageReportResponse = () => z.object({ counted: z.boolean().describ
 
 export type FlagUsage = z.infer<ReturnType<typeof flagUsageResponse>>
 export type AllUsage = z.infer<ReturnType<typeof allUsageResponse>>
+export type EnvironmentUsage = z.infer<ReturnType<typeof environmentUsageResponse>>
 export type StaleReport = z.infer<ReturnType<typeof staleFlagsResponse>>
 export type StaleFlag = StaleReport['flags'][number]

@@ -8,6 +8,7 @@ import { flagReferences, reachableFrom, segmentReferences } from '../../evaluati
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { yieldEvery } from '../../http/transport/yield-every.ts'
 import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
+import { clientsOf } from './model/clients.ts'
 import { staleReasons } from './model/stale-flags.ts'
 import type { Usage } from './model/usage.ts'
 
@@ -63,6 +64,7 @@ function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, day
     const { key, owner, lifecycle, expectedUntil } = flag
     const totals = used.flags.get(flagName(namespace, key))
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
+    const { clients, services } = clientsOf(totals?.clients ?? [])
     return {
       namespace,
       key,
@@ -72,7 +74,12 @@ function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, day
       owner,
       lifecycle,
       expectedUntil,
-      blockedBy: { flags, segments, clients: [...[...(totals?.clients ?? [])].sort(), ...uncounted] },
+      blockedBy: {
+        flags,
+        segments,
+        clients: [...clients, ...uncounted],
+        ...(services.length > 0 && { services: [...services, ...uncounted] }),
+      },
     }
   })
 }

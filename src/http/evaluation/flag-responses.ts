@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyReply } from 'fastify'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -6,6 +5,7 @@ import { subjectWarning } from '../../evaluation/model/intended-names.ts'
 import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { addWarning } from '../add-warning.ts'
+import { clientLabel, type Sender } from '../metering/client-label.ts'
 import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
 import { sendJson } from '../writes/writing.ts'
 import { getResponseJson, userWarning } from './get-response-json.ts'
@@ -23,9 +23,7 @@ export interface FlagResponseDeps {
 }
 
 /** The client of a request. A fast handler passes its request, which saves an object. */
-interface Requester extends Pick<EvaluationRequest, 'trust'> {
-  readonly headers: IncomingHttpHeaders
-}
+type Requester = Sender & Pick<EvaluationRequest, 'trust'>
 
 /** A response with status 200. */
 export interface FlagResponse {
@@ -46,12 +44,12 @@ export function handleGet(
   { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
-  { headers, trust }: Requester,
+  requester: Requester,
   queryWarning: string | undefined,
 ): FlagResponse {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
-  meter.count(flag, evaluation, { context, nowMs, userAgent: headers['user-agent'], trust })
+  meter.count(flag, evaluation, { context, nowMs, userAgent: clientLabel(requester), trust: requester.trust })
   const json = getResponseJson(flag, evaluation, { userId: context.targetingKey, nowMs })
   // A misspelled parameter is the likely reason for a missing user.
   return { json, headers: evaluationHeaders(catalog.root(), queryWarning ?? userWarning(evaluation)) }
@@ -62,14 +60,14 @@ export function handlePost(
   { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
-  { headers, trust }: Requester,
+  requester: Requester,
   request: NativeRequest,
 ): FlagResponse {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
   const isPlain = request.as === undefined && (evaluation.value ?? undefined) !== undefined
   const result = isPlain ? evaluation : nativeResult(flag, evaluation, request)
-  meter.count(flag, result, { context, nowMs, userAgent: headers['user-agent'], trust })
+  meter.count(flag, result, { context, nowMs, userAgent: clientLabel(requester), trust: requester.trust })
   const json = isPlain ? nativeText(flag, evaluation) : JSON.stringify(result)
   return { json, headers: evaluationHeaders(catalog.root(), subjectWarning(context)) }
 }
@@ -79,14 +77,14 @@ export function handleOfrep(
   { catalog, meter }: FlagResponseDeps,
   flag: CompiledFlag,
   context: EvaluationContext,
-  { headers, trust }: Requester,
+  requester: Requester,
   stale: boolean,
 ): FlagResponse | FailedEvaluation {
   const nowMs = nodeTime.wallMs()
   const evaluation = flag.evaluate(context, nowMs)
   const failure = ofrepFailure(flag, evaluation)
   if (failure) return { evaluation, failure, nowMs }
-  meter.count(flag, evaluation, { context, nowMs, userAgent: headers['user-agent'], trust })
+  meter.count(flag, evaluation, { context, nowMs, userAgent: clientLabel(requester), trust: requester.trust })
   const json = ofrepSuccess(flag, evaluation, stale)
   return { json, headers: evaluationHeaders(catalog.root(), subjectWarning(context)) }
 }

@@ -7,6 +7,7 @@ import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { EventSink } from '../ports.ts'
 import { BufferedCounts, type ResultCounts } from './buffered-counts.ts'
+import { clientLabel } from './client-label.ts'
 import type { FlagEvaluations } from './flag-series.ts'
 import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
@@ -25,7 +26,7 @@ export interface EvaluationRequest {
   readonly context: EvaluationContext
   /** Wall clock. */
   readonly nowMs: number
-  /** The unchanged header. Shows which clients still use a flag. */
+  /** The header with the name of the key, from `clientLabel`. Shows which clients still use a flag. */
   readonly userAgent?: string | undefined
   /** True if the request evaluates all flags, so that each counts on its own. */
   readonly isBulk?: boolean
@@ -88,7 +89,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
 
   return {
     add,
-    askerOf: (request) => ({ userAgent: request.headers['user-agent'], trust: trustIn(request, pages) }),
+    askerOf: (request) => ({ userAgent: clientLabel(request), trust: trustIn(request, pages) }),
 
     count: counting(add, enroll),
     enroll,

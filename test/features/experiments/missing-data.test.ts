@@ -63,7 +63,7 @@ test('an event that arrives for a flag without evaluations is named', async () =
   const bed = await createGuarded()
   await track(bed, 'purchase', 'ann')
   expect((await warningsOf(bed)).experiment).toEqual([
-    expect.stringMatching(/^The event "purchase" arrives, but no client reported an evaluation/),
+    expect.stringMatching(/^The event "purchase" arrives, but no program has evaluated this flag/),
   ])
 })
 

@@ -16,3 +16,9 @@ export function areSimilar(one: string, other: string): boolean {
   const areExchanged = left.length === 2 && left === [...right].reverse().join('')
   return isShortForm || isOneLetter || areExchanged
 }
+
+/** Returns the event that is probably meant. Programs write `add-to-cart` also as `add_to_cart` and `Add to cart`. */
+export function similarEvent(events: readonly string[], event: string): string | undefined {
+  const plain = (name: string) => name.replace(/[^\p{L}\p{N}]/gu, '').toLowerCase()
+  return events.find((other) => areSimilar(plain(other), plain(event)))
+}

@@ -1,7 +1,7 @@
 import type { RegisterChange } from '../../../base/register.ts'
 import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
 import { readJson, writeJson } from '../../../counters/json-value.ts'
-import { areSimilar } from '../../../evaluation/model/values/similar-names.ts'
+import { similarEvent } from '../../../evaluation/model/values/similar-names.ts'
 
 const kind = 'events'
 const hourMs = 3_600_000
@@ -39,15 +39,16 @@ export class ArrivedEvents implements CounterSource {
     return this.#own.has(name) || this.#others.values().some((names) => names.has(name))
   }
 
+  /** Returns the events of an environment, sorted by name. */
+  namesIn(namespace: string, environment: string): readonly string[] {
+    const start = nameOf(namespace, environment, '')
+    const all = [this.#own.keys(), ...this.#others.values()].flatMap((names) => [...names])
+    return [...new Set(all.flatMap((name) => (name.startsWith(start) ? name.slice(start.length) : [])))].sort()
+  }
+
   /** Returns an event of this environment that is probably meant, or undefined. */
   similarTo(namespace: string, environment: string, event: string): string | undefined {
-    const start = nameOf(namespace, environment, '')
-    for (const names of [this.#own.keys(), ...this.#others.values()])
-      for (const name of names) {
-        const arrived = name.startsWith(start) ? name.slice(start.length) : ''
-        if (arrived !== '' && areSimilar(plain(arrived), plain(event))) return arrived
-      }
-    return undefined
+    return similarEvent(this.namesIn(namespace, environment), event)
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
@@ -72,9 +73,4 @@ export class ArrivedEvents implements CounterSource {
 
 function nameOf(namespace: string, environment: string, event: string): string {
   return `${namespace}|${environment}|${event}`
-}
-
-/** Programs write the same event as `add-to-cart`, `add_to_cart` and `Add to cart`. */
-function plain(event: string): string {
-  return event.replace(/[^\p{L}\p{N}]/gu, '').toLowerCase()
 }

@@ -4,6 +4,7 @@ import { type Cell, clientReason, missingReason } from '../../../counters/evalua
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import { clientsOf } from '../../usage/model/clients.ts'
 import type { TakeCount } from '../../usage/model/read-counts.ts'
 import type { Usage } from '../../usage/model/usage.ts'
 import type { Comparison } from './comparison.ts'
@@ -101,7 +102,9 @@ function causeOf({ subjects, unserved, events }: Received, used: Evaluated, isSp
 
 /** Returns why a comparison has no users. */
 function unexposed(events: Received['events'], { evaluations, clients }: Evaluated): Cause | undefined {
-  const by = clients.size === 0 ? '' : ` by ${[...clients].sort().join(', ')}`
+  // Keys for one environment read this message, and see no names of other keys.
+  const families = clientsOf(clients).clients
+  const by = families.length === 0 ? '' : ` by ${families.join(', ')}`
   if (evaluations >= evaluationsMin)
     return {
       missing: 'exposures',
@@ -111,7 +114,7 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
   if (!arriving) return undefined
   return {
     missing: 'exposures',
-    message: `The event "${arriving.name}" arrives, but no client reported an evaluation${by}. Providers of flagd cannot report it.`,
+    message: `The event "${arriving.name}" arrives, but no program has evaluated this flag since its last change. Providers of flagd do not report evaluations.`,
   }
 }
 

@@ -105,6 +105,11 @@ export class OutcomeTracker implements OutcomeObserver {
     return sample ? reportGuards(flag, environment, comparison, sample) : []
   }
 
+  /** Returns the names of the events that programs report in an environment, at any node. */
+  events(namespace: string, environment: string): readonly string[] {
+    return this.#arrived.namesIn(namespace, environment)
+  }
+
   /** Returns the subjects of a bandit by variation, and how many of them had its event. */
   bandit(flag: Flag, environment: string, nowMs: number): ReadonlyMap<string, Outcomes> {
     const comparison = banditIn(flag, environment, this.#sha256)

@@ -28,7 +28,7 @@ export interface FlagTotals {
   readonly variations: Set<string>
   /** Evaluations by hour, oldest first. */
   readonly hours: number[]
-  /** Client families that evaluated the flag. */
+  /** Client families and keys that evaluated the flag. See `clientsOf`. */
   readonly clients: Set<string>
 }
 

@@ -1,5 +1,6 @@
 import type { Now } from '../../../base/clock.ts'
 import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
+import { type Clients, clientsOf } from './clients.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
 
@@ -25,14 +26,12 @@ export interface PartialCount {
   readonly count: number
 }
 
-export interface FlagUsage {
+export interface FlagUsage extends Clients {
   readonly evaluations: number
   /** End of the last minute, hour or day with an evaluation, or null if there was none in the last 90 days. */
   readonly lastEvaluatedMs: number | null
   /** Periods are in chronological order, other counts in descending order. */
   readonly counts: readonly PartialCount[]
-  /** Client families by their `User-Agent`. */
-  readonly clients: readonly string[]
 }
 
 /**
@@ -70,7 +69,7 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
     evaluations,
     lastEvaluatedMs: lastMs === 0 ? null : lastMs,
     counts: [...parts.values()].sort(order),
-    clients: [...clients].sort(),
+    ...clientsOf(clients),
   }
 }
 

@@ -88,7 +88,8 @@ function respond(key: string, reply: FastifyReply, query: Query, deps: EvaluateB
     return handleUnknown(reply, key, query, context.targetingKey, nodeTime.wallMs())
   }
   if (flag.environment !== scope.environment) warnOfEnvironment(reply, meter, scope, flag.environment)
-  const requester = { headers: reply.request.headers, trust: meter.askerOf(reply.request).trust }
+  const { headers, caller } = reply.request
+  const requester = { headers, caller, trust: meter.askerOf(reply.request).trust }
   return sendResponse(reply, handleGet(deps, flag, context, requester, warning))
 }
 

@@ -92,7 +92,13 @@ function evaluateRoute(app: App, deps: EvaluateDeps): void {
       if (!flag || options.explain) return reply.send(evaluate(own, body, options))
       return sendResponse(
         reply,
-        handlePost(deps, flag, context, { headers: request.headers, trust: options.trust }, body),
+        handlePost(
+          deps,
+          flag,
+          context,
+          { headers: request.headers, caller: request.caller, trust: options.trust },
+          body,
+        ),
       )
     },
   })

@@ -98,7 +98,13 @@ function oneFlagRoutes(app: App, deps: OfrepDeps): void {
       return reply.code(404).send({ key, errorCode: 'FLAG_NOT_FOUND', errorDetails: `There is no flag "${key}".` })
     }
     const asker = meter.askerOf(request)
-    const result = handleOfrep(deps, flag, context, { headers: request.headers, trust: asker.trust }, isolated())
+    const result = handleOfrep(
+      deps,
+      flag,
+      context,
+      { headers: request.headers, caller: request.caller, trust: asker.trust },
+      isolated(),
+    )
     if (!('failure' in result)) return sendResponse(reply, result)
     meter.count(flag, result.evaluation, { context, nowMs: result.nowMs, ...asker })
     return reply.code(400).send(result.failure)
