@@ -16,10 +16,9 @@ export function addWarning(reply: FastifyReply, ...warnings: readonly (string | 
   }
 }
 
-/** Returns the headers with a warning in ASCII before their own. */
-export function withFirstWarning(headers: Readonly<Record<string, string>>, warning: string): Record<string, string> {
-  const own = headers[warningHeader]
-  return { ...headers, [warningHeader]: own === undefined ? warning : `${warning}${separator}${own}` }
+/** Returns the value of the header `Flags-Warning` for up to two warnings in ASCII, or undefined without one. */
+export function joinWarnings(first: string | undefined, second: string | undefined): string | undefined {
+  return first === undefined || second === undefined ? (first ?? second) : `${first}${separator}${second}`
 }
 
 /** Runs a hook before the responses of all later routes that can write. Evaluations do not pay for it. */

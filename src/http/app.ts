@@ -14,7 +14,7 @@ import { addFastHandlers, FastRouter } from './fast-path/fast-router.ts'
 import { allowWorkers } from './fast-path/worker-api.ts'
 import { LazyRoutes } from './lazy-routes.ts'
 import { collectRoutes } from './openapi/route-collector.ts'
-import type { EventSink } from './ports.ts'
+import { peerAgreement } from './peer-agreement.ts'
 import { createRequestTimes, timeRequests } from './request-times.ts'
 import { checkLoaded } from './routes/health.ts'
 import { preventCaching } from './server/cache-control.ts'
@@ -49,11 +49,12 @@ export async function createApp(deps: AppDeps): Promise<App> {
   const logError = createErrorLog(logger)
   const cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   const shared = createSharedDeps(deps, { logError, cuts })
-  const { addresses, budgets, callers, freshness, meter } = shared
+  const { addresses, budgets, callers, freshness } = shared
   const times = createRequestTimes(shared.registry)
   const fastRouter = new FastRouter()
-  // Traces and the log level `debug` cover every request, so none may use a fast handler.
-  const isWatched = deps.instrument || logger.isLevelEnabled('debug')
+  // The log level `debug` covers every request, as does an `instrument` that cannot see the fast handlers.
+  const isWatched = (deps.instrument && !deps.traceFastRequest) || logger.isLevelEnabled('debug')
+  const fastDeps = { addresses, callers, isolated: node.isolated, times, trace: deps.traceFastRequest }
 
   async function addRoutes(app: App, routesOf: (scope: App, services: RouteServices) => Promise<void>): Promise<void> {
     await deps.instrument?.(app as unknown as FastifyInstance)
@@ -64,7 +65,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     if (!callers) rejectCrossOriginPages(app, node, deps.settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
-    if (!isWatched) addFastHandlers(app, fastRouter, { addresses, callers, isOutdated: node.isolated, times })
+    if (!isWatched) addFastHandlers(app, fastRouter, fastDeps)
     logRequests(app, logger)
     honourMinVersion(app, freshness)
     tellIsolation(app, node.isolated)
@@ -91,7 +92,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
   app.setErrorHandler(problemHandler(logError))
   respondToNodes(app, shared.reachHere)
   app.decorate('clients', shared.clients)
-  allowWorkers(app, { callers, meter, cuts, clients: shared.clients, countHot: times.addHot })
+  allowWorkers(app, { ...shared, cuts, countHot: times.addHot, peerHeaders: () => peerAgreement(node) })
   await addRoutes(app, firstRoutes)
   allowDraining(app)
   closeGracefully(app, shared.stop)
@@ -104,11 +105,6 @@ function noteProxies(addresses: RouteServices['addresses'], handler: RequestList
     if (request.headers['x-forwarded-for'] !== undefined) addresses.ofRequest(request)
     handler(request, response)
   }
-}
-
-function withEvents(handler: RequestListener, events: EventSink | undefined): RequestListener {
-  if (!events) return handler
-  return (request, response) => events.withinRequest(request.headers, () => handler(request, response))
 }
 
 /** Creates an app with our limits, errors and validators, but without routes. */
@@ -148,7 +144,12 @@ function createListener(
 ): Server {
   const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
   const notice = noticeConfirmations(clients)
-  return events
-    ? createHttpServer(withEvents(fastRouter.before(handler), events), identity, cuts)
-    : createHttpServer(fastRouter.before(handler), identity, cuts, { answer: fastRouter.answerWhole, notice })
+  const [listener, answer] = [fastRouter.before(handler), fastRouter.answerWhole]
+  if (!events) return createHttpServer(listener, identity, cuts, { answer, notice })
+  return createHttpServer(
+    (request, response) => events.withinRequest(request.headers, () => listener(request, response)),
+    identity,
+    cuts,
+    { answer: (request, address) => events.withinRequest(request.headers, () => answer(request, address)), notice },
+  )
 }

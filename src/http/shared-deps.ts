@@ -10,6 +10,7 @@ import { AnonymousRequests } from './compat/anonymous-requests.ts'
 import { SdkUses } from './compat/sdk-uses.ts'
 import { createTranslations } from './compat/translations.ts'
 import { createFreshness } from './evaluation/freshness.ts'
+import type { TraceFastRequest } from './fast-path/fast-router.ts'
 import { createEvaluationMeter } from './metering/evaluation-meter.ts'
 import { ReportedSequences } from './metering/repeated-reports.ts'
 import { createRegistry } from './metrics.ts'
@@ -38,6 +39,8 @@ export interface AppDeps extends NodeApi {
   readonly evaluations: Pick<EvaluationCounter, 'feedFrom'>
   /** Traces every route that is registered after it. */
   readonly instrument?: (app: FastifyInstance) => Promise<void>
+  /** Traces the requests that fast handlers answer. Without it, `instrument` disables them. */
+  readonly traceFastRequest?: TraceFastRequest
   /** Requests missing records from the peers soon, because a client has seen a newer version. */
   readonly requestSync: () => void
 }

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 
-test('where the variables of OpenTelemetry ask for it, a collector gets a trace of each request', async () => {
+async function startCollector() {
   const received: { url: string | undefined; body: string }[] = []
   const collector = createServer(async (request, response) => {
     received.push({ url: request.url, body: await text(request) })
@@ -12,7 +12,11 @@ test('where the variables of OpenTelemetry ask for it, a collector gets a trace 
   })
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => void collector.close())
-  const { port } = collector.address() as AddressInfo
+  return { received, port: (collector.address() as AddressInfo).port }
+}
+
+test('where the variables of OpenTelemetry ask for it, a collector gets a trace of each request', async () => {
+  const { received, port } = await startCollector()
   const env = {
     OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`,
     OTEL_SERVICE_NAME: 'flags-under-test',
@@ -40,6 +44,26 @@ test('where the variables of OpenTelemetry ask for it, a collector gets a trace 
   const sent = received.map(({ body }) => body).join()
   for (const part of ['flags-under-test', 'a test', '/flags/:key', '/flags/:key/evaluate']) expect(sent).toContain(part)
   for (const secret of [env.FLAGS_ADMIN_KEY, ...secrets]) expect(sent).not.toContain(secret)
+})
+
+test('an evaluation on the fast path has one span if its client samples it', async () => {
+  const { received, port } = await startCollector()
+  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, OTEL_TRACES_SAMPLER: 'parentbased_always_off' }
+  const node = await startNode({ dataDir: ':memory:', cluster: uniqueCluster(), env })
+  const [traceId, parentSpanId] = ['a'.repeat(32), 'b'.repeat(16)]
+  for (const sampled of ['00', '01', '00']) {
+    const headers = { traceparent: `00-${traceId}-${parentSpanId}-${sampled}` }
+    await (await fetch(`${node.url}/flags/none/evaluate?user_id=ann&default=1`, { headers })).text()
+  }
+  expect(await node.end('SIGTERM')).toBe(0)
+  const traces = received.filter(({ url }) => url === '/v1/traces')
+  const spans = traces.flatMap(({ body }) => JSON.parse(body).resourceSpans[0].scopeSpans[0].spans)
+  const attributes = expect.arrayContaining([
+    { key: 'http.route', value: { stringValue: '/flags/:key/evaluate' } },
+    { key: 'url.path', value: { stringValue: '/flags/none/evaluate?user_id=***&default=***' } },
+    { key: 'http.response.status_code', value: { intValue: 200 } },
+  ])
+  expect(spans).toEqual([expect.objectContaining({ name: 'request', traceId, parentSpanId, attributes })])
 })
 
 test('a node stops in order if no collector receives its last traces', async () => {

@@ -19,14 +19,15 @@ async function startWithWorkers() {
   // Each request gets a new connection, which any worker can accept. An open one belongs to a single worker, and fetch
   // can reuse it before it notices that this worker has died.
   const headers = { connection: 'close' }
-  const post = (path: string, body: object) =>
+  const post = (path: string, body: object, more: Record<string, string> = {}) =>
     fetch(`${node.url}${path}`, {
       method: 'POST',
-      headers: { ...headers, 'content-type': 'application/json' },
+      headers: { ...headers, ...more, 'content-type': 'application/json' },
       body: JSON.stringify(body),
     })
   const evaluate = (key: string) => fetch(`${node.url}/flags/${key}/evaluate`, { headers })
-  return { workers, post, evaluate }
+  const read = async (path: string) => (await fetch(`${node.url}${path}`, { headers })).text()
+  return { workers, post, evaluate, read }
 }
 
 test.runIf(process.platform === 'linux')(
@@ -66,5 +67,31 @@ test.runIf(process.platform === 'linux')(
     for (const worker of workers) vi.spyOn(worker, 'postMessage').mockReturnValue()
     expect((await post('/import', { flags: [{ key: 'f', enabled: false }] })).status).toBe(200)
     for (let i = 0; i < 10; i++) expect(await (await evaluate('f')).json()).toMatchObject({ enabled: false })
+  },
+)
+
+test.runIf(process.platform === 'linux')(
+  'workers answer experiments, polls, missing flags and unknown environments, and the main thread records them',
+  async () => {
+    const { post, read } = await startWithWorkers()
+    const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
+    await post('/flags', { key: 'tested', rolloutPercentage: 50, experiment })
+    await post('/flags', { key: 'child', enabled: true, prerequisites: [{ flag: 'tested', variations: ['on'] }] })
+    const ofrep = '/ofrep/v1/evaluate/flags'
+    const hotRequests = async () => Number(/^flags_http_hot_requests_total (\d+)/m.exec(await read('/metrics'))?.[1])
+    // Workers proxy until they have the flags. Only their own requests to this route count as hot.
+    await expect.poll(() => post(`${ofrep}/tested`, {}).then(hotRequests)).toBeGreaterThan(0)
+
+    const paths = [`${ofrep}/tested`, `${ofrep}/child`, ofrep, `${ofrep}?keys=child`]
+    for (let i = 0; i < 20; i++) await post(paths[i % paths.length] as string, { context: { targetingKey: `u-${i}` } })
+    await post(ofrep, { context: { plan: 'free' } }, { 'if-none-match': '"old"' })
+    expect((await post(`${ofrep}/planned`, {})).status).toBe(404)
+    expect((await post(`${ofrep}/child?environment=typo`, {})).headers.get('flags-warning')).toContain('typo')
+
+    const subjects = async () => JSON.parse(await read('/flags/tested/experiment')).subjects
+    await expect.poll(subjects).toBe(20)
+    await expect.poll(() => read('/flags/tested/reach')).toContain('"confirmed":1')
+    await expect.poll(() => read('/metrics')).toMatch(/^flags_\w+\{environment="typo"\} 1$/m)
+    await expect.poll(() => read('/metrics')).toMatch(/^flags_\w*missing\w*_total 1$/m)
   },
 )

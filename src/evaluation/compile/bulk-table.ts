@@ -12,7 +12,7 @@ export interface PossibleResult {
   readonly evaluation: Evaluation
 }
 
-/** Marks flags that must be evaluated individually. */
+/** Marks flags that return an error, which is a new object each time. */
 export const unknownResult = -1
 
 const readSubject = compileAttribute('targetingKey')
@@ -20,10 +20,14 @@ const readSubject = compileAttribute('targetingKey')
 /**
  * The possible answers of many flags, numbered, for bulk evaluations. Finds the number for a context in a few arrays
  * instead of thousands of closures, because loading hundreds of closures from memory takes longer than running them.
- * The results equal those of the flags.
+ * Evaluates flags without a `decisionTable`, and numbers their results as they occur. The results equal those of the
+ * flags.
  */
 export class BulkTable {
-  readonly answers: readonly PossibleResult[]
+  readonly #flags: readonly CompiledFlag[]
+  readonly #results: PossibleResult[] = []
+  /** Per flag: the numbers of the results that its evaluations have returned. */
+  readonly #evaluated: (number[] | undefined)[]
   readonly #conditions = new ConditionTable()
   /** Per flag: the number of its conditions, and of its first serve. */
   readonly #conditionsOf: Int32Array
@@ -40,7 +44,7 @@ export class BulkTable {
   readonly #found: Int32Array
 
   constructor(flags: readonly CompiledFlag[]) {
-    const results: PossibleResult[] = []
+    const results = this.#results
     const suffixes: string[] = []
     const [conditionsOf, serveOf, resultOf, ends]: [number[], number[], number[], number[]] = [[], [], [], []]
     for (const flag of flags) {
@@ -53,7 +57,8 @@ export class BulkTable {
         ends.push(...served.ends)
       }
     }
-    this.answers = results
+    this.#flags = flags
+    this.#evaluated = flags.map(() => undefined)
     this.#isSplit = Uint8Array.from(suffixes, (suffix) => (suffix === '' ? 0 : 1))
     this.#suffixes = new HashedSuffixes(suffixes)
     this.#conditionsOf = Int32Array.from(conditionsOf)
@@ -61,6 +66,11 @@ export class BulkTable {
     this.#resultOf = Int32Array.from(resultOf)
     this.#ends = Int32Array.from(ends)
     this.#found = new Int32Array(flags.length)
+  }
+
+  /** The results by number. `find` adds to this array. */
+  get answers(): readonly PossibleResult[] {
+    return this.#results
   }
 
   /**
@@ -73,12 +83,24 @@ export class BulkTable {
     for (let i = 0; i < found.length; i++) {
       const conditions = conditionsOf[i] as number
       const place = conditions < 0 ? failedPlace : (places[conditions] as number)
-      found[i] = place < 0 ? unknownResult : this.#evaluator((serveOf[i] as number) + place, subject)
+      const number = place < 0 ? unknownResult : this.#served((serveOf[i] as number) + place, subject)
+      found[i] = number < 0 ? this.#evaluate(i, context, nowMs, decisions) : number
     }
     return found
   }
 
-  #evaluator(serve: number, subject: string | undefined): number {
+  #evaluate(index: number, context: EvaluationContext, nowMs: number, decisions: Decisions): number {
+    const flag = this.#flags[index] as CompiledFlag
+    const evaluation = flag.evaluate(context, nowMs, decisions)
+    if (evaluation.errorCode !== undefined) return unknownResult
+    const known = this.#evaluated[index] ?? []
+    for (const number of known) if (this.#results[number]?.evaluation === evaluation) return number
+    const number = this.#results.push({ flag, evaluation }) - 1
+    this.#evaluated[index] = [...known, number]
+    return number
+  }
+
+  #served(serve: number, subject: string | undefined): number {
     let result = this.#resultOf[serve] as number
     if (this.#isSplit[serve] === 0) return result
     if (subject === undefined) return unknownResult

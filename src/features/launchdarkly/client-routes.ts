@@ -9,20 +9,15 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { parseExactly } from '../../evaluation/model/values/whole-numbers.ts'
 import { evaluatingByKeyId } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import {
-  type EvaluateAllDeps,
-  type EvaluatedFormat,
-  evaluateAll,
-  sendEvaluated,
-} from '../../http/compat/evaluate-all.ts'
+import { type EvaluateAllDeps, evaluateAll, evaluatedJson, sendEvaluated } from '../../http/compat/evaluate-all.ts'
 import { followState, type Update } from '../../http/compat/follow-state.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
+import { sendForApps } from '../../http/evaluation/compress-for-apps.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { RecentChanges } from '../../http/stream/recent-changes.ts'
 import { jsonFrame } from '../../http/stream/sse.ts'
 import type { App } from '../../http/types.ts'
-import { sendJson } from '../../http/writes/writing.ts'
 import { contextOf } from './contexts.ts'
 import type { EvaluatedDeps } from './evaluated-flags.ts'
 import { evaluatedDocument, evaluatedObjects, evaluatedVersion } from './evaluated-flags.ts'
@@ -72,15 +67,9 @@ function decoded(text: string): unknown {
   }
 }
 
-/** Evaluates all flags for the context of a request at the current time. */
-function evaluateFor(
-  request: FastifyRequest,
-  context: EvaluationContext,
-  format: EvaluatedFormat,
-  deps: EvaluateAllDeps,
-): Promise<string[]> {
-  const asked = { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...deps.meter.askerOf(request) }
-  return evaluateAll(format, deps, request, asked)
+/** Describes an evaluation for the context of a request at the current time. */
+function askedNow(request: FastifyRequest, context: EvaluationContext, { meter }: EvaluateAllDeps) {
+  return { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...meter.askerOf(request) }
 }
 
 /**
@@ -145,7 +134,7 @@ export function clientRoutes(app: App, paths: ClientPaths, deps: ClientDeps): vo
         /** Sends all flags after each change that affects the context. */
         async function next(sent: string): Promise<Update> {
           const format = evaluatedDocument(askedBy(request, catalog))
-          const json = format.join(await evaluateFor(request, context, format, deps))
+          const json = await evaluatedJson(format, deps, request, askedNow(request, context, deps))
           const state = hash('sha256', json, 'base64url')
           return { state, frame: state === sent ? null : jsonFrame('put', state, json) }
         }
@@ -173,7 +162,8 @@ export function clientTransferRoutes(app: App, deps: ClientDeps): void {
 
   /** Returns the events for an SDK with the state `basis`: that nothing is new, or all flags. */
   async function transferFor(request: FastifyRequest, context: EvaluationContext, basis: string | undefined) {
-    const texts = await evaluateFor(request, context, evaluatedObjects(askedBy(request, catalog)), deps)
+    const format = evaluatedObjects(askedBy(request, catalog))
+    const texts = await evaluateAll(format, deps, request, askedNow(request, context, deps))
     const state = hash('sha256', texts.join(), 'base64url')
     if (state === basis) return { state, events: [intentOf(evaluatedVersion, 'none')] }
     const objects = texts.map((json): TransferEvent => ['put-object', json])
@@ -195,7 +185,7 @@ export function clientTransferRoutes(app: App, deps: ClientDeps): void {
       url: `/sdk/poll/eval${url}`,
       async handler(request, reply) {
         const { events } = await transferFor(request, contextIn(request), request.query.basis)
-        return sendJson(reply, [...transferParts(events)].join(''))
+        return sendForApps(reply, [...transferParts(events)].join(''))
       },
     })
     app.route({

@@ -19,19 +19,20 @@ export interface EvaluatedDeps {
 /** The format for SDKs in browsers and apps: an object with all flags. */
 export function evaluatedDocument(deps: EvaluatedDeps): EvaluatedDocument {
   return {
-    ...formatWith(deps, (key, flag) => `${key}:${flag}`),
-    join: (texts) => `{${texts.join()}}`,
+    ...formatWith('launchdarkly', deps, (key, flag) => `${key}:${flag}`),
+    wrap: (items) => `{${items}}`,
   }
 }
 
 /** The format of the newer protocol (FDv2): the data of an event for each flag. */
 export function evaluatedObjects(deps: EvaluatedDeps): EvaluatedFormat {
   const head = `{"version":${evaluatedVersion},"kind":"flag-eval"`
-  return formatWith(deps, (key, flag) => `${head},"key":${key},"object":${flag}}`)
+  return formatWith('launchdarkly objects', deps, (key, flag) => `${head},"key":${key},"object":${flag}}`)
 }
 
 /** Omits flags for servers only, also for other keys. `write` receives JSON. */
 function formatWith(
+  name: string,
   { ruleset: all, scope, withReasons }: EvaluatedDeps,
   write: (key: string, flag: string) => string,
 ): EvaluatedFormat {
@@ -54,7 +55,9 @@ function formatWith(
     }
     return write(JSON.stringify(key), JSON.stringify(flag))
   }
-  return { ruleset, textOf }
+  // The reason names the prerequisite that the context does not meet.
+  const readsRequest = (flag: CompiledFlag) => withReasons && flag.asksFlags
+  return { name: withReasons ? `${name} with reasons` : name, ruleset, textOf, readsRequest }
 }
 
 /** Returns the reason in the terms of LaunchDarkly. Its SDK for Flutter discards all flags if a field is missing. */

@@ -42,6 +42,7 @@ export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void
     const { namespace } = scopeOfRequest(request)
     const wantsAll = request.routeOptions.url?.includes('/all')
     return {
+      name: wantsAll ? 'unleash all' : 'unleash enabled',
       ruleset,
       textOf({ key }, evaluation) {
         const response = resultOfEvaluation(evaluation)
@@ -49,7 +50,7 @@ export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void
         const { impressionData } = notesOf(ruleset.flag(namespace, key)?.tags)
         return JSON.stringify({ ...toggleOf(key, response), impressionData })
       },
-      join: (toggles) => `{"toggles":[${toggles.join()}]}`,
+      wrap: (toggles) => `{"toggles":[${toggles}]}`,
     }
   }
 

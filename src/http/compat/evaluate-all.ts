@@ -1,29 +1,32 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
-import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { EvaluationContext } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { scopeOfRequest } from '../access/scope.ts'
+import { type BulkFormat, bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import { sendForApps } from '../evaluation/compress-for-apps.ts'
+import { requesterOf } from '../evaluation/flag-responses.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
 import type { EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { revalidated } from '../server/cache-control.ts'
 import type { RouteServices } from '../services.ts'
-import { knows, sendJson } from '../writes/writing.ts'
+import { knows } from '../writes/writing.ts'
 
 export type EvaluateAllDeps = Pick<RouteServices, 'anonymous' | 'catalog' | 'meter'>
 
 /** The format in which the SDKs of another server receive evaluated flags. */
-export interface EvaluatedFormat {
+export interface EvaluatedFormat extends BulkFormat {
   /** The flags that the client may receive. */
   readonly ruleset: Ruleset
-  /** Returns JSON, or undefined to omit the flag. */
-  textOf(flag: CompiledFlag, evaluation: Evaluation, asked: EvaluationRequest): string | undefined
 }
 
 export interface EvaluatedDocument extends EvaluatedFormat {
-  /** Returns the JSON of the response. */
-  join(texts: readonly string[]): string
+  /** Returns the JSON of the response. `items` has commas between the flags. */
+  wrap(items: string): string
 }
+
+type Asked = EvaluationRequest & { readonly scope: Scope }
 
 /**
  * Evaluates all flags for an SDK that does not evaluate. Returns the text of each. The SDK reports which of them the
@@ -33,7 +36,7 @@ export async function evaluateAll(
   { ruleset, textOf }: EvaluatedFormat,
   { anonymous, meter }: EvaluateAllDeps,
   request: FastifyRequest,
-  asked: EvaluationRequest & { readonly scope: Scope },
+  asked: Asked,
 ): Promise<string[]> {
   const { scope, context, nowMs } = asked
   anonymous.note(scope, context, nowMs)
@@ -54,6 +57,21 @@ export async function evaluateAll(
   return texts
 }
 
+/** Does the same, and returns the whole document. Most rulesets need only one pass, with cached texts. */
+export async function evaluatedJson(
+  format: EvaluatedDocument,
+  deps: EvaluateAllDeps,
+  request: FastifyRequest,
+  asked: Asked,
+): Promise<string> {
+  const { anonymous, meter } = deps
+  const enrolling = { count: meter.enroll, countAll: meter.enrollAll }
+  const items = bulkEvaluation(format.ruleset, asked.scope).items(format, asked, enrolling)
+  if (items === undefined) return format.wrap((await evaluateAll(format, deps, request, asked)).join())
+  anonymous.note(asked.scope, asked.context, asked.nowMs)
+  return format.wrap(items)
+}
+
 /** Responds with all flags for a context, or with 304 if nothing has changed. */
 export async function sendEvaluated(
   format: EvaluatedDocument,
@@ -62,11 +80,10 @@ export async function sendEvaluated(
   reply: FastifyReply,
   context: EvaluationContext,
 ): Promise<FastifyReply> {
-  const { catalog, meter } = deps
-  const { caller, headers } = request
-  const asked = { scope: scopeOfRequest(request), context, caller, headers, ...meter.askerOf(request), stale: false }
-  const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, asked)
+  const requester = requesterOf(request, scopeOfRequest(request))
+  const { catalog } = deps
+  const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, requester, { context, stale: false })
   reply.header('etag', etag).header('cache-control', revalidated)
   if (knows(request, etag)) return reply.code(304).send()
-  return sendJson(reply, format.join(await evaluateAll(format, deps, request, bulk)))
+  return sendForApps(reply, await evaluatedJson(format, deps, request, bulk))
 }

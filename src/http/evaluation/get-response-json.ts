@@ -1,14 +1,44 @@
-import type { Evaluation } from '../../evaluation/model/model.ts'
+import { jsonDepthMax } from '../../base/limits.ts'
+import type { Evaluation, Json } from '../../evaluation/model/model.ts'
+import { findIllFormed } from '../../evaluation/model/values/well-formed.ts'
+import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { preparedTexts } from './prepared-texts.ts'
 
+/** The parts of a response that depend on the request. */
+interface Asked {
+  readonly userId: string | undefined
+  readonly nowMs: number
+}
+
 /** Returns the JSON response of `GET /flags/:key/evaluate`. */
-export function getResponseJson(
-  flag: CompiledFlag,
-  evaluation: Evaluation,
-  { userId, nowMs }: { readonly userId: string | undefined; readonly nowMs: number },
-): string {
+export function getResponseJson(flag: CompiledFlag, evaluation: Evaluation, { userId, nowMs }: Asked): string {
   return head(flag, evaluation) + tail(evaluation, userId, nowMs)
+}
+
+/** Returns the JSON response for a missing flag with the `default` of the caller. */
+export function defaultResponseJson(key: string, fallback: string, { userId, nowMs }: Asked): string {
+  const value = jsonOrText(fallback)
+  return JSON.stringify({
+    flag_id: key,
+    enabled: Boolean(value),
+    variation: null,
+    value,
+    user_id: userId ?? null,
+    reason: 'DEFAULT',
+    error_code: 'FLAG_NOT_FOUND',
+    evaluated_at: isoTime(nowMs),
+  })
+}
+
+/** Parses JSON such as `false`, `42` and `{"a":1}`. Returns anything else as text. */
+function jsonOrText(text: string): Json {
+  try {
+    const value = parseDigits(text) as Json
+    return findIllFormed(value, jsonDepthMax) ? text : value
+  } catch {
+    return text
+  }
 }
 
 /** Returns a warning if the request lacks the user that a percentage needs. */

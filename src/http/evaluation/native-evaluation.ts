@@ -86,11 +86,21 @@ export function nativeResponse(
   options: NativeOptions,
 ): NativeResponse {
   const key = flagKeyOf(request)
-  const fallback = request.default as Json | undefined
   const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
   if (flag) return asRequested(responseOf(flag, context, options), request)
-  if (fallback === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
-  return { key, value: fallback, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
+  const response = defaultResponse(request)
+  if (!response) throw new FlagsError('FLAG_NOT_FOUND', missingFlagText(key))
+  return response
+}
+
+/** Returns the response for a missing flag, or undefined if the request has no default. */
+export function defaultResponse(request: NativeRequest): NativeResponse | undefined {
+  if (request.default === undefined) return undefined
+  return { key: flagKeyOf(request), value: request.default as Json, reason: 'DEFAULT', errorCode: 'FLAG_NOT_FOUND' }
+}
+
+export function missingFlagText(key: string): string {
+  return `There is no flag "${key}".`
 }
 
 /** A response before the default applies. `value` is undefined if there is none. */

@@ -6,6 +6,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome } from '../../counters/outcome-observer.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
+import { countsIn, mayReport } from '../metering/page-subjects.ts'
 import type { EventSink } from '../ports.ts'
 import { context, type Scope } from '../schemas.ts'
 import { toFlagsError } from '../server/problem.ts'
@@ -38,7 +39,7 @@ export type SentOutcome = Omit<TrackedOutcome, 'namespace' | 'environment'>
 export interface OutcomeDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly events?: EventSink | undefined
-  readonly meter: Pick<EvaluationMeter, 'askerOf'>
+  readonly meter: Pick<EvaluationMeter, 'askerOf' | 'weightOf'>
   readonly outcomes: OutcomeObserver
 }
 
@@ -54,10 +55,10 @@ export function prepareOutcomes(
 ): () => Promise<Record<Tracked, number>> {
   const tracked = sent.map((event) => ({ ...event, namespace, environment }))
   const { trust } = meter.askerOf(request)
-  const isCounted = trust?.counts(catalog.ruleset.environment(namespace, environment)) ?? true
+  const isCounted = countsIn(trust, catalog.ruleset.environment(namespace, environment))
   function track(outcome: TrackedOutcome, nowMs: number): Tracked {
-    if (!isCounted || trust?.reports(outcome.event) === false) return 'unknownEvent'
-    return outcomes.track(outcome, nowMs, trust && { decides: trust.decides(outcome.context) })
+    if (!isCounted || !mayReport(trust, outcome.event)) return 'unknownEvent'
+    return outcomes.track(outcome, nowMs, meter.weightOf({ trust, context: outcome.context, nowMs }))
   }
   const work = new WorkBudget(request)
   for (const outcome of tracked) work.spendSteps(outcomes.stepsOf(outcome))

@@ -2,44 +2,65 @@ import type { FastifyReply } from 'fastify'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { addWarning } from '../add-warning.ts'
-import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { UnnamedEnvironments } from '../metering/unnamed-environments.ts'
 import type { Scope } from '../schemas.ts'
 import { type Selection, selects } from '../views/selection.ts'
 
 /** Names of namespaces and environments that are valid in a header and in a flag. */
 const printable = /^[A-Za-z0-9._\-/:]{1,128}$/
 
-/** Warns if no flag of the mesh is in the requested namespace, or none there names the requested environment. */
-export function warnOfScope(
-  reply: FastifyReply,
-  meter: EvaluationMeter,
+/** The part of the meter that counts requests for environments which no flag names. */
+export interface EnvironmentMeter {
+  readonly unnamedEnvironments: Pick<UnnamedEnvironments, 'count'>
+}
+
+type ScopeRules = Pick<Ruleset, 'environment' | 'isUsed' | 'namespaces'>
+
+/** Adds the `scopeWarning` to a response. */
+export function warnOfScope(reply: FastifyReply, meter: EnvironmentMeter, asked: Scope, ruleset: ScopeRules): void {
+  addWarning(reply, scopeWarning(meter, asked, ruleset, isFromProgram(reply)))
+}
+
+/** Adds the `environmentWarning` to a response. */
+export function warnOfEnvironment(reply: FastifyReply, meter: EnvironmentMeter, asked: Scope, inForce: string): void {
+  addWarning(reply, environmentWarning(meter, asked, inForce, isFromProgram(reply)))
+}
+
+/** People also explain flags, and read the header. */
+function isFromProgram({ request }: FastifyReply): boolean {
+  return request.routeOptions.config.access?.role === 'evaluate'
+}
+
+/** Returns a warning if no flag of the mesh is in the namespace, or none there names the environment. */
+export function scopeWarning(
+  meter: EnvironmentMeter,
   asked: Scope,
-  ruleset: Pick<Ruleset, 'environment' | 'isUsed' | 'namespaces'>,
-): void {
+  ruleset: ScopeRules,
+  isProgram = true,
+): string | undefined {
   const { namespace, environment } = asked
-  const unnamed = countUnnamed(reply, meter, asked, ruleset.environment(namespace, environment))
+  const unnamed = environmentWarning(meter, asked, ruleset.environment(namespace, environment), isProgram)
   // The first flag of a new mesh can follow its clients.
-  if (ruleset.isUsed(namespace) || ruleset.namespaces().length === 0) addWarning(reply, unnamed)
+  if (ruleset.isUsed(namespace) || ruleset.namespaces().length === 0) return unnamed
   // An empty namespace has no environments, so the name of the environment can be correct.
-  else addWarning(reply, `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`)
+  return `no flag is in the namespace ${printable.test(namespace) ? namespace : 'of the request'}`
 }
 
 /**
- * Warns if no flag of the namespace names the requested environment, for example after a typo. The response is then
- * that of the environment `inForce`. The warning is a header, because the request succeeds, and a hint of the node,
- * because few clients read headers.
+ * Returns a warning if no flag of the namespace names the requested environment, for example after a typo. The response
+ * is then that of the environment `inForce`. Also counts the request for a hint of the node, because few clients read
+ * headers.
  */
-export function warnOfEnvironment(reply: FastifyReply, meter: EvaluationMeter, asked: Scope, inForce: string): void {
-  addWarning(reply, countUnnamed(reply, meter, asked, inForce))
-}
-
-/** Counts a request for an environment that no flag names, and returns its warning. Returns undefined for others. */
-function countUnnamed(reply: FastifyReply, meter: EvaluationMeter, asked: Scope, inForce: string): string | undefined {
+export function environmentWarning(
+  meter: EnvironmentMeter,
+  asked: Scope,
+  inForce: string,
+  isProgram = true,
+): string | undefined {
   if (asked.environment === inForce) return undefined
   const name = printable.test(asked.environment) ? asked.environment : ''
-  // People also explain flags, and read the header.
-  const isProgram = reply.request.routeOptions.config.access?.role === 'evaluate'
-  meter.unnamedEnvironments.count({ ...asked, environment: name }, isProgram ? nodeTime.wallMs() : undefined)
+  const programMs = isProgram ? nodeTime.wallMs() : undefined
+  meter.unnamedEnvironments.count({ namespace: asked.namespace, environment: name }, programMs)
   return `no flag has the environment ${name || 'of the request'}`
 }
 

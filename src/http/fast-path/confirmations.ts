@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
-import type { FastHandler } from './fast-router.ts'
+import { type FastHandler, hasOnlyScope } from './fast-router.ts'
 
 /*
  * The fast path of `POST /stream`. Thousands of clients confirm a change together, and checking and answering their
@@ -54,9 +54,10 @@ export function noticeConfirmations(clients: ConfirmationDeps['clients']): (requ
 
 /** Answers `POST /stream`. */
 export function usualConfirmation({ clients, headersForPages }: ConfirmationDeps): FastHandler {
-  return ({ headers, body }) => {
+  return ({ headers, query, body }) => {
+    if (!hasOnlyScope(query)) return undefined
     if (!isObject(body) || typeof body.confirm !== 'string' || Object.keys(body).length > 1) return undefined
     clients.answer(body.confirm)
-    return { json: '{}', headers: headersForPages(headers.origin) }
+    return { json: '{}', headers: { ...headersForPages(headers.origin) } }
   }
 }

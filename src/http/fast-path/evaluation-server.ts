@@ -4,29 +4,31 @@ import { evaluating, evaluatingOfrep } from '../access/access.ts'
 import type { Callers } from '../access/callers.ts'
 import { secretOf } from '../access/guard.ts'
 import { handleBrokenRequest } from '../server/errors.ts'
+import { ClientAddresses } from '../transport/client-addresses.ts'
 import { type ConnectionCuts, createHttpServer } from '../transport/http-server.ts'
-import type { TlsFiles } from '../transport/limits.ts'
+import type { Network, TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
 import { noticeConfirmations, usualConfirmation } from './confirmations.ts'
-import { type OfrepFastDeps, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
+import { type BulkFastDeps, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
 import { FastRouter } from './fast-router.ts'
 import { proxyTo } from './proxy-to.ts'
 
-export interface EvaluationServerDeps extends Omit<OfrepFastDeps, 'streamToken'> {
+export interface EvaluationServerDeps extends Omit<BulkFastDeps, 'streamToken'> {
   /** undefined if the node is open. */
   readonly keys:
-    | (Pick<Callers, 'recall'> & Pick<OfrepFastDeps, 'streamToken'> & { learn(secret: string): void })
+    | (Pick<Callers, 'recall'> & Pick<BulkFastDeps, 'streamToken'> & { learn(secret: string): void })
     | undefined
-  /** True if this thread may be outdated. It then proxies every request. */
-  readonly isOutdated: () => boolean
+  /** True while this thread must proxy every request, for example because it lacks the last change. */
+  readonly isPaused: () => boolean
+  /** True if the node may be isolated. */
+  readonly isolated: () => boolean
+  readonly trustedProxies: readonly Network[]
   /** The socket of the main thread. */
   readonly socketPath: () => string
   readonly tls: TlsFiles | undefined
   readonly logger: Logger
   readonly cuts: ConnectionCuts
   readonly countRequest: (seconds: number) => void
-  /** Passes the confirmation of a client to the main thread. */
-  readonly confirm: (text: string) => void
 }
 
 /** Creates a server that answers common evaluations and confirmations, and proxies all other requests. */
@@ -34,31 +36,24 @@ export function createEvaluationServer(deps: EvaluationServerDeps): {
   readonly server: Server
   readonly endStreams: () => void
 } {
-  const { keys, isOutdated, socketPath, tls, logger, cuts, countRequest } = deps
+  const { keys, isPaused, isolated, socketPath, tls, logger, cuts, countRequest } = deps
   const fastRouter = new FastRouter()
-  fastRouter.open({ callers: keys, isOutdated })
-  // Only the main thread records exposures.
-  const usual = { ...deps, leavesExposures: true }
-  const ofrep = { ...usual, streamToken: keys?.streamToken ?? (() => undefined) }
+  fastRouter.open({ addresses: new ClientAddresses(deps.trustedProxies, false), callers: keys, isPaused, isolated })
+  const ofrep = { ...deps, streamToken: keys?.streamToken ?? (() => undefined) }
   const time = (_status: number, seconds: number) => countRequest(seconds)
   const post = { method: 'POST', time } as const
   const url = '/ofrep/v1/evaluate/flags'
   fastRouter.add({ ...post, url: `${url}/:key`, access: evaluatingOfrep, fastHandler: usualOfrep(ofrep) })
   fastRouter.add({ ...post, url, access: evaluatingOfrep, fastHandler: usualOfrepBulk(ofrep) })
-  fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(usual) })
-  fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(usual) })
-  function answer(text: string): boolean {
-    deps.confirm(text)
-    return true
-  }
-  const confirmation = usualConfirmation({ clients: { answer }, headersForPages: deps.headersForPages })
-  fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: confirmation })
+  fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(deps) })
+  fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(deps) })
+  fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: usualConfirmation(deps) })
   const onward = proxyTo(socketPath, (request) => {
     const secret = secretOf(request)
     if (secret !== undefined) keys?.learn(secret)
   })
   const identity = tls && createTlsIdentity(tls, logger)
-  const whole = { answer: fastRouter.answerWhole, notice: noticeConfirmations({ answer }) }
+  const whole = { answer: fastRouter.answerWhole, notice: noticeConfirmations(deps.clients) }
   const server = createHttpServer(fastRouter.before(onward.listener), identity, cuts, whole)
   return { server: server.on('clientError', handleBrokenRequest), endStreams: onward.endStreams }
 }

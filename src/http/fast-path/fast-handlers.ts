@@ -1,117 +1,92 @@
-import type { Catalog } from '../../catalog/ports.ts'
-import { subjectWarning } from '../../evaluation/model/intended-names.ts'
-import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { Caller } from '../access/callers.ts'
 import { rulesetFor } from '../access/ruleset-for.ts'
-import { contextFromQuery } from '../evaluation/context.ts'
-import { evaluationHeaders, handleGet, handleOfrep, handlePost } from '../evaluation/flag-responses.ts'
-import { contextOf, flagKeyOf, nativeRequest } from '../evaluation/native-evaluation.ts'
-import { openBulk } from '../evaluation/ofrep-bulk.ts'
-import { lacksContext, ofrepContext } from '../evaluation/ofrep-responses.ts'
+import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import { compressForApps } from '../evaluation/compress-for-apps.ts'
+import {
+  evaluationHeaders,
+  type FlagResponseDeps,
+  handleGet,
+  handleOfrep,
+  handlePost,
+  ofrepWarnings,
+} from '../evaluation/flag-responses.ts'
+import { nativeRequest } from '../evaluation/native-evaluation.ts'
+import { bulkResponse, eventIn, openBulk } from '../evaluation/ofrep-bulk.ts'
+import { ofrepContext } from '../evaluation/ofrep-responses.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
-import type { Scope } from '../schemas.ts'
+import { single } from '../query.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
+import { selectionOf } from '../views/selection.ts'
 import { knows } from '../writes/writing.ts'
-import { bulkEvaluation } from './bulk-evaluation.ts'
-import type { FastHandler } from './fast-router.ts'
+import { type FastHandler, hasOnlyScope } from './fast-router.ts'
 
 /*
- * Fast handlers for common evaluations: the flag exists, a flag names the environment, and no error occurs. Otherwise
- * they return undefined or throw, and the handler of the route answers.
+ * Fast handlers for evaluations. They call the same functions as the handlers of the routes. They return undefined for
+ * a request that must wait or pause, and throw for a malformed one. The handler of the route then answers.
  */
 
-export interface FastDeps {
-  readonly catalog: Pick<Catalog, 'ruleset' | 'root'>
-  readonly meter: Pick<EvaluationMeter, 'count' | 'countAll'>
-  /**
-   * True to leave flags that record exposures to the route. The route always answers them for browser keys, whose
-   * subjects count less.
-   */
-  readonly leavesExposures?: boolean
+export interface OfrepFastDeps extends FlagResponseDeps {
+  readonly headersForPages: PageHeaders
 }
 
-export interface OfrepFastDeps extends FastDeps {
-  /** Notes which clients poll. Worker threads have none, and leave polls to the main thread. */
-  readonly clients?: Pick<ConnectedClients, 'polled'>
-  readonly headersForPages: PageHeaders
+export interface BulkFastDeps extends OfrepFastDeps {
+  readonly meter: FlagResponseDeps['meter'] & Pick<EvaluationMeter, 'countAll'>
+  readonly clients: Pick<ConnectedClients, 'answer' | 'polled'>
+  /** Returns the result of `peerAgreement`. */
+  readonly peerHeaders: () => Readonly<Record<string, string>>
   /**
    * Returns the token for the URL of the event stream, where clients cannot send a key. undefined if the node is open.
    */
   readonly streamToken: (caller: Caller | null) => string | undefined
 }
 
-/** Returns the flag, or undefined if only the route can answer. */
-function usualFlag(deps: FastDeps, scope: Scope, caller: Caller | null, key: string): CompiledFlag | undefined {
-  const flag = rulesetFor(deps.catalog.ruleset, caller).find(scope.namespace, scope.environment, key)
-  if (flag?.environment !== scope.environment) return undefined
-  // The flags that it depends on can also record exposures.
-  const mayExpose = flag.recordsExposure || flag.asksFlags
-  return mayExpose && (deps.leavesExposures || caller?.browser) ? undefined : flag
-}
-
 /** Answers `GET /flags/:key/evaluate`. */
-export function usualGet(deps: FastDeps): FastHandler {
-  return (usual) => {
-    const { key, scope, query, caller } = usual
-    const flag = usualFlag(deps, scope, caller, key)
-    if (!flag) return undefined
-    const { context, warning } = contextFromQuery(query)
-    return handleGet(deps, flag, context, usual, warning)
-  }
+export function usualGet(deps: FlagResponseDeps): FastHandler {
+  return (usual) => handleGet(deps, usual, usual.key, usual.query)
 }
 
 /** Answers `POST /evaluate`. */
-export function usualPost(deps: FastDeps): FastHandler {
-  return (usual) => {
-    const { scope, body, caller } = usual
-    const request = nativeRequest(body)
-    const flag = usualFlag(deps, scope, caller, flagKeyOf(request))
-    return flag && handlePost(deps, flag, contextOf(request), usual, request)
-  }
+export function usualPost(deps: FlagResponseDeps): FastHandler {
+  return (usual) => (hasOnlyScope(usual.query) ? handlePost(deps, usual, nativeRequest(usual.body)) : undefined)
 }
 
 /** Answers OFREP evaluations of one flag. */
 export function usualOfrep(deps: OfrepFastDeps): FastHandler {
   return (usual) => {
-    const { key, scope, headers, body, caller } = usual
-    const flag = usualFlag(deps, scope, caller, key)
-    if (!flag || lacksContext(body)) return undefined
-    const response = handleOfrep(deps, flag, ofrepContext(body), usual, false)
-    if ('failure' in response) return undefined
-    Object.assign(response.headers, deps.headersForPages(headers.origin))
+    const response = handleOfrep(deps, usual, usual)
+    Object.assign(response.headers, deps.headersForPages(usual.headers.origin))
     return response
   }
 }
 
-/** Answers OFREP evaluations of all flags. */
-export function usualOfrepBulk({
-  catalog,
-  clients,
-  meter,
-  leavesExposures,
-  headersForPages,
-  streamToken,
-}: OfrepFastDeps): FastHandler {
-  return ({ scope, headers, caller, body, address: ip }) => {
-    const ruleset = rulesetFor(catalog.ruleset, caller)
-    if (ruleset.environment(scope.namespace, scope.environment) !== scope.environment) return undefined
-    const isPoll = headers['if-none-match'] !== undefined
-    if (isPoll && (!clients || !ip)) return undefined
-    const flags = bulkEvaluation(ruleset.all(scope.namespace, scope.environment))
-    if (!flags || lacksContext(body) || (flags.recordsExposure && (leavesExposures || caller?.browser)))
-      return undefined
+/** Answers OFREP evaluations of many flags. */
+export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
+  const { catalog, clients, meter } = deps
+  return (usual) => {
+    const startedMs = performance.now()
+    const { scope, caller, query, body, stale } = usual
+    const flagConfigEtag = single(query, 'flagConfigEtag')
+    const [root, question] = eventIn(flagConfigEtag)
+    if (root !== '' && root !== catalog.root()) return undefined
+    const selection = selectionOf(query)
+    const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, selection)
+    // The route warns of a selection without flags.
+    if (selection && flags.flags.length === 0) return undefined
     const context = ofrepContext(body)
-    const asked = { scope, context, caller, headers, stale: false }
-    const { bulk, etag } = openBulk({ catalog, streamToken }, asked)
-    const json = knows({ headers }, etag) ? null : flags.answer(bulk, meter)
+    const { bulk, etag } = openBulk(deps, usual, { context, stale, selection })
+    const json = knows(usual, etag) ? null : bulkResponse(flags, bulk, meter)
     if (json === undefined) return undefined
-    if (isPoll && ip) {
-      const contact = { ...scope, headers, ip, caller, asked: [{}, body] }
-      const startedMs = performance.now()
-      clients?.polled(contact, { kind: 'OpenFeature', isEvaluated: true, isUnchanged: json === null, startedMs })
+
+    if (question !== undefined) clients.answer(question)
+    if (flagConfigEtag === undefined && usual.headers['if-none-match'] !== undefined) {
+      const contact = { ...scope, headers: usual.headers, ip: usual.address, caller, asked: [{}, body] }
+      clients.polled(contact, { kind: 'OpenFeature', isEvaluated: true, isUnchanged: json === null, startedMs })
     }
-    const own = evaluationHeaders(bulk.root, subjectWarning(context))
-    return { json, headers: { ...own, etag, ...headersForPages(headers.origin) } }
+    const headers = evaluationHeaders(bulk.root, ofrepWarnings(deps, scope, body, context))
+    headers.etag = etag
+    Object.assign(headers, deps.headersForPages(usual.headers.origin), flagConfigEtag === '' && deps.peerHeaders())
+    const compressed = json === null ? undefined : compressForApps(usual, json, headers.vary)
+    return { json: compressed?.body ?? json, headers: Object.assign(headers, compressed?.headers) }
   }
 }

@@ -4,18 +4,21 @@ import { largeResponseBytesMin, responseStalledMs } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Access } from '../access/access.ts'
-import type { Caller, Callers } from '../access/callers.ts'
+import type { Callers } from '../access/callers.ts'
 import { ignoresKeys, recall, secretOf, viewOf } from '../access/guard.ts'
 import { isQuiet } from '../access/rate-limit.ts'
 import { scopeOf } from '../access/scope.ts'
-import { withFirstWarning } from '../add-warning.ts'
+import { joinWarnings } from '../add-warning.ts'
+import type { FlagResponse, Requester } from '../evaluation/flag-responses.ts'
 import type { Query } from '../query.ts'
 import type { RequestTimes } from '../request-times.ts'
-import type { Scope } from '../schemas.ts'
+import { key as scopeName } from '../schemas.ts'
 import { uncached } from '../server/cache-control.ts'
 import { parseJson } from '../server/json-body.ts'
 import { wholeBody } from '../server/read-body.ts'
 import type { ClientAddresses } from '../transport/client-addresses.ts'
+import { encodingOf, type RawResponse } from '../transport/held-responses.ts'
+import { pathSegmentCharactersMax } from '../transport/limits.ts'
 import type { RawHandler } from '../transport/raw-requests.ts'
 import { withoutPrefix } from '../transport/url-prefix.ts'
 import type { App } from '../types.ts'
@@ -28,23 +31,25 @@ declare module 'fastify' {
 }
 
 /** A complete and accepted request without special options. */
-export interface UsualRequest {
+export interface UsualRequest extends Requester {
   /** The decoded `:key` of the path. */
   readonly key: string
-  readonly scope: Scope
-  readonly headers: IncomingHttpHeaders
+  /** Only a GET can repeat a parameter. */
   readonly query: Query
-  readonly caller: Caller | null
-  /** The address of the client. undefined behind worker threads. */
-  readonly address: string | undefined
   /** Parsed but not validated. undefined for GET. */
   readonly body: unknown
+  /** True if the node may be isolated. The router adds the header `Flags-Stale`. */
+  readonly stale: boolean
 }
 
-/** A response with status 200, or 304 if `json` is null. Has the same headers as that of the route. */
+/** A response with the same status and headers as that of the route. */
 export interface FastResponse {
-  readonly json: string | null
-  readonly headers: Readonly<Record<string, string>>
+  /** Default: 200, or 304 if `json` is null. */
+  readonly status?: FlagResponse['status']
+  /** A buffer if it is compressed. */
+  readonly json: string | Buffer | null
+  /** A new object for each response, so the router can add headers. */
+  readonly headers: Record<string, string>
 }
 
 /** Returns undefined, or throws, if it cannot answer. It then has counted nothing. */
@@ -73,13 +78,28 @@ interface Target {
   readonly query: Query
 }
 
+/** The request of a fast handler, for its span. */
+export interface TracedRequest {
+  readonly route: Pick<ShortRoute, 'method' | 'url' | 'access'>
+  readonly url: string
+  readonly headers: IncomingHttpHeaders
+}
+
+/** Runs `answer` within a span. Discards the span without a response, because the route then creates its own. */
+export type TraceFastRequest = (
+  request: TracedRequest,
+  answer: () => RawResponse | undefined,
+) => RawResponse | undefined
+
 interface FastHandlerDeps {
-  /** Worker threads have none, and leave requests that need the address to the main thread. */
-  readonly addresses?: Pick<ClientAddresses, 'of'>
+  readonly addresses: Pick<ClientAddresses, 'of'>
   /** undefined if the node is open. */
   readonly callers: Pick<Callers, 'recall'> | undefined
-  /** True if the ruleset may be outdated. Fastify then answers every request and reports it. */
-  readonly isOutdated: () => boolean
+  /** True if the node may be isolated. */
+  readonly isolated: () => boolean
+  /** True while no fast handler may answer. */
+  readonly isPaused?: () => boolean
+  readonly trace?: TraceFastRequest | undefined
 }
 
 /** Maximum cached URLs, and characters of each: 2 MB in total. */
@@ -97,15 +117,15 @@ const emptyBody = Buffer.alloc(0)
 
 /**
  * Answers common requests without Fastify's lifecycle, which costs more than an evaluation (docs/decisions/033). Only
- * routes with a `shortcut` take part. Fastify receives all other requests unchanged, and answers, counts and logs them:
- * unknown keys, keys close to their limit, bodies in several parts, and all errors. A fast handler therefore makes no
+ * routes with a `fastHandler` take part. Fastify receives all other requests unchanged, and answers, counts and logs them:
+ * unknown keys, keys close to their limit, bodies in several parts, and malformed ones. A fast handler therefore makes no
  * decision that the route does not make too.
  */
 export class FastRouter {
   readonly #routes: Route[] = []
   /** Keyed by method and URL. GET URLs have no query here, because it differs for each subject. */
   readonly #targets: { GET?: Map<string, Target | null>; POST?: Map<string, Target | null> } = {}
-  #deps: FastHandlerDeps = { callers: undefined, isOutdated: () => true }
+  #deps: FastHandlerDeps | undefined
   #unreadBytes = 0
 
   open(deps: FastHandlerDeps): void {
@@ -122,7 +142,7 @@ export class FastRouter {
 
   /** Disables the fast handlers. Fastify then answers every request. */
   close(): void {
-    this.#deps = { callers: undefined, isOutdated: () => true }
+    this.#deps = undefined
   }
 
   /** Returns a listener that tries the fast handler first and calls `handler` for all other requests. */
@@ -144,71 +164,78 @@ export class FastRouter {
   /** Answers a request that `node:http` has not seen. */
   readonly answerWhole: RawHandler = (request, address) => {
     const target = isUsual(request) ? this.#find(request) : null
-    const response = target && this.#answer(target, request.headers, request.body, address)
-    if (!response) return undefined
-    const { json, headers } = response
-    if (json === null)
-      return { status: '304 Not Modified', headers: { 'cache-control': uncached, ...headers }, body: '' }
-    const length = Buffer.byteLength(json)
-    return { status: '200 OK', headers: headersOf(response, length), body: json, onRead: this.#hold(length) }
+    return target ? this.#answer(target, request, request.body, address) : undefined
   }
 
   #respond(target: Target, request: IncomingMessage, response: ServerResponse): boolean {
     const bytes = request.method === 'GET' ? emptyBody : wholeBody(request)
     if (bytes === null) return false
-    const result = this.#answer(target, request.headers, bytes, request.socket.remoteAddress)
-    if (result) this.#send(result, response)
+    const result = this.#answer(target, request, bytes, request.socket.remoteAddress)
+    if (result) send(result, response)
     else if (bytes !== emptyBody) request.unshift(bytes)
     return result !== undefined
   }
 
   #answer(
+    target: Target,
+    { url = '', headers }: Pick<IncomingMessage, 'url' | 'headers'>,
+    bytes: Buffer,
+    peer: string | undefined,
+  ): RawResponse | undefined {
+    const deps = this.#deps
+    if (!deps || deps.isPaused?.() || this.#unreadBytes > unreadBytesMax) return undefined
+    if (!deps.trace) return this.#handle(deps, target, headers, bytes, peer)
+    return deps.trace({ route: target.route, url, headers }, () => this.#handle(deps, target, headers, bytes, peer))
+  }
+
+  #handle(
+    { addresses, callers, isolated }: FastHandlerDeps,
     { route, key, query }: Target,
     headers: IncomingHttpHeaders,
     bytes: Buffer,
     peer: string | undefined,
-  ): FastResponse | undefined {
+  ): RawResponse | undefined {
     const startedMs = performance.now()
-    const { addresses, callers, isOutdated } = this.#deps
-    if (isOutdated() || this.#unreadBytes > unreadBytesMax) return undefined
     const nowMs = nodeTime.wallMs()
     // Unleash SDKs always send a secret, which an open node ignores. Only Fastify knows the scope of a real key.
     const ignored = callers ? undefined : secretOf({ headers })
     if (ignored !== undefined && secretPattern.test(ignored)) return undefined
     const credential = callers && recall(callers, headers, route.access, nowMs)
     if (callers && !(credential && isQuiet(credential, nowMs))) return undefined
-    const caller = credential?.isConfined ? credential.caller : undefined
+    const confined = credential?.isConfined ? credential.caller : undefined
     const readsHeaders = route.access.namespace === 'header'
-    const scope = attempt(() => scopeOf(query, { headers: readsHeaders ? headers : undefined, key: caller }))
+    const scope = attempt(() => scopeOf(query, { headers: readsHeaders ? headers : undefined, key: confined }))
     if (!scope) return undefined
-    if (caller && !viewOf(caller).covers({ namespaces: [scope.namespace], environments: [scope.environment] }))
+    if (confined && !viewOf(confined).covers({ namespaces: [scope.namespace], environments: [scope.environment] }))
       return undefined
+    const stale = isolated()
     const response = attempt(() => {
       const body = route.method === 'GET' ? undefined : parseJson(bytes)
-      const address = peer === undefined ? undefined : addresses?.of(peer, headers)
-      return route.fastHandler({ key, scope, headers, query, caller: credential?.caller ?? null, body, address })
+      const [caller, address] = [credential?.caller ?? null, addresses.of(peer, headers)]
+      return route.fastHandler({ key, scope, headers, query, caller, body, address, stale })
     })
     if (!response) return undefined
     credential?.window.use(nowMs)
-    route.time(response.json === null ? 304 : 200, (performance.now() - startedMs) / 1_000)
-    return ignored === undefined ? response : { ...response, headers: withFirstWarning(response.headers, ignoresKeys) }
+    const own = response.headers
+    if (stale) own['flags-stale'] = 'true'
+    if (ignored !== undefined) own['flags-warning'] = joinWarnings(ignoresKeys, own['flags-warning']) as string
+    const raw = this.#encode(response)
+    route.time(raw.status, (performance.now() - startedMs) / 1_000)
+    return raw
   }
 
-  #send(result: FastResponse, response: ServerResponse): void {
-    const { json, headers } = result
-    if (json === null) {
-      response.writeHead(304, { 'cache-control': uncached, ...headers }).end()
-      return
-    }
+  #encode({ status = 200, json, headers }: FastResponse): RawResponse {
+    headers['cache-control'] ??= uncached
+    if (json === null) return { status: 304, headers, body: '' }
     const length = Buffer.byteLength(json)
-    const onRead = this.#hold(length)
-    if (onRead) {
-      response.setTimeout(responseStalledMs, () => response.destroy())
-      response.once('close', onRead)
+    headers['content-type'] ??= 'application/json; charset=utf-8'
+    headers['content-length'] = String(length)
+    return {
+      status,
+      headers,
+      body: typeof json === 'string' ? json : json.toString('latin1'),
+      onRead: this.#hold(length),
     }
-    response.writeHead(200, headersOf(result, length))
-    // ASCII is equal in both encodings, and latin1 is faster.
-    response.end(json, length === json.length ? 'latin1' : 'utf8')
   }
 
   /**
@@ -230,27 +257,19 @@ export class FastRouter {
     const asked = queryAt < 0 ? url : url.slice(0, queryAt)
     let target = targets.get(asked)
     if (target === undefined) {
-      if (asked.length > urlCharactersMax) return null
-      if (targets.size === urlsMax) targets.clear()
       target = this.#read(isGet ? 'GET' : 'POST', asked)
-      targets.set(asked, target)
+      if (targets.size === urlsMax) targets.clear()
+      if (asked.length <= urlCharactersMax) targets.set(asked, target)
     }
     if (target === null || queryAt < 0) return target
-    // Any parameter of a GET can be an attribute.
-    const search = url.slice(queryAt + 1)
-    if (search.includes('#')) return null
-    const query = attempt(() => {
-      // Throws for invalid percent-encoding.
-      if (search.includes('%')) decodeURIComponent(search)
-      return parse(search, '&', '=', { maxKeys: 0 }) as Query
-    })
+    const query = parseQuery(url.slice(queryAt + 1))
     return query ? { ...target, query } : null
   }
 
   /** Returns null for a URL that Fastify must parse. */
   #read(method: string, url: string): Target | null {
     const [, path = '', search] = /^([\w./%:~-]+)(?:\?(.*))?$/.exec(withoutPrefix(url)) ?? []
-    const query = scopeIn(search)
+    const query = postQuery(search)
     for (const route of this.#routes) {
       const part = route.method === method ? keyPart(path, route) : undefined
       const key = part === undefined ? undefined : attempt(() => decodeURIComponent(part))
@@ -279,20 +298,26 @@ export function addFastHandlers(
   })
 }
 
-function headersOf({ headers }: FastResponse, length: number): Record<string, string | number> {
-  return {
-    'cache-control': uncached,
-    ...headers,
-    'content-type': 'application/json; charset=utf-8',
-    'content-length': length,
+function send(result: RawResponse, response: ServerResponse): void {
+  const { status, headers, body, onRead } = result
+  if (onRead) {
+    response.setTimeout(responseStalledMs, () => response.destroy())
+    response.once('close', onRead)
   }
+  response.writeHead(status, headers).end(body, encodingOf(result))
+}
+
+/** True if a query has no parameters except namespace and environment. */
+export function hasOnlyScope(query: Query): boolean {
+  for (const name in query) if (name !== 'namespace' && name !== 'environment') return false
+  return true
 }
 
 /** Returns the encoded `:key` of the path, '' if the route has none, or undefined if the path does not match. */
 function keyPart(path: string, { stem, tail }: Route): string | undefined {
   if (tail === undefined) return path === stem ? '' : undefined
   const key = path.slice(stem.length, path.length - tail.length)
-  return path === stem + key + tail && /^[^/]+$/.test(key) ? key : undefined
+  return path === stem + key + tail && /^[^/]+$/.test(key) && key.length <= pathSegmentCharactersMax ? key : undefined
 }
 
 /**
@@ -310,19 +335,22 @@ function isUsual({ method, headers }: Pick<IncomingMessage, 'method' | 'headers'
   )
 }
 
-/**
- * Parses a query that contains only namespace and environment, each at most once and without escapes. Returns undefined
- * for any other query.
- */
-function scopeIn(search: string | undefined): Query | undefined {
-  const query: Record<string, string> = {}
-  // Our clients send an empty query.
-  for (const pair of search ? search.split('&') : []) {
-    const [, name = '', value = ''] = /^(namespace|environment)=([\w.-]+)$/.exec(pair) ?? []
-    if (name === '' || query[name] !== undefined) return undefined
-    query[name] = value
-  }
-  return query
+/** Returns undefined for a query that Fastify may read in another way. */
+function parseQuery(search: string): Query | undefined {
+  if (search.includes('#')) return undefined
+  return attempt(() => {
+    // Throws for invalid percent-encoding.
+    if (search.includes('%')) decodeURIComponent(search)
+    return parse(search, '&', '=', { maxKeys: 0 }) as Query
+  })
+}
+
+/** Also returns undefined for what the schema of a route can reject: repeated parameters, and invalid names. */
+function postQuery(search = ''): Query | undefined {
+  const query = parseQuery(search)
+  if (!query || Object.values(query).some(Array.isArray)) return undefined
+  const names = [query.namespace, query.environment]
+  return names.every((name) => name === undefined || scopeName.safeParse(name).success) ? query : undefined
 }
 
 /** Ignores errors. The handler of the route will find and report them. */

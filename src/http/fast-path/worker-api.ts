@@ -1,7 +1,9 @@
 import { nodeTime } from '../../base/node-time.ts'
+import type { Catalog } from '../../catalog/ports.ts'
 import type { Caller, Callers } from '../access/callers.ts'
-import type { CountedEvaluation, EvaluationMeter } from '../metering/evaluation-meter.ts'
+import type { CountedEvaluation, EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { CountedFlag } from '../metering/flag-tally.ts'
+import type { Scope } from '../schemas.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { App } from '../types.ts'
@@ -20,6 +22,20 @@ export interface WorkerApi {
   count(answered: Served): void
   /** Counts the confirmations that clients have sent to a worker. */
   confirm(texts: readonly string[]): void
+  /** Records the exposures and polls of requests that a worker has answered. */
+  record(observations: readonly Observation[]): void
+  /** Returns the result of `peerAgreement`. */
+  peerHeaders(): Readonly<Record<string, string>>
+}
+
+/** What only the main thread can record of a request. */
+export type Observation = Exposures | { readonly poll: Parameters<ConnectedClients['polled']> }
+
+/** The variations that rollouts have assigned in one request. */
+export interface Exposures {
+  readonly scope: Scope
+  readonly request: Pick<EvaluationRequest, 'context' | 'nowMs' | 'trust'>
+  readonly served: [key: string, variation: string | undefined][]
 }
 
 export interface KeyHolder {
@@ -36,30 +52,52 @@ export interface Served {
   readonly seconds: number
   readonly cuts: Readonly<ConnectionCuts>
   readonly evaluations: readonly ServedEvaluations[]
+  readonly missing: readonly (readonly [flag: CountedFlag, times: number])[]
+  /** Requests for environments that no flag names. */
+  readonly unnamed: readonly (readonly [scope: Scope, times: number])[]
   /** Ids of the used keys, with the wall clock of their last use. */
   readonly keys: readonly (readonly [id: string, lastUsedMs: number])[]
 }
 
 export interface ServedEvaluations {
   readonly flag: CountedFlag
-  readonly evaluation: CountedEvaluation
-  /** The most recent client. */
-  readonly userAgent: string | undefined
-  readonly times: number
+  readonly counts: readonly (CountedEvaluation & { readonly times: number })[]
+  /** The labels of the clients. */
+  readonly clients: readonly string[]
 }
 
 interface WorkerDeskDeps {
   readonly callers: Callers | undefined
-  readonly meter: Pick<EvaluationMeter, 'add'>
+  readonly catalog: Pick<Catalog, 'ruleset'>
+  readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'enroll' | 'unnamedEnvironments'>
   readonly cuts: ConnectionCuts
-  readonly clients: Pick<ConnectedClients, 'answer'>
+  readonly clients: Pick<ConnectedClients, 'answer' | 'polled'>
+  readonly peerHeaders: WorkerApi['peerHeaders']
   readonly countHot: (requests: number, seconds: number) => void
 }
 
 const hourMs = 3_600_000
 
-export function allowWorkers(app: App, { callers, meter, cuts, clients, countHot }: WorkerDeskDeps): void {
+export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
+  const { callers, catalog, meter, cuts, clients, countHot, peerHeaders } = deps
+
+  /** The flag can have changed since the worker evaluated it. A subject counts if it still has the same variation. */
+  function enroll({ scope, request, served }: Exposures): void {
+    for (const [key, variation] of served) {
+      const flag = catalog.ruleset.find(scope.namespace, scope.environment, key)
+      const evaluation = flag?.evaluate(request.context, request.nowMs)
+      if (flag && evaluation && evaluation.variation === variation) meter.enroll(flag, evaluation, request)
+    }
+  }
+
   app.decorate('workers', {
+    peerHeaders,
+    record(observations) {
+      for (const observation of observations) {
+        if ('poll' in observation) clients.polled(...observation.poll)
+        else enroll(observation)
+      }
+    },
     holderOf(secret) {
       const nowMs = nodeTime.wallMs()
       const credential = callers?.recall(secret, nowMs)
@@ -69,15 +107,23 @@ export function allowWorkers(app: App, { callers, meter, cuts, clients, countHot
       const untilMs = Math.min(expiresAtMs, (Math.floor(nowMs / hourMs) + 1) * hourMs)
       return { caller, rank, isConfined, untilMs, streamToken: callers?.streamToken(caller, nowMs) }
     },
-    count({ requests, seconds, cuts: more, evaluations, keys }) {
+    count({ requests, seconds, cuts: more, evaluations, missing, unnamed, keys }) {
       countHot(requests, seconds)
       cuts.tooMany += more.tooMany
       cuts.pipelined += more.pipelined
-      for (const { flag, evaluation, ...more } of evaluations) meter.add(flag, evaluation, more)
+      for (const served of evaluations) addEvaluations(meter, served)
+      for (const [flag, times] of missing) meter.countMissing(flag, times)
+      for (const [scope, times] of unnamed) meter.unnamedEnvironments.count(scope, nodeTime.wallMs(), times)
       for (const [id, usedMs] of keys) callers?.uses.noteUse(id, usedMs)
     },
     confirm(texts) {
       for (const text of texts) clients.answer(text)
     },
   })
+}
+
+function addEvaluations(meter: Pick<EvaluationMeter, 'add'>, { flag, counts, clients }: ServedEvaluations): void {
+  for (const count of counts) meter.add(flag, count, { times: count.times, userAgent: undefined })
+  const [first] = counts
+  if (first) for (const userAgent of clients) meter.add(flag, first, { times: 0, userAgent })
 }

@@ -1,4 +1,5 @@
 import type { PossibleResult } from '../../evaluation/compile/bulk-table.ts'
+import { RecentClients } from './recent-clients.ts'
 
 type Add = (
   flag: PossibleResult['flag'],
@@ -6,24 +7,26 @@ type Add = (
   more: { readonly times: number; readonly userAgent: string | undefined },
 ) => void
 
-/** Maximum clients between two flushes. */
-const clientsMax = 8
-
 /** Counts the results of bulk evaluations with one addition each. See BufferedCounts. */
 export class ResultCounts {
+  /** Can grow between two counts. */
   readonly answers: readonly PossibleResult[]
-  readonly #times: Int32Array
-  readonly #clients = new Set<string | undefined>()
+  #times: Int32Array
+  readonly #clients = new RecentClients()
 
   constructor(results: readonly PossibleResult[]) {
     this.answers = results
     this.#times = new Int32Array(results.length)
   }
 
-  /** Counts each of these numbers once, except negative ones. Flushes to `add` first if there are too many clients. */
-  count(numbers: Int32Array, userAgent: string | undefined, add: Add): void {
-    if (this.#clients.size === clientsMax && !this.#clients.has(userAgent)) this.tell(add)
+  /** Counts each of these numbers once, except negative ones. */
+  count(numbers: Int32Array, userAgent: string | undefined): void {
     this.#clients.add(userAgent)
+    if (this.#times.length < this.answers.length) {
+      const earlier = this.#times
+      this.#times = new Int32Array(2 * this.answers.length)
+      this.#times.set(earlier)
+    }
     const times = this.#times
     for (let i = 0; i < numbers.length; i++) {
       const number = numbers[i] as number
@@ -33,15 +36,16 @@ export class ResultCounts {
 
   /** Flushes the counts to `add`. */
   tell(add: Add): void {
-    const [userAgent, ...others] = this.#clients
+    const clients = this.#clients.drain()
+    let last: PossibleResult['flag'] | undefined
     for (const [number, times] of this.#times.entries()) {
       if (times === 0) continue
       const { flag, evaluation } = this.answers[number] as PossibleResult
-      add(flag, evaluation, { times, userAgent })
-      for (const other of others) add(flag, evaluation, { times: 0, userAgent: other })
+      add(flag, evaluation, { times, userAgent: undefined })
+      if (flag !== last) for (const userAgent of clients) add(flag, evaluation, { times: 0, userAgent })
+      last = flag
     }
     this.#times.fill(0)
-    this.#clients.clear()
   }
 }
 
@@ -55,7 +59,7 @@ export class BufferedCounts {
   }
 
   count(counts: ResultCounts, numbers: Int32Array, userAgent: string | undefined): void {
-    counts.count(numbers, userAgent, this.#add)
+    counts.count(numbers, userAgent)
     this.#counts.add(counts)
   }
 

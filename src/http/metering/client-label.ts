@@ -22,9 +22,13 @@ export function clientLabel({ headers, caller }: Sender): string | undefined {
   if (!caller) return userAgent
   const last = lastLabels.get(caller)
   if (last && last.userAgent === userAgent) return last.label
-  const label = `${userAgent ?? ''}${separator}${caller.name}`
+  const label = joinClientLabel(userAgent, caller.name)
   lastLabels.set(caller, { userAgent, label })
   return label
+}
+
+export function joinClientLabel(userAgent: string | undefined, service: string): string {
+  return `${userAgent ?? ''}${separator}${service}`
 }
 
 /** Separates the parts of a `clientLabel`. */

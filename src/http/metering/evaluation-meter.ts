@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { type Cell, missingReason } from '../../counters/evaluations/cells.ts'
-import type { OutcomeObserver } from '../../counters/outcome-observer.ts'
+import type { OutcomeObserver, Trust } from '../../counters/outcome-observer.ts'
 import type { PossibleResult } from '../../evaluation/compile/bulk-table.ts'
 import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
@@ -12,7 +12,7 @@ import type { FlagEvaluations } from './flag-series.ts'
 import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
 import { FrequentNames } from './frequent-names.ts'
-import { PageSubjects, type ReporterTrust, trustIn } from './page-subjects.ts'
+import { countsIn, PageSubjects, type ReporterTrust, trustIn } from './page-subjects.ts'
 import { UnnamedEnvironments } from './unnamed-environments.ts'
 
 export interface CountedEvaluation {
@@ -38,6 +38,8 @@ export interface EvaluationRequest {
 export interface EvaluationMeter {
   /** Returns the client of a request, for `count`. */
   askerOf(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'>
+  /** Returns the weight of a subject in guards and bandits, or undefined for full weight. */
+  weightOf(request: EvaluationRequest): Trust | undefined
   /**
    * Counts an evaluation with one lookup and one addition. Also records an exposure if the variations of the flag are
    * compared. Does both for the flags that it depends on.
@@ -47,7 +49,9 @@ export interface EvaluationMeter {
   enroll(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
   /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the results of `counts`. */
   countAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
-  /** Adds counts of another thread, for flags that record no exposures. */
+  /** Does the same without counting. */
+  enrollAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
+  /** Adds counts of another thread, without exposures. */
   add(
     flag: CountedFlag,
     evaluation: CountedEvaluation,
@@ -83,20 +87,29 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     tally.count(variation, reason, times)
     if (userAgent !== undefined && userAgent !== tally.userAgent) tally.noteClient(userAgent)
   }
-  const enroll = enrolling(outcomes, events)
   const untold = new BufferedCounts(add)
   const pages = new PageSubjects()
+  const weightOf: EvaluationMeter['weightOf'] = ({ trust, context, nowMs }) =>
+    trust && { decides: pages.decides(trust, context, nowMs) }
+  const enroll: EvaluationMeter['enroll'] = (flag, evaluation, request) => {
+    if (isExposure(flag, evaluation, request)) outcomes.served(flag, request.context, request.nowMs, weightOf(request))
+    if (events) tellEvaluated(events, flag, evaluation, request)
+  }
+  const enrollAll: EvaluationMeter['enrollAll'] = (counts, numbers, request) => {
+    if (events) for (const number of numbers) reportServed(events, counts.answers[number], request)
+  }
 
   return {
     add,
-    askerOf: (request) => ({ userAgent: clientLabel(request), trust: trustIn(request, pages) }),
-
+    askerOf: (request) => ({ userAgent: clientLabel(request), trust: trustIn(request.caller, request.ip) }),
+    weightOf,
     count: counting(add, enroll),
     enroll,
+    enrollAll,
 
     countAll(counts, numbers, request) {
       untold.count(counts, numbers, request.userAgent)
-      if (events) for (const number of numbers) reportServed(events, counts.answers[number], request)
+      enrollAll(counts, numbers, request)
     },
 
     countReported(flag, { variation = '', reason }, count, userAgent) {
@@ -136,7 +149,8 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
   }
 }
 
-function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']): EvaluationMeter['count'] {
+/** Returns a function that counts and enrolls an evaluation, and those of the flags that it depends on. */
+export function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']): EvaluationMeter['count'] {
   return (flag, evaluation, request) => {
     const { context, nowMs, userAgent, isBulk } = request
     add(flag, evaluation, { times: 1, userAgent })
@@ -149,17 +163,9 @@ function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']
   }
 }
 
-function enrolling(outcomes: Pick<OutcomeObserver, 'served'>, events?: EventSink): EvaluationMeter['enroll'] {
-  return (flag, evaluation, request) => {
-    if (flag.recordsExposure && evaluation.reason === 'SPLIT') expose(outcomes, flag, request)
-    if (events) tellEvaluated(events, flag, evaluation, request)
-  }
-}
-
-function expose(outcomes: Pick<OutcomeObserver, 'served'>, flag: CompiledFlag, request: EvaluationRequest): void {
-  const { context, nowMs, trust } = request
-  if (!trust) outcomes.served(flag, context, nowMs)
-  else if (trust.counts(flag.environment)) outcomes.served(flag, context, nowMs, { decides: trust.decides(context) })
+/** True if experiments, guards or bandits compare the subject of this evaluation. */
+export function isExposure(flag: CompiledFlag, { reason }: CountedEvaluation, { trust }: EvaluationRequest): boolean {
+  return flag.recordsExposure && reason === 'SPLIT' && countsIn(trust, flag.environment)
 }
 
 function reportServed(events: EventSink, result: PossibleResult | undefined, request: EvaluationRequest): void {

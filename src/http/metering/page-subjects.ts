@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto'
-import type { FastifyRequest } from 'fastify'
-import { nodeTime } from '../../base/node-time.ts'
+import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import { networkOf } from '../transport/network-of.ts'
@@ -20,6 +19,19 @@ const hourMs = 3_600_000
 export class PageSubjects {
   #hour = 0
   readonly #subjects = new Map<string, Set<string>>()
+  /** The last context and its decision, because a bulk evaluation asks once for each compared flag. */
+  #last: { readonly context: EvaluationContext; readonly decides: boolean } | undefined
+
+  /** True if guards and bandits count the subject, not only experiments. */
+  decides({ pageAddress }: ReporterTrust, context: EvaluationContext, nowMs: number): boolean {
+    if (pageAddress === undefined) return true
+    if (this.#last?.context !== context) {
+      // Uses the whole context, because a rollout can split by any attribute.
+      const subject = hash('sha256', canonicalJson(context), 'base64url').slice(0, 16)
+      this.#last = { context, decides: this.admit(pageAddress, subject, nowMs) }
+    }
+    return this.#last.decides
+  }
 
   /** True if the subject is one of the first of its network in this hour. */
   admit(address: string, subject: string, nowMs: number): boolean {
@@ -35,28 +47,26 @@ export class PageSubjects {
   }
 }
 
-/** The weight of evaluations and events from a caller. */
+/** The weight of evaluations and events from a caller. Plain data, so that worker threads can pass it on. */
 export interface ReporterTrust {
-  /** True if the caller may report the event. */
-  reports(event: string): boolean
-  /** True if the key can access the environment of the count. */
-  counts(environment: string): boolean
-  /** True if guards and bandits count the subject, not only experiments. */
-  decides(context: EvaluationContext): boolean
+  /** The address of a client with a browser key. undefined for other keys. */
+  readonly pageAddress: string | undefined
+  /** The environments of the key. undefined for all. */
+  readonly environments: readonly string[] | undefined
 }
 
 /** Returns the trust in a caller, or undefined if everything counts. */
-export function trustIn({ caller, ip, view }: FastifyRequest, pages: PageSubjects): ReporterTrust | undefined {
-  const isPage = caller?.browser ?? false
-  if (!isPage && !view.environments) return undefined
-  return {
-    reports: (event) => !isPage || !event.startsWith(serverEventPrefix),
-    counts: (environment) => view.seesEnvironment(environment),
-    // Uses the whole context, because a rollout can split by any attribute.
-    decides(context) {
-      if (!isPage) return true
-      const subject = hash('sha256', canonicalJson(context), 'base64url').slice(0, 16)
-      return pages.admit(ip, subject, nodeTime.wallMs())
-    },
-  }
+export function trustIn(caller: KeyHolder | null, address: string): ReporterTrust | undefined {
+  if (!caller?.browser && !caller?.environments) return undefined
+  return { pageAddress: caller.browser ? address : undefined, environments: caller.environments }
+}
+
+/** True if the key can access the environment of a count. */
+export function countsIn(trust: ReporterTrust | undefined, environment: string): boolean {
+  return trust?.environments?.includes(environment) ?? true
+}
+
+/** True if the caller may report the event. */
+export function mayReport(trust: ReporterTrust | undefined, event: string): boolean {
+  return trust?.pageAddress === undefined || !event.startsWith(serverEventPrefix)
 }

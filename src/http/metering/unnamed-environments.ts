@@ -15,12 +15,12 @@ export class UnnamedEnvironments {
   readonly #requests = new Map<string, Requests>()
 
   /** `programMs` is the time of a request by a program. An empty environment stands for an invalid name. */
-  count({ namespace, environment: asked }: Scope, programMs = Number.NEGATIVE_INFINITY): void {
+  count({ namespace, environment: asked }: Scope, programMs = Number.NEGATIVE_INFINITY, times = 1): void {
     const isListed = this.#requests.has(asked) || this.#requests.size < meteredEnvironmentsMax
     const environment = isListed ? asked : ''
     const { count, lastMs } = this.#requests.get(environment) ?? { count: 0, lastMs: programMs }
     const latestMs = Math.max(lastMs, programMs)
-    this.#requests.set(environment, { namespace, environment, count: count + 1, lastMs: latestMs })
+    this.#requests.set(environment, { namespace, environment, count: count + times, lastMs: latestMs })
   }
 
   /** Returns the number of requests by environment. '' is the sum of the names beyond the limit. */

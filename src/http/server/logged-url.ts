@@ -1,4 +1,3 @@
-import type { FastifyRequest } from 'fastify'
 import type { Access } from '../access/access.ts'
 
 /** An API key or the token of a session or login in a URL. Only the part after the second underscore is secret. */
@@ -18,11 +17,16 @@ export function isWrite(access: Access | undefined): boolean {
   return access?.role === 'write' || access?.role === 'admin'
 }
 
+interface LoggedRequest {
+  readonly originalUrl: string
+  readonly routeOptions: { readonly config?: { readonly access?: Access } }
+}
+
 /**
  * Returns the URL of a request for logs and traces, without secrets and values of a context. No route accepts API keys
  * in the URL, but some clients send them.
  */
-export function loggedUrl({ originalUrl, routeOptions }: Pick<FastifyRequest, 'originalUrl' | 'routeOptions'>): string {
+export function loggedUrl({ originalUrl, routeOptions }: LoggedRequest): string {
   const shown = isWrite(routeOptions.config?.access) ? shownInWrites : shownInReads
   const [path = '', ...rest] = originalUrl.split('?')
   const parameters = rest.join('?').split('&')

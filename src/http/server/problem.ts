@@ -15,7 +15,10 @@ export interface Problem {
 
 export const problemMediaType = 'application/problem+json; charset=utf-8'
 
-export function problemOf(error: FlagsError, requestId?: string): Problem {
+export function problemOf(
+  error: Pick<FlagsError, 'code' | 'message' | 'faults'> & Partial<Pick<FlagsError, 'progress'>>,
+  requestId?: string,
+): Problem {
   const { status, title } = errorCatalogue[error.code]
   return {
     status,

@@ -65,7 +65,8 @@ export async function sendPacked(
   return sendJson(reply, encoding, encoding === 'identity' ? text : await encoders[encoding](Buffer.from(text)))
 }
 
-function encodingFor({ headers }: FastifyRequest): Packed['encoding'] {
+/** Returns the best encoding that the client accepts. */
+export function encodingFor({ headers }: Pick<FastifyRequest, 'headers'>): Packed['encoding'] {
   const accepted = headers['accept-encoding']
   return (accepted !== undefined && negotiator.negotiate(String(accepted))) || 'identity'
 }

@@ -1,10 +1,13 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { firstNames } from '../../base/list-text.ts'
+import { memoize } from '../../base/memoize.ts'
 import type { Network } from './limits.ts'
 
 /** Maximum proxies that one request passes. Limits the work for a long header. */
 const hopsMax = 16
+/** Maximum addresses whose check is cached. */
+const cachedMax = 1_000
 /** Maximum addresses that the node remembers for the hint, and the time for which it names each. */
 const [unlistedMax, hintMs] = [16, 600_000]
 
@@ -14,32 +17,36 @@ const [unlistedMax, hintMs] = [16, 600_000]
  * 2. An address has one form: IPv4 in decimal, also on an IPv6 socket, and IPv6 as in RFC 5952.
  */
 export class ClientAddresses {
-  readonly #trusted: BlockList | undefined
+  /** True for the address of a listed proxy. Cached, because a check takes several microseconds. */
+  readonly #isListed: (address: string) => boolean
   readonly #isBehindWorkers: boolean
   /** Maps addresses whose header the node ignored to the last time, by the monotonic clock. */
   readonly #unlisted = new Map<string, number>()
 
   constructor(trusted: readonly Network[], isBehindWorkers: boolean) {
     this.#isBehindWorkers = isBehindWorkers
-    if (trusted.length === 0) return
-    this.#trusted = new BlockList()
-    for (const { address, prefixBits } of trusted) this.#trusted.addSubnet(address, prefixBits, familyOf(address))
+    const networks = trusted.length === 0 ? undefined : new BlockList()
+    for (const { address, prefixBits } of trusted) networks?.addSubnet(address, prefixBits, familyOf(address))
+    this.#isListed = networks
+      ? memoize(cachedMax, (address) => networks.check(address, familyOf(address)))
+      : () => false
   }
 
   /** Returns the client of a request, or '' if its connection is already closed. */
   ofRequest({ socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>): string {
-    const peer = socket.remoteAddress
-    if (peer !== undefined) return this.of(peer, headers)
+    return this.of(socket.remoteAddress, headers)
+  }
+
+  /** Returns the client of a request from the connection with the address `peer`. Runs on the fast path. */
+  of(peer: string | undefined, headers: IncomingHttpHeaders): string {
+    if (peer !== undefined) {
+      const address = withoutMapping(peer)
+      return headers['x-forwarded-for'] === undefined ? address : this.#behind(address, hopsIn(headers))
+    }
     if (!this.#isBehindWorkers) return ''
     // A worker connects through a socket without an address, and appends the address of its connection.
     const hops = hopsIn(headers)
     return this.#behind(withoutMapping(hops.pop() ?? ''), hops)
-  }
-
-  /** Returns the client of a request from the connection with the address `peer`. Runs on the fast path. */
-  of(peer: string, headers: IncomingHttpHeaders): string {
-    const address = withoutMapping(peer)
-    return headers['x-forwarded-for'] === undefined ? address : this.#behind(address, hopsIn(headers))
   }
 
   /** Returns a hint if the node has recently ignored the header. */
@@ -55,7 +62,7 @@ export class ClientAddresses {
   #behind(peer: string, hops: readonly string[]): string {
     let client = peer
     for (let i = hops.length - 1; i >= 0; i--) {
-      if (!this.#trusted?.check(client, familyOf(client))) {
+      if (!this.#isListed(client)) {
         if (i === hops.length - 1) this.#noteUnlisted(peer)
         break
       }

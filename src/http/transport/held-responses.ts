@@ -1,13 +1,15 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { responseStalledMs } from '../../base/limits.ts'
+import { STATUS_CODES } from '../../base/node-http.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
 import { forEachYielding } from './yield-every.ts'
 
 export interface RawResponse {
-  readonly status: '200 OK' | '304 Not Modified'
+  readonly status: number
   readonly headers: Readonly<Record<string, string | number>>
+  /** Text in UTF-8, or one character for each byte if `content-length` equals its length. */
   readonly body: string
   /** Set for a large body. Must be called when the client has read it, or the connection has closed. */
   readonly onRead?: (() => void) | undefined
@@ -58,13 +60,18 @@ export class HeldResponses {
   }
 }
 
-function write(socket: Socket, { status, headers, body, onRead }: RawResponse, keepAliveMs: number): void {
-  let text = `HTTP/1.1 ${status}\r\n`
+/** Returns the encoding of the body. ASCII is equal in both, and latin1 is faster. */
+export function encodingOf({ headers, body }: RawResponse): 'latin1' | 'utf8' {
+  return Number(headers['content-length'] ?? 0) === body.length ? 'latin1' : 'utf8'
+}
+
+function write(socket: Socket, response: RawResponse, keepAliveMs: number): void {
+  const { status, headers, body, onRead } = response
+  let text = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n`
   for (const name in headers) text += `${name}: ${headers[name]}\r\n`
   const idleSeconds = Math.floor(keepAliveMs / 1_000)
   text += `Date: ${dateNow()}\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${idleSeconds}\r\n\r\n${body}`
-  // ASCII is equal in both encodings, and latin1 is faster.
-  const encoding = Number(headers['content-length'] ?? 0) === body.length ? 'latin1' : 'utf8'
+  const encoding = encodingOf(response)
   if (!onRead) {
     socket.write(text, encoding)
     return

@@ -1,13 +1,15 @@
+import type { Tracer } from '@opentelemetry/api'
 import type { SpanProcessor } from '@opentelemetry/sdk-trace-node'
-import type { FastifyInstance } from 'fastify'
 import type { Logger } from 'pino'
+import type { TraceFastRequest } from '../../http/fast-path/fast-router.ts'
 import { loggedUrl } from '../../http/server/logged-url.ts'
+import type { AppDeps } from '../../http/shared-deps.ts'
+import { withoutPrefix } from '../../http/transport/url-prefix.ts'
 import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
 
 /** Traces of requests on their way to a collector. */
 export interface Tracing {
-  /** Call before any route is registered. */
-  instrument(app: FastifyInstance): Promise<void>
+  readonly hooks: Pick<AppDeps, 'instrument' | 'traceFastRequest'>
   /** Sends the remaining spans. */
   stop(): Promise<void>
 }
@@ -31,7 +33,8 @@ const withoutMessages: SpanProcessor = {
  * `OTEL_TRACES_SAMPLER` …).
  */
 export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Promise<Tracing> {
-  const [{ FastifyOtelInstrumentation }, sdk, { OTLPTraceExporter }, resource] = await Promise.all([
+  const [api, { FastifyOtelInstrumentation }, sdk, { OTLPTraceExporter }, resource] = await Promise.all([
+    import('@opentelemetry/api'),
     import('@fastify/otel'),
     import('@opentelemetry/sdk-trace-node'),
     import('@opentelemetry/exporter-trace-otlp-http'),
@@ -48,9 +51,37 @@ export async function startTracing(env: NodeJS.ProcessEnv, logger: Logger): Prom
   })
   instrumentation.setTracerProvider(provider)
   return {
-    instrument: async (app) => {
-      await app.register(instrumentation.plugin())
+    hooks: {
+      async instrument(app) {
+        await app.register(instrumentation.plugin())
+      },
+      traceFastRequest: fastTracing(
+        api,
+        provider.getTracer(instrumentation.instrumentationName, instrumentation.instrumentationVersion),
+      ),
     },
     stop: () => shutDown(provider, logger),
+  }
+}
+
+/** Creates the same span `request` as the plugin of Fastify. A request outside of the sample gets no attributes. */
+function fastTracing(api: typeof import('@opentelemetry/api'), tracer: Tracer): TraceFastRequest {
+  const { context, propagation, trace, ROOT_CONTEXT } = api
+  const options = { kind: api.SpanKind.SERVER }
+  return ({ route, url, headers }, answer) => {
+    const parent = headers.traceparent === undefined ? ROOT_CONTEXT : propagation.extract(ROOT_CONTEXT, headers)
+    const span = tracer.startSpan('request', options, parent)
+    if (!span.isRecording()) return answer()
+    const response = context.with(trace.setSpan(parent, span), answer)
+    if (!response) return undefined
+    span.setAttributes({
+      'fastify.root': '@fastify/otel',
+      'http.request.method': route.method,
+      'url.path': loggedUrl({ originalUrl: withoutPrefix(url), routeOptions: { config: route } }),
+      'http.route': route.url,
+      'http.response.status_code': response.status,
+    })
+    span.end()
+    return response
   }
 }

@@ -5,7 +5,17 @@ import { pageHeaders } from '../../http/server/allow-browsers.ts'
 import { closeAfterResponses, sweepUntilClosed } from '../../http/transport/closing.ts'
 import { createNodeLog } from '../telemetry/log.ts'
 import { KnownKeys } from './known-keys.ts'
-import { type FromWorker, isolated, newest, type ToWorker, type WorkerTask } from './protocol.ts'
+import { ObservationRelay } from './observation-relay.ts'
+import {
+  backlog,
+  backlogMax,
+  type FromWorker,
+  isolated,
+  newest,
+  type ToWorker,
+  type WorkerTask,
+  wrongClock,
+} from './protocol.ts'
 import { RulesetCopy } from './ruleset-copy.ts'
 import { ServedCounts } from './served-counts.ts'
 
@@ -21,22 +31,34 @@ if (!parentPort) throw new Error('This runs as a thread of a node.')
 const main = parentPort
 const tell = (message: FromWorker) => main.postMessage(message)
 const { host, port, tls, corsOrigins, logLevel, name, idleMs, workers, keyed, shared } = workerData as WorkerTask
+const { trustedProxies } = workerData as WorkerTask
 let { socketPath } = workerData as WorkerTask
 let isClosing = false
+let peerHeaders: Readonly<Record<string, string>> = {}
 const confirmed: string[] = []
 
 const copy = new RulesetCopy()
-const counts = new ServedCounts()
+const relay = new ObservationRelay((json) => {
+  Atomics.add(shared, backlog, json.length)
+  tell({ type: 'observed', json })
+})
+const counts = new ServedCounts(relay.enroll)
 const keys = new KnownKeys((secret) => tell({ type: 'whoHolds', secret }))
 const { server, endStreams } = createEvaluationServer({
   catalog: { ruleset: copy.ruleset, root: () => copy.root },
   meter: counts,
   cuts: counts.cuts,
   countRequest: counts.request,
-  confirm,
+  clients: { answer: confirm, polled: relay.polled },
+  peerHeaders: () => peerHeaders,
+  trustedProxies,
   headersForPages: pageHeaders(corsOrigins),
   keys: keyed ? keys : undefined,
-  isOutdated: () => Atomics.load(shared, newest) !== copy.heard || Atomics.load(shared, isolated) === 1,
+  isPaused: () =>
+    Atomics.load(shared, newest) !== copy.heard ||
+    Atomics.load(shared, wrongClock) === 1 ||
+    Atomics.load(shared, backlog) > backlogMax,
+  isolated: () => Atomics.load(shared, isolated) === 1,
   socketPath: () => socketPath,
   tls,
   logger: createNodeLog({ level: logLevel, name }).logger,
@@ -55,6 +77,7 @@ main.on('message', (message: ToWorker) => {
     keys.forget()
     copy.hear(message.number)
   } else if (message.type === 'holder') keys.take(message.secret, message.holder)
+  else if (message.type === 'peers') peerHeaders = message.headers
   else if (message.type === 'socketMoved') socketPath = message.socketPath
   else if (message.type === 'drain') closeAfterResponses(server)
   else close()
@@ -68,8 +91,9 @@ function listen(): void {
 }
 
 /** Sends the confirmations of one turn of the event loop in one message. */
-function confirm(text: string): void {
+function confirm(text: string): boolean {
   if (confirmed.push(text) === 1) setImmediate(() => tell({ type: 'confirmed', texts: confirmed.splice(0) }))
+  return true
 }
 
 function reportServed(): void {
@@ -84,6 +108,7 @@ function close(): void {
   sweepUntilClosed(server)
   endStreams()
   server.close(() => {
+    relay.flush()
     reportServed()
     main.close()
   })

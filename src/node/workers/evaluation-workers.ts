@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { extname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import type { Logger } from 'pino'
 import { nodeTime } from '../../base/node-time.ts'
@@ -11,9 +12,9 @@ import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { WorkerApi } from '../../http/fast-path/worker-api.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
-import { type FromWorker, isolated, newest, type ToWorker, type WorkerTask } from './protocol.ts'
+import { backlog, type FromWorker, isolated, newest, type ToWorker, type WorkerTask, wrongClock } from './protocol.ts'
 
-/** Interval to check changes without an event: isolation, and a new root after registers expired. */
+/** Interval to check changes without an event: isolation, peers, and a new root after registers expired. */
 const lookEveryMs = 250
 /** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
 const replaceAfterMs = 200
@@ -35,11 +36,12 @@ export class EvaluationWorkers {
   readonly #looking: NodeJS.Timeout
   readonly #stopListening: readonly (() => void)[]
   #root: string
+  #peerHeaders: Readonly<Record<string, string>> = {}
   #closing = false
 
   constructor(deps: EvaluationWorkersDeps, task: Omit<WorkerTask, 'shared'>) {
     this.#deps = deps
-    this.#task = { ...task, shared: new Int32Array(new SharedArrayBuffer(8)) }
+    this.#task = { ...task, shared: new Int32Array(new SharedArrayBuffer(16)) }
     this.#root = deps.catalog.root()
     this.#stopListening = [
       deps.catalog.keys.onChange(() => this.#tell({ type: 'keysChanged', number: this.#next() })),
@@ -89,6 +91,7 @@ export class EvaluationWorkers {
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'listening') resolve()
         else if (message.type === 'answered') workerApi.count(message.answered)
+        else if (message.type === 'observed') this.#record(message.json)
         else if (message.type === 'confirmed') workerApi.confirm(message.texts)
         else send(worker, { type: 'holder', secret: message.secret, holder: workerApi.holderOf(message.secret) })
       })
@@ -104,6 +107,7 @@ export class EvaluationWorkers {
     const registerKeys = [...rules.records()].map(({ key }) => key)
     const registers = [...outdated.fallbacks(), ...registersOf(rules, registerKeys)]
     const number = Atomics.load(this.#task.shared, newest)
+    send(worker, { type: 'peers', headers: this.#peerHeaders })
     send(worker, { type: 'changed', number, root: this.#root, registers, isWhole: false })
     await listening
   }
@@ -117,10 +121,17 @@ export class EvaluationWorkers {
     )
   }
 
+  #record(json: string): void {
+    Atomics.sub(this.#task.shared, backlog, json.length)
+    this.#deps.workerApi.record(JSON.parse(json))
+  }
+
   #look(): void {
-    // Workers read the system clock. While it is wrong, they proxy all requests.
-    const isWrong = nodeTime.correction !== null
-    Atomics.store(this.#task.shared, isolated, Number(isWrong || this.#deps.mesh.isolated()))
+    Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
+    Atomics.store(this.#task.shared, isolated, Number(this.#deps.mesh.isolated()))
+    const headers = this.#deps.workerApi.peerHeaders()
+    if (!isDeepStrictEqual(headers, this.#peerHeaders)) this.#tell({ type: 'peers', headers })
+    this.#peerHeaders = headers
     if (this.#deps.catalog.root() !== this.#root) this.#change([])
   }
 

@@ -1,6 +1,6 @@
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { KeyHolder, Served } from '../../http/fast-path/worker-api.ts'
-import type { TlsFiles } from '../../http/transport/limits.ts'
+import type { Network, TlsFiles } from '../../http/transport/limits.ts'
 
 /** The settings of a worker. */
 export interface WorkerTask {
@@ -8,6 +8,7 @@ export interface WorkerTask {
   readonly port: number
   readonly tls: TlsFiles | undefined
   readonly corsOrigins: readonly string[]
+  readonly trustedProxies: readonly Network[]
   readonly logLevel: string
   readonly name: string
   /** Milliseconds until an idle connection closes. */
@@ -18,14 +19,20 @@ export interface WorkerTask {
   readonly keyed: boolean
   /** Path of the main thread's socket. */
   readonly socketPath: string
-  /** Memory shared by all threads. See `newest` and `isolated`. */
+  /** Memory shared by all threads. See the indexes below. */
   readonly shared: Int32Array
 }
 
 /** Index of the number of the newest change. A worker without that change proxies its requests. */
 export const newest = 0
-/** Index of a flag that is 1 while the node may be isolated or its clock is wrong. Workers then proxy all requests. */
+/** Index of a flag that is 1 while the node may be isolated. */
 export const isolated = 1
+/** Index of a flag that is 1 while the system clock is wrong. Workers read that clock, so they proxy all requests. */
+export const wrongClock = 2
+/** Index of the characters of observations that the main thread has not recorded yet. */
+export const backlog = 3
+/** Characters from which workers proxy all requests, so that they cannot outrun the main thread. */
+export const backlogMax = 16 * 1024 * 1024
 
 /** A change of the ruleset, with its new root. */
 export interface RulesetChange {
@@ -44,6 +51,7 @@ export type ToWorker =
   /** Invalidates all cached keys. */
   | { readonly type: 'keysChanged'; readonly number: number }
   | { readonly type: 'holder'; readonly secret: string; readonly holder: KeyHolder | null }
+  | { readonly type: 'peers'; readonly headers: Readonly<Record<string, string>> }
   | { readonly type: 'socketMoved'; readonly socketPath: string }
   | { readonly type: 'drain' }
   | { readonly type: 'close' }
@@ -52,4 +60,6 @@ export type FromWorker =
   | { readonly type: 'listening' }
   | { readonly type: 'whoHolds'; readonly secret: string }
   | { readonly type: 'answered'; readonly answered: Served }
+  /** A list of observations. */
+  | { readonly type: 'observed'; readonly json: string }
   | { readonly type: 'confirmed'; readonly texts: readonly string[] }

@@ -1,41 +1,56 @@
-import type { Served, ServedEvaluations } from '../../http/fast-path/worker-api.ts'
-import { BufferedCounts, type ResultCounts } from '../../http/metering/buffered-counts.ts'
-import type { CountedEvaluation, EvaluationMeter, EvaluationRequest } from '../../http/metering/evaluation-meter.ts'
+import type { Served } from '../../http/fast-path/worker-api.ts'
+import { BufferedCounts } from '../../http/metering/buffered-counts.ts'
+import { type CountedEvaluation, counting, type EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
+import { nameOf } from '../../http/metering/flag-tallies.ts'
 import type { CountedFlag } from '../../http/metering/flag-tally.ts'
+import { RecentClients } from '../../http/metering/recent-clients.ts'
+import type { Scope } from '../../http/schemas.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
 
-type Count = { -readonly [Name in keyof ServedEvaluations]: ServedEvaluations[Name] }
+interface FlagCounts {
+  readonly counts: (CountedEvaluation & { times: number })[]
+  readonly clients: RecentClients
+}
 
 /** Evaluations of a worker since its last report. */
 export class ServedCounts {
   readonly cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
-  readonly #evaluations = new Map<CountedFlag, Count[]>()
+  readonly count: EvaluationMeter['count']
+  readonly #evaluations = new Map<CountedFlag, FlagCounts>()
+  readonly #missing = new Map<string, [CountedFlag, number]>()
+  readonly #unnamed = new Map<string, [Scope, number]>()
   #requests = 0
   #seconds = 0
 
-  request = (seconds: number): void => {
+  constructor(enroll: EvaluationMeter['enroll']) {
+    this.count = counting(this.#add, enroll)
+  }
+
+  readonly request = (seconds: number): void => {
     this.#requests++
     this.#seconds += seconds
   }
 
-  count = (flag: CountedFlag, evaluation: CountedEvaluation, { userAgent }: EvaluationRequest): void =>
-    this.#add(flag, evaluation, { times: 1, userAgent })
-
-  countAll = (counts: ResultCounts, numbers: Int32Array, { userAgent }: EvaluationRequest): void => {
+  readonly countAll: EvaluationMeter['countAll'] = (counts, numbers, { userAgent }) => {
     this.#untold.count(counts, numbers, userAgent)
   }
 
+  countMissing(flag: CountedFlag): void {
+    this.#missing.getOrInsert(nameOf(flag), [flag, 0])[1]++
+  }
+
+  readonly unnamedEnvironments = {
+    count: (scope: Scope): void => {
+      this.#unnamed.getOrInsert(nameOf({ ...scope, key: '' }), [scope, 0])[1]++
+    },
+  }
+
   readonly #add: EvaluationMeter['add'] = (flag, { variation, reason }, { times, userAgent }) => {
-    const counts = this.#evaluations.get(flag) ?? []
-    if (counts.length === 0) this.#evaluations.set(flag, counts)
-    let count = counts.find(({ evaluation }) => evaluation.variation === variation && evaluation.reason === reason)
-    if (!count) {
-      const { namespace, environment, key } = flag
-      count = { flag: { namespace, environment, key }, evaluation: { variation, reason }, userAgent, times: 0 }
-      counts.push(count)
-    }
-    count.times += times
-    count.userAgent = userAgent
+    const { counts, clients } = this.#evaluations.getOrInsertComputed(flag, noCounts)
+    clients.add(userAgent)
+    const count = counts.find((one) => one.variation === variation && one.reason === reason)
+    if (count) count.times += times
+    else counts.push({ variation, reason, times })
   }
 
   readonly #untold = new BufferedCounts(this.#add)
@@ -44,13 +59,22 @@ export class ServedCounts {
   drain(): Omit<Served, 'keys'> | undefined {
     this.#untold.tell()
     const cuts = { ...this.cuts }
-    const evaluations = [...this.#evaluations.values()].flat()
-    const answered = { requests: this.#requests, seconds: this.#seconds, cuts, evaluations }
-    if (answered.requests + cuts.tooMany + cuts.pipelined === 0) return undefined
+    if (this.#requests + cuts.tooMany + cuts.pipelined === 0) return undefined
+    const evaluations = Array.from(this.#evaluations, ([{ namespace, environment, key }, { counts, clients }]) => ({
+      flag: { namespace, environment, key },
+      counts,
+      clients: clients.drain(),
+    }))
+    const [missing, unnamed] = [[...this.#missing.values()], [...this.#unnamed.values()]]
+    const answered = { requests: this.#requests, seconds: this.#seconds, cuts, evaluations, missing, unnamed }
     Object.assign(this.cuts, { tooMany: 0, pipelined: 0, unread: 0 })
-    this.#evaluations.clear()
+    for (const counts of [this.#evaluations, this.#missing, this.#unnamed]) counts.clear()
     this.#requests = 0
     this.#seconds = 0
     return answered
   }
+}
+
+function noCounts(): FlagCounts {
+  return { counts: [], clients: new RecentClients() }
 }

@@ -3,12 +3,8 @@ import { setImmediate } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { EventSink } from '../../../src/http/ports.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../access-keys.ts'
 import { createCertificate } from '../transport/certificate.ts'
-
-/** An app with events receives all requests through `node:http`. */
-const events: EventSink = { withinRequest: (_headers, work) => work(), evaluated: () => {}, tracked: () => {} }
 
 const context = '{"context":{"targetingKey":"ü","country":"DE"}}'
 const asked = [
@@ -16,6 +12,9 @@ const asked = [
   ['POST /api/v1/ofrep/v1/evaluate/flags/f?environment=qa', context],
   ['POST /ofrep/v1/evaluate/flags/none', context],
   ['POST /ofrep/v1/evaluate/flags?namespace=bulk', context],
+  ['POST /ofrep/v1/evaluate/flags?namespace=bulk&prefix=f&flagConfigEtag=', context],
+  ['POST /ofrep/v1/evaluate/flags/f?environment=typo', '{}'],
+  ['GET /flags/none/evaluate?default=1', ''],
   ['POST /evaluate', '{"flagKey":"f","context":{"targetingKey":"a"}}'],
   ['POST /evaluate', '{"flagKey":"none"}'],
   ['GET /flags/f/evaluate?user_id=u&country=DE', ''],
@@ -125,7 +124,9 @@ test.each(['http', 'https'])(
   async (scheme) => {
     const settings = scheme === 'https' ? { tls: createCertificate('first') } : {}
     const short = await createGuardedTestbed(settings, { instrument: undefined })
-    const long = await createGuardedTestbed(settings, { instrument: undefined, events, catalog: short.catalog })
+    const long = await createGuardedTestbed(settings, { instrument: undefined, catalog: short.catalog })
+    // A server with another listener receives all requests through `node:http`.
+    long.app.server.on('request', () => {})
     // The default `instrument` disables the fast handlers.
     const handlers = await createGuardedTestbed(settings, { catalog: short.catalog })
     const flag = { key: 'f', rolloutPercentage: 50, environments: { qa: { enabled: false } } }

@@ -2,7 +2,7 @@ import { subscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { expect, test } from 'vitest'
-import { createGuardedTestbed } from '../access-keys.ts'
+import { adminKey, createGuardedTestbed } from '../access-keys.ts'
 import { createTestbed, type Testbed } from '../testbed.ts'
 
 /** The number of requests that Fastify passed to a handler, so those that did not take the fast path. */
@@ -23,7 +23,7 @@ interface Asked {
 
 /**
  * Sends a request over a connection, because only connections have the fast path. Returns whether the request took it.
- * Requests that fail never do.
+ * Requests that a hook or a schema rejects never do.
  */
 async function ask({ app }: Testbed, { method, url, body = { context }, headers = {} }: Asked) {
   if (!app.server.listening) await app.listen({ host: '127.0.0.1', port: 0 })
@@ -34,12 +34,17 @@ async function ask({ app }: Testbed, { method, url, body = { context }, headers 
     `http://127.0.0.1:${port}${url}`,
     method ? { method, headers } : { method: 'POST', headers: { ...json, ...headers }, body: sent, duplex: 'half' },
   )
+  const text = await response.text()
   return {
     status: response.status,
     headers: comparedHeaders(Object.fromEntries(response.headers)),
-    text: timeless(await response.text()),
-    short: response.status < 400 && handled === before,
+    text: timeless(text),
+    short: handled === before && !isRejected(response.status, text),
   }
+}
+
+function isRejected(status: number, text: string): boolean {
+  return status >= 400 && !/FLAG_NOT_FOUND|TARGETING_KEY_MISSING/.test(text)
 }
 
 function timeless(text: string): string {
@@ -106,6 +111,21 @@ const usual: readonly Asked[] = [
   { url: one, headers: { authorization: 'Bearer ignored', origin: 'https://shop.example' } },
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?userid=u', headers: { 'x-api-key': 'ignored' } },
   { url: '/stream?namespace=b', body: { confirm: 'from-the-event' } },
+  { url: `${one}/rolled?namespace=rolled`, body: { context: {} } },
+  { url: `${one}/shop%2Fcheckout`, body: { targetingKey: 'u' } },
+  { url: one, body: { targetingKey: 'u' } },
+  { url: `${one}/shop%2Fcheckout?environment=typo` },
+  { url: `${one}?environment=typo` },
+  { url: `${one}?namespace=nothing` },
+  { url: '/evaluate', body: { flagKey: 'none', default: 3 } },
+  { method: 'GET', url: '/flags/none/evaluate' },
+  { method: 'GET', url: '/flags/none/evaluate?default=3' },
+  { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?environment=typo' },
+  { url: `${one}/none` },
+  { url: '/evaluate?environment=typo', body: { flagKey: 'none', context: { userId: 'u' } } },
+  { url: `${one}?namespace=mixed&keys=c%2Cd&other=1` },
+  { url: `${one}?prefix=shop%2F&flagConfigEtag=` },
+  { url: `${one}?namespace=mixed`, headers: { 'user-agent': 'ktor-client' } },
 ]
 
 /** `both-ways.test.ts` has special headers. */
@@ -113,25 +133,20 @@ const unusual: readonly Asked[] = [
   { url: '/evaluate', body: { flagKey: 'shop/checkout', context: { targetingKey: null } } },
   { url: '/evaluate', body: { flagKey: '', context } },
   { url: `${one}/shop/checkout` },
-  { url: `${one}/rolled?namespace=rolled`, body: { context: {} } },
   { url: `${one}/shop%2Fcheckout`, body: '{"context":' },
   { url: `${one}/shop%2Fcheckout`, body: { context: [] } },
-  { url: `${one}/shop%2Fcheckout`, body: { targetingKey: 'u' } },
-  { url: one, body: { targetingKey: 'u' } },
-  { url: `${one}/shop%2Fcheckout?environment=typo` },
   { url: `${one}/shop%2Fcheckout?namespace=` },
-  { url: `${one}?environment=typo` },
-  { url: `${one}?namespace=nothing` },
   { url: one, headers: { 'x-api-key': `flags_${'0'.repeat(16)}_${'A'.repeat(43)}` } },
   { url: '/stream', body: { confirm: 7 } },
-  { url: '/evaluate', body: { flagKey: 'none', default: 3 } },
   { url: '/evaluate', body: { flagKey: 'shop/checkout', oops: 1 } },
   { url: '/evaluate?explain=true', body: { flagKey: 'shop/checkout', context } },
-  { method: 'GET', url: '/flags/none/evaluate' },
-  { method: 'GET', url: '/flags/none/evaluate?default=3' },
   { method: 'GET', url: '/flags/shop/checkout/evaluate' },
-  { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?environment=typo' },
   { method: 'GET', url: '/flags/shop%2Fcheckout/evaluate?namespace=a&namespace=b' },
+  { url: `${one}?prefix=none` },
+  { url: `${one}?prefix=a&prefix=b` },
+  { url: `${one}?flagConfigEtag=${'0'.repeat(32)}` },
+  { url: '/evaluate?namespace=a+b', body: { flagKey: 'none', default: 3 } },
+  { url: '/stream?other=1', body: { confirm: 'from-the-event' } },
 ]
 
 test('the fast handler of a route answers the usual request as its handler does, and leaves all others to it', async () => {
@@ -217,8 +232,45 @@ test('a node that may be isolated marks its responses', async () => {
   const shop = await createShop()
   shop.node.isolated = true
   const response = await ask(shop, { url: `${one}/shop%2Fcheckout` })
-  expect(response).toMatchObject({ short: false, headers: { 'flags-stale': 'true' } })
+  expect(response).toMatchObject({ short: true, headers: { 'flags-stale': 'true' } })
   expect(JSON.parse(response.text)).toMatchObject({ metadata: { reason: 'STALE' } })
+  for (const isolated of [true, false]) {
+    shop.node.isolated = isolated
+    const { short, headers, text } = await ask(shop, { url: one })
+    expect([short, 'flags-stale' in headers, JSON.parse(text).flags[0].metadata.reason]).toEqual([
+      true,
+      isolated,
+      isolated ? 'STALE' : undefined,
+    ])
+  }
+})
+
+test('pages and apps receive many flags compressed, and services do not', async () => {
+  const bed = await createGuardedTestbed({ corsOrigins: ['https://shop.example'] }, { instrument: undefined })
+  await bed.as(adminKey, 'POST', '/import', {
+    flags: Array.from({ length: 100 }, (_, i) => ({ key: `f-${i}`, enabled: true })),
+  })
+  const [service, page] = [
+    await bed.makeKey({ role: 'evaluate' }),
+    await bed.makeKey({ role: 'evaluate', browser: true }),
+  ]
+  for (const [headers, encoding, vary] of [
+    [{ 'x-api-key': service, 'accept-encoding': 'gzip, br' }, undefined, 'Origin'],
+    [{ 'x-api-key': page, 'accept-encoding': 'identity' }, undefined, 'Origin'],
+    [{ 'x-api-key': page, 'accept-encoding': 'gzip' }, 'gzip', 'Origin, accept-encoding'],
+    [
+      { 'x-api-key': service, 'accept-encoding': 'gzip, deflate, br, zstd', origin: 'https://shop.example' },
+      'br',
+      'Origin, accept-encoding',
+    ],
+  ] as const) {
+    // Only the route answers with a trailing slash.
+    const [long, short] = [await ask(bed, { url: `${one}/`, headers }), await ask(bed, { url: one, headers })]
+    expect(short).toEqual({ ...long, short: true })
+    expect(short.headers).toMatchObject({ vary })
+    expect(Reflect.get(short.headers, 'content-encoding')).toBe(encoding)
+    expect(JSON.parse(short.text).flags).toHaveLength(100)
+  }
 })
 
 test('a body that comes in pieces goes the long way, whole', async () => {

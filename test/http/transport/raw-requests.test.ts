@@ -28,7 +28,7 @@ async function startServer(echo = (body: string) => body, slowEnds = Promise.res
     if (url === '/slow') return undefined
     ways.push('whole')
     const text = echo(body.toString())
-    return { status: '200 OK', headers: { 'content-length': Buffer.byteLength(text) }, body: text }
+    return { status: 200, headers: { 'content-length': Buffer.byteLength(text) }, body: text }
   }
   function notice(request: Buffer): Buffer | undefined {
     if (!request.includes('POST /stream ')) return undefined

@@ -9,7 +9,7 @@ import { evaluating } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { addWarning } from '../../add-warning.ts'
-import { handlePost, sendResponse } from '../../evaluation/flag-responses.ts'
+import { handlePost, requesterOf, sendResponse } from '../../evaluation/flag-responses.ts'
 import {
   contextOf,
   evaluateBody,
@@ -83,23 +83,12 @@ function evaluateRoute(app: App, deps: EvaluateDeps): void {
     schema: { querystring: evaluateQuery, body: evaluateBody },
     handler(request, reply) {
       const { body } = request
-      const context = contextOf(body)
-      addWarning(reply, subjectWarning(context))
+      const { explain, at, ...scope } = request.query
+      if (!explain && at === undefined) return sendResponse(reply, handlePost(deps, requesterOf(request, scope), body))
+      addWarning(reply, subjectWarning(contextOf(body)))
       const options = begin(deps, request.query, reply)
       if (options.isPast) return pastResponse(catalog, body, options)
-      const own = partsFor(deps, request)
-      const flag = own.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(body))
-      if (!flag || options.explain) return reply.send(evaluate(own, body, options))
-      return sendResponse(
-        reply,
-        handlePost(
-          deps,
-          flag,
-          context,
-          { headers: request.headers, caller: request.caller, trust: options.trust },
-          body,
-        ),
-      )
+      return reply.send(evaluate(partsFor(deps, request), body, options))
     },
   })
 }

@@ -1,26 +1,25 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
-import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOfRequest } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
-import { handleOfrep, sendResponse } from '../../evaluation/flag-responses.ts'
-import { bulkResponse, openBulk } from '../../evaluation/ofrep-bulk.ts'
+import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import { sendForApps } from '../../evaluation/compress-for-apps.ts'
+import { handleOfrep, ofrepWarnings, requesterOf, sendResponse } from '../../evaluation/flag-responses.ts'
+import { bulkResponse, bulkResponseWithPauses, eventIn, openBulk } from '../../evaluation/ofrep-bulk.ts'
 import { ofrepErrors } from '../../evaluation/ofrep-errors.ts'
-import { lacksContext, ofrepContext } from '../../evaluation/ofrep-responses.ts'
-import { warnOfScope, warnOfSelection } from '../../evaluation/warnings.ts'
+import { ofrepContext } from '../../evaluation/ofrep-responses.ts'
+import { warnOfSelection } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import { usualOfrep, usualOfrepBulk } from '../../fast-path/fast-handlers.ts'
 import * as examples from '../../openapi/examples.ts'
 import { peerAgreement } from '../../peer-agreement.ts'
-import { environment, keyParams, keyWithSlash, namespace, type Scope, subject } from '../../schemas.ts'
+import { environment, keyParams, keyWithSlash, namespace, subject } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
-import { questionIn } from '../../stream/frames.ts'
 import type { App } from '../../types.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
-import { knows, sendJson } from '../../writes/writing.ts'
+import { knows } from '../../writes/writing.ts'
 
 export type OfrepDeps = Pick<
   RouteServices,
@@ -60,7 +59,7 @@ export function ofrepRoutes(app: App, deps: OfrepDeps): void {
 }
 
 function oneFlagRoutes(app: App, deps: OfrepDeps): void {
-  const { catalog, meter, isolated } = deps
+  const { catalog, isolated } = deps
 
   app.route({
     method: 'POST',
@@ -88,31 +87,16 @@ function oneFlagRoutes(app: App, deps: OfrepDeps): void {
   })
 
   function respond(request: OfrepRequest, reply: FastifyReply, key: string): FastifyReply {
-    const scope = scopeOfRequest(request)
+    const requester = requesterOf(request, scopeOfRequest(request))
+    // The errors of a malformed body have the header too.
     reply.header('flags-version', catalog.root())
-    const context = ofrepContext(request.body)
-    warn({ catalog, meter }, { scope, context }, reply)
-    const flag = rulesetFor(catalog.ruleset, request.caller).find(scope.namespace, scope.environment, key)
-    if (!flag) {
-      meter.countMissing({ ...scope, key })
-      return reply.code(404).send({ key, errorCode: 'FLAG_NOT_FOUND', errorDetails: `There is no flag "${key}".` })
-    }
-    const asker = meter.askerOf(request)
-    const result = handleOfrep(
-      deps,
-      flag,
-      context,
-      { headers: request.headers, caller: request.caller, trust: asker.trust },
-      isolated(),
-    )
-    if (!('failure' in result)) return sendResponse(reply, result)
-    meter.count(flag, result.evaluation, { context, nowMs: result.nowMs, ...asker })
-    return reply.code(400).send(result.failure)
+    return sendResponse(reply, handleOfrep(deps, requester, { key, body: request.body, stale: isolated() }))
   }
 }
 
 function allFlagsRoutes(app: App, deps: OfrepDeps): void {
   const { catalog, clients, meter, freshness, isolated } = deps
+  const peerHeaders = () => peerAgreement(deps.node)
 
   app.route({
     method: 'POST',
@@ -120,7 +104,7 @@ function allFlagsRoutes(app: App, deps: OfrepDeps): void {
     config: {
       access: evaluatingOfrep,
       client: 'OpenFeature',
-      fastHandler: usualOfrepBulk(deps),
+      fastHandler: usualOfrepBulk({ ...deps, peerHeaders }),
       operation: {
         ...described,
         summary: 'Evaluate all flags, or some of them',
@@ -142,44 +126,22 @@ function allFlagsRoutes(app: App, deps: OfrepDeps): void {
   async function respond(request: OfrepBulkRequest, reply: FastifyReply): Promise<FastifyReply> {
     const scope = scopeOfRequest(request)
     const context = ofrepContext(request.body)
-    warn({ catalog, meter }, { scope, context }, reply)
+    addWarning(reply, ofrepWarnings(deps, scope, request.body, context))
     const { flagConfigEtag } = request.query
-    const [root, question] = questionIn(unquoted(flagConfigEtag ?? ''))
+    const [root, question] = eventIn(flagConfigEtag)
     if (root !== '') await freshness.awaitRoot(root)
-    const { caller, headers } = request
-    const ruleset = rulesetFor(catalog.ruleset, caller)
+    const ruleset = rulesetFor(catalog.ruleset, request.caller)
     const selection = selectionOf(request.query)
-    warnOfSelection(reply, ruleset, scope.namespace, selection)
-    const { bulk, etag } = openBulk(deps, {
-      scope,
-      context,
-      caller,
-      headers,
-      ...meter.askerOf(request),
-      stale: isolated(),
-      selection,
-    })
+    const flags = bulkEvaluation(ruleset, scope, selection)
+    if (flags.flags.length === 0) warnOfSelection(reply, ruleset, scope.namespace, selection)
+    const { bulk, etag } = openBulk(deps, requesterOf(request, scope), { context, stale: isolated(), selection })
     reply.header('flags-version', bulk.root).header('etag', etag)
-    // `RemoteFlagsClient` asks in this way, which the fast path leaves to this handler.
-    if (flagConfigEtag === '') reply.headers(peerAgreement(deps.node))
+    // `RemoteFlagsClient` asks in this way.
+    if (flagConfigEtag === '') reply.headers(peerHeaders())
     if (question !== undefined) reply.raw.once('finish', () => clients.answer(question))
     if (knows(request, etag)) return reply.code(304).send()
-    return sendJson(reply, await bulkResponse({ ruleset, meter }, bulk, new WorkBudget(request)))
+    const json =
+      bulkResponse(flags, bulk, meter) ?? (await bulkResponseWithPauses(flags, bulk, meter, new WorkBudget(request)))
+    return sendForApps(reply, json)
   }
-}
-
-function warn(
-  { catalog, meter }: Pick<OfrepDeps, 'catalog' | 'meter'>,
-  { scope, context }: { readonly scope: Scope; readonly context: EvaluationContext },
-  reply: FastifyReply,
-): void {
-  const isBare = lacksContext(reply.request.body)
-  const warning = isBare ? 'the body has attributes, but no context' : subjectWarning(context)
-  addWarning(reply, warning)
-  warnOfScope(reply, meter, scope, catalog.ruleset)
-}
-
-/** Returns a root without quotes. Clients send it as in the event, or as an entity tag. */
-function unquoted(etag: string): string {
-  return etag.replace(/^(?:W\/)?"(.*)"$/, '$1')
 }
