@@ -1,4 +1,5 @@
 import { createHash, scryptSync, timingSafeEqual } from 'node:crypto'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { CallerKey } from '../../catalog/access/api-keys.ts'
@@ -62,7 +63,7 @@ export interface CallersDeps extends CredentialsDeps {
  */
 export function createCallers(deps: CallersDeps): Callers {
   const { adminKey, keys, authenticator, logins } = deps
-  const known = new Map<string, Credential>()
+  const known = new BoundedCache<string, Credential>(authenticatedKeysMax)
   const guesses = new Guesses()
   const credentials = new Credentials(deps)
   const adminHash = sha256(adminKey)
@@ -83,7 +84,6 @@ export function createCallers(deps: CallersDeps): Callers {
   }
 
   function remember(secret: string, credential: Credential): Credential {
-    if (known.size >= authenticatedKeysMax) known.clear()
     known.set(secret, credential)
     return credential
   }

@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../base/limits.ts'
 import { networkOf } from '../transport/network-of.ts'
@@ -16,12 +17,12 @@ interface Client {
 /** Counts wrong secrets by address. Reads an address only after a failure, because determining it is slow. */
 export class Guesses {
   // A service that keeps sending a revoked key must not lock out the admin at the same address.
-  readonly #rejected = new Set<string>()
+  readonly #rejected = new BoundedCache<string, true>(rejectedSecretsMax)
   readonly #failures = new RateWindows(failingNetworksMax)
 
   /** True for a secret that was wrong before. */
   has(secret: string): boolean {
-    return this.#rejected.has(secret)
+    return this.#rejected.get(secret) === true
   }
 
   /** Throws RATE_LIMITED to an address that keeps guessing. */
@@ -36,8 +37,7 @@ export class Guesses {
   add(secret: string, nowMs: number, from: Client): void {
     this.check(nowMs, from)
     this.#failures.of(networkOf(from.ip)).use(nowMs)
-    if (this.#rejected.size >= rejectedSecretsMax) this.#rejected.clear()
-    if (secret.length <= rememberedCharsMax) this.#rejected.add(secret)
+    if (secret.length <= rememberedCharsMax) this.#rejected.set(secret, true)
   }
 
   /** Call it when a wrong secret can have become valid. */

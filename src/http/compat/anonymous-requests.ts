@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { firstNames } from '../../base/list-text.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
@@ -27,13 +28,12 @@ interface Requests extends Scope {
  * percentage gives all of them the same variation, and their protocols have no place for an error.
  */
 export class AnonymousRequests {
-  readonly #scopes = new Map<string, Requests>()
+  readonly #scopes = new BoundedCache<string, Requests>(scopesMax)
 
   note({ namespace, environment }: Scope, context: EvaluationContext, nowMs: number): void {
     const name = `${namespace}|${environment}`
     let requests = this.#scopes.get(name)
     if (!requests) {
-      if (this.#scopes.size >= scopesMax) this.#scopes.clear()
       requests = { namespace, environment, all: 0, anonymous: 0, hasSessions: false, lastMs: nowMs }
       this.#scopes.set(name, requests)
     }

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
@@ -18,7 +19,7 @@ const hourMs = 3_600_000
  */
 export class PageSubjects {
   #hour = 0
-  readonly #subjects = new Map<string, Set<string>>()
+  readonly #subjects = new BoundedCache<string, Set<string>>(pageNetworksMax)
   /** The last context and its decision, because a bulk evaluation asks once for each compared flag. */
   #last: { readonly context: EvaluationContext; readonly decides: boolean } | undefined
 
@@ -36,7 +37,7 @@ export class PageSubjects {
   /** True if the subject is one of the first of its network in this hour. */
   admit(address: string, subject: string, nowMs: number): boolean {
     const hour = Math.floor(nowMs / hourMs)
-    if (hour !== this.#hour || this.#subjects.size >= pageNetworksMax) this.#subjects.clear()
+    if (hour !== this.#hour) this.#subjects.clear()
     this.#hour = hour
     const network = networkOf(address)
     const known = this.#subjects.get(network) ?? new Set()

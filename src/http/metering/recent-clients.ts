@@ -1,4 +1,4 @@
-import { memoize } from '../../base/memoize.ts'
+import { memoize } from '../../base/cache/memoize.ts'
 import { joinClientLabel, parseClientLabel } from './client-label.ts'
 import { clientFamily } from './flag-tally.ts'
 

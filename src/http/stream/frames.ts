@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { missedFramesMax, streamFrameBytesMax } from '../../base/limits.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
@@ -74,7 +75,7 @@ const changedMax = streamFrameBytesMax / 32
 /** Maximum definitions in a frame. With more, the node does not check whether they fit. */
 const definitionsMax = 16
 /** Maximum remembered kinds of readers. Clients can invent environments and selections. */
-const readersMax = 100
+const readersMax = 1_000
 
 /**
  * Creates the frames for event streams. Thousands of streams receive the same change, so each frame is created once and
@@ -93,8 +94,8 @@ export interface Frames {
 
 export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent: RecentChanges): Frames {
   /** Keyed by reader and last seen root, which are equal for most clients. */
-  const missedFrames = new Map<string, Buffer | undefined>()
-  const readers = new Map<string, Reader>()
+  const missedFrames = new BoundedCache<string, Buffer | null>(missedFramesMax)
+  const readers = new BoundedCache<string, Reader>(readersMax)
   let missedRoot = ''
   /** The last result, which most clients share. */
   let latest: { readonly reader: Reader; readonly lastSeen: string; readonly frame: Buffer | undefined } | undefined
@@ -139,7 +140,6 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
       const name = JSON.stringify(reader)
       const known = readers.get(name)
       if (known) return known
-      if (readers.size >= readersMax) readers.clear()
       readers.set(name, reader)
       return reader
     },
@@ -147,14 +147,16 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
     missed(reader, lastSeen) {
       const root = recent.current()
       if (root === missedRoot && latest?.reader === reader && latest.lastSeen === lastSeen) return latest.frame
-      if (root !== missedRoot || missedFrames.size > missedFramesMax) missedFrames.clear()
+      if (root !== missedRoot) missedFrames.clear()
       missedRoot = root
       const name = `${nameOf(reader)} ${lastSeen}`
-      if (!missedFrames.has(name)) {
+      let frame = missedFrames.get(name)
+      if (frame === undefined) {
         const change = recent.since(lastSeen, reader.namespace, reader.forPage)
-        missedFrames.set(name, change ? frameOf(reader, root, change) : dialects[reader.dialect].resync(root))
+        frame = change ? (frameOf(reader, root, change) ?? null) : dialects[reader.dialect].resync(root)
+        missedFrames.set(name, frame)
       }
-      latest = { reader, lastSeen, frame: missedFrames.get(name) }
+      latest = { reader, lastSeen, frame: frame ?? undefined }
       return latest.frame
     },
   }

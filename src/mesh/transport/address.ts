@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { memoize } from '../../base/memoize.ts'
+import { memoize } from '../../base/cache/memoize.ts'
 import type { Address } from '../../replica/ports.ts'
 
 /** Host and port of an address. The host has no brackets. */

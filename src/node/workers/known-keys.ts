@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { Caller, Credential } from '../../http/access/callers.ts'
 import { RateWindow } from '../../http/access/rate-limit.ts'
@@ -6,7 +7,7 @@ import type { KeyHolder } from '../../http/fast-path/worker-api.ts'
 /** API keys that the main thread has verified. */
 export class KnownKeys {
   /** Null for keys whose requests the main thread must count. */
-  readonly #known = new Map<string, Credential | null>()
+  readonly #known = new BoundedCache<string, Credential | null>(authenticatedKeysMax)
   readonly #streamTokens = new WeakMap<Caller, string>()
   readonly #ask: (secret: string) => void
 
@@ -26,7 +27,6 @@ export class KnownKeys {
   /** Adds a key that the main thread has accepted. */
   learn(secret: string): void {
     if (this.#known.has(secret)) return
-    if (this.#known.size === authenticatedKeysMax) this.#known.clear()
     this.#known.set(secret, null)
     this.#ask(secret)
   }

@@ -1,0 +1,60 @@
+interface Slot<Value> {
+  readonly value: Value
+  isUsed: boolean
+}
+
+/**
+ * A map with a maximum size. A full one drops the oldest entry that was not read since its last turn (the clock
+ * algorithm). This approximates "least recently used", and a read moves nothing.
+ */
+export class BoundedCache<Key, Value> {
+  readonly #sizeMax: number
+  readonly #slots = new Map<Key, Slot<Value>>()
+  /** A new iterator would skip all deleted entries again. */
+  #hand: Iterator<[Key, Slot<Value>], undefined> | undefined
+
+  constructor(sizeMax: number) {
+    this.#sizeMax = sizeMax
+  }
+
+  get(key: Key): Value | undefined {
+    const slot = this.#slots.get(key)
+    if (slot === undefined) return undefined
+    slot.isUsed = true
+    return slot.value
+  }
+
+  set(key: Key, value: Value): void {
+    if (this.#slots.size >= this.#sizeMax && !this.#slots.has(key)) this.#dropOne()
+    this.#slots.set(key, { value, isUsed: false })
+  }
+
+  has(key: Key): boolean {
+    return this.#slots.has(key)
+  }
+
+  delete(key: Key): void {
+    this.#slots.delete(key)
+  }
+
+  *values(): Iterable<Value> {
+    for (const { value } of this.#slots.values()) yield value
+  }
+
+  clear(): void {
+    this.#slots.clear()
+    this.#hand = undefined
+  }
+
+  #dropOne(): void {
+    for (;;) {
+      this.#hand ??= this.#slots.entries()
+      // The hand deletes every entry that it passes, so all entries are ahead of it.
+      const [key, slot] = this.#hand.next().value as [Key, Slot<Value>]
+      this.#slots.delete(key)
+      if (!slot.isUsed) return
+      slot.isUsed = false
+      this.#slots.set(key, slot)
+    }
+  }
+}
