@@ -4,15 +4,17 @@ import { streamBacklogBytesMax } from '../../base/limits.ts'
 /** A stream with the data that its client has not read yet. */
 export interface Waiting {
   readonly sink: Writable
-  /** The last time when the client had read everything, in monotonic milliseconds. */
+  /** The last time when the client had read everything or a slice, in monotonic milliseconds. */
   readonly emptyMs: number
   /** The pending frame for which `isShared` holds. A stream with such a frame accepts no further one. */
   readonly shared: Buffer | undefined
+  /** True while `writeInSlices` writes that frame. The sink then has only a copy of one slice. */
+  readonly isSliced: boolean
 }
 
-/** True for a large frame that the stream does not copy. TLS encrypts it for each connection. */
-export function isShared(frame: Buffer, sink: Writable & { readonly socket?: object | null }): boolean {
-  return frame.length > streamBacklogBytesMax && !(sink.socket && 'encrypted' in sink.socket)
+/** True for a large frame, which streams do not copy. */
+export function isShared(frame: Buffer): boolean {
+  return frame.length > streamBacklogBytesMax
 }
 
 /**
@@ -58,6 +60,6 @@ export class Backlog<Stream extends Waiting> {
   }
 }
 
-function ownBytesOf({ sink, shared }: Waiting): number {
-  return Math.max(0, sink.writableLength - (shared?.length ?? 0))
+function ownBytesOf({ sink, shared, isSliced }: Waiting): number {
+  return Math.max(0, sink.writableLength - (isSliced ? 0 : (shared?.length ?? 0)))
 }

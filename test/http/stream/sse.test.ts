@@ -170,7 +170,7 @@ test('when too much waits in all streams together, those are cut off that have n
   expect(warnings).toHaveLength(1)
 })
 
-test('streams that wait for the same large frames stay open, unless each encrypts its own copy', () => {
+test('streams that wait for the same large frames stay open, also with TLS', () => {
   const frames = [streamsBacklogBytesMax + 1, streamsBacklogBytesMax / 4].map((bytes) => Buffer.alloc(bytes))
   const openAfter = (socket: object) => {
     const { streams } = createStreams()
@@ -183,7 +183,18 @@ test('streams that wait for the same large frames stay open, unless each encrypt
     return streams.count
   }
   expect(openAfter({})).toBe(50)
-  expect(openAfter({ encrypted: true })).toBeLessThan(5)
+  expect(openAfter({ encrypted: true })).toBe(50)
+})
+
+test('with TLS, a stream holds one slice of a large frame, and receives nothing else until its end', async () => {
+  const reader = Object.assign(new Reader(), { socket: { encrypted: true } })
+  const stream = createStreams().streams.open(options(reader, { catchUp: () => Buffer.from('the rest') }))
+  const frame = eventFrame('put', 'ab', 'x'.repeat(100_000))
+  reader.reads = false
+  expect([stream.push(frame, 'own'), stream.push(kilobyte)]).toEqual([true, false])
+  expect(reader.writableLength).toBe(16 * 1024)
+  reader.readAll()
+  await expect.poll(() => reader.heard).toBe(`retry: 1000\n\n${frame}ownthe rest`)
 })
 
 test('a stream that is not read for a minute is closed', () => {
