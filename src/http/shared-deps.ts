@@ -83,7 +83,7 @@ export function createSharedDeps(
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
-  const translations = createTranslations(catalog, recent.current, formats)
+  const translations = createTranslations(catalog.ruleset, formats)
   const sdkUses = new SdkUses(deps.keyUses, translations)
   const anonymous = new AnonymousRequests()
   const stopReviewing = catalog.keys.onChange(() => streams.review())

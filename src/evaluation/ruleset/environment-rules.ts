@@ -48,7 +48,10 @@ export class EnvironmentRules {
   }
 
   all(): readonly CompiledFlag[] {
-    this.#all ??= this.#source.keys().flatMap((key) => this.find(key) ?? [])
+    this.#all ??= this.#source
+      .keys()
+      .map((key) => this.find(key))
+      .filter((flag) => flag !== undefined)
     return this.#all
   }
 

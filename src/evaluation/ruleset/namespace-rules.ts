@@ -123,6 +123,7 @@ export class NamespaceRules implements Others {
       const flag = this.#flags.get(key)
       const after = flag?.assembled
       if (before || after) flags.set(key, after ? after.version + start : null)
+      if (!before !== !after) this.#flagKeys = undefined
       this.#count(before, -1)
       this.#count(after, 1)
       if (flag?.isEmpty()) this.#flags.delete(key)
@@ -223,7 +224,9 @@ export class NamespaceRules implements Others {
   }
 
   flags(): readonly Flag[] {
-    this.#flagList ??= this.#keys().flatMap((key) => this.flag(key) ?? [])
+    this.#flagList ??= this.#keys()
+      .map((key) => this.flag(key))
+      .filter((flag) => flag !== undefined)
     return this.#flagList
   }
 
@@ -282,8 +285,10 @@ export class NamespaceRules implements Others {
   }
 
   #keys(): readonly string[] {
-    this.#flagKeys ??= [...this.#flags].flatMap(([key, flag]) => (flag.assembled ? [key] : [])).sort()
-    return this.#flagKeys
+    const keys = this.#flagKeys ?? [...this.#flags].flatMap(([key, flag]) => (flag.assembled ? [key] : [])).sort()
+    // `assemble` notices only the differences to its last call.
+    if (this.#touchedFlags.size === 0) this.#flagKeys = keys
+    return keys
   }
 
   #count(flag: AssembledFlag | undefined, by: 1 | -1): void {
@@ -298,12 +303,11 @@ export class NamespaceRules implements Others {
       this.#environments.delete(environment)
       this.#byEnvironment.delete(environment)
     }
+    if (this.#touchedFlags.size > 0) this.#flagList = undefined
+    if (this.#touchedSegments.size > 0) this.#segmentList = undefined
     this.#touchedFlags.clear()
     this.#hasNewStart = false
     this.#touchedSegments.clear()
-    this.#flagKeys = undefined
-    this.#flagList = undefined
-    this.#segmentList = undefined
     this.#issues = undefined
   }
 

@@ -8,18 +8,15 @@ import { readingManifest } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
-import {
-  type SdkTranslator,
-  type Translation,
-  TranslationCache,
-  type TranslationDeps,
-} from '../../http/compat/translation-cache.ts'
+import type { PolledDeps } from '../../http/compat/polled-deps.ts'
+import type { SdkTranslator } from '../../http/compat/sdk-format.ts'
+import type { Translation } from '../../http/compat/translation.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { key } from '../../http/schemas.ts'
 import { jsonParts } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
 
-export type ManifestDeps = TranslationDeps & CountDeps
+export type ManifestDeps = Pick<PolledDeps, 'documents' | 'logger' | 'translations'> & CountDeps
 
 interface ManifestFlag {
   readonly key: string
@@ -32,8 +29,7 @@ interface ManifestFlag {
 const manifest: SdkTranslator<ManifestFlag> = {
   server: 'the OpenFeature CLI',
   translate: (flag, { environment }) => manifestFlag(flag, environment),
-  textIn: () => 0,
-  parentsOf: () => [],
+  textOf: (item) => JSON.stringify(item),
 }
 
 /** Returns the entry of a flag, or the reason why the generated code could not have a type or a default for it. */
@@ -79,8 +75,8 @@ const withMessage: onSendHookHandler = (_request, reply, payload, done) => {
  * Adds `GET /openfeature/v0/manifest`, from which the OpenFeature CLI generates typed accessors. The value of the off
  * variation becomes the default. The key of a web page receives only flags for pages.
  */
-export function manifestRoute(app: App, { catalog, documents, logger, meter, recent }: ManifestDeps): void {
-  const book = new TranslationCache(manifest, catalog, recent.current)
+export function manifestRoute(app: App, { catalog, documents, logger, meter, translations }: ManifestDeps): void {
+  const book = translations.in(manifest)
   const reportOmitted = omittedFlagsReporter((fields) =>
     logger.warn(fields, 'omitted flags that the openfeature CLI does not support'),
   )
@@ -101,7 +97,9 @@ export function manifestRoute(app: App, { catalog, documents, logger, meter, rec
       reply.header('x-manifest-capabilities', 'read')
       const name = `manifest ${isForPage ? 'for pages ' : ''}${scope.namespace} ${all.environment}`
       const flags = [...seen.items.values()]
-      return documents.send(request, reply, { name, version: all.state, parts: () => jsonParts({}, { flags }) })
+      // The state does not show which flags are for pages.
+      const version = isForPage ? `${all.state} ${catalog.root()}` : all.state
+      return documents.send(request, reply, { name, version, parts: () => jsonParts({}, { flags }) })
     },
   })
 }

@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import type {
   experimental,
   ServerCredentials,
@@ -16,6 +14,7 @@ import { unsupported } from '../../http/compat/omitted-flags.ts'
 import type { TlsFiles } from '../../http/transport/limits.ts'
 import { createTlsIdentity, type Pem } from '../../http/transport/tls-identity.ts'
 import type { App } from '../../http/types.ts'
+import { DefinitionFeeds, type Definitions } from './definition-feeds.ts'
 
 /** The service from which providers of flagd receive definitions. */
 const service = {
@@ -39,10 +38,6 @@ interface SyncRequest {
   readonly selector: string
 }
 
-interface Definitions {
-  readonly flagConfiguration: string
-}
-
 /** Codes of gRPC for the statuses of HTTP. */
 const codes: ReadonlyMap<number, number> = new Map([
   [400, 3],
@@ -53,9 +48,6 @@ const codes: ReadonlyMap<number, number> = new Map([
   [503, 14],
 ])
 const [notFound, exhausted, internal] = [5, 8, 13]
-
-/** Changes that arrive within this time are sent together, because each message contains all flags. */
-const combinedMs = 20
 
 class SyncError extends Error {
   readonly code: number
@@ -76,13 +68,14 @@ export interface FlagdSync {
   stop(): void
 }
 
-type Stream = ServerWritableStream<SyncRequest, Definitions>
+type Stream = ServerWritableStream<SyncRequest, Buffer>
+type Call = Pick<Stream, 'getPeer' | 'metadata' | 'request'>
 
 /** Sends the response of `GET /export?format=flagd`, so keys, roles and limits apply as for HTTP. */
 class FlagdDefinitions {
   readonly #app: App
   readonly #logger: Logger
-  readonly #readers = new Set<() => void>()
+  readonly feeds = new DefinitionFeeds()
   /** The last reported size by selector. */
   readonly #reportedBytes = new Map<string, number>()
 
@@ -92,29 +85,31 @@ class FlagdDefinitions {
   }
 
   /** Returns the definitions, or undefined if the provider has the version `known`. Throws SyncError. */
-  async read(call: Pick<Stream, 'getPeer' | 'metadata' | 'request'>, known = '') {
-    const text = (name: string) => String(call.metadata.get(name)[0] ?? '')
+  async read(call: Call, known = ''): Promise<Definitions | undefined> {
     const selector = selectorOf(call)
     const [namespace, environment] = selector.split('|')
     const scope = { ...(namespace && { namespace }), ...(environment && { environment }) }
-    const sent = ['authorization', 'user-agent', 'x-api-key'].filter((name) => text(name) !== '')
+    const headers = headersOf(call)
     const response = await this.#app.inject({
       url: `/export?${new URLSearchParams({ format: 'flagd', ...scope })}`,
-      headers: { ...Object.fromEntries(sent.map((name) => [name, text(name)])), 'if-none-match': known },
+      headers: { ...headers, 'if-none-match': known },
       remoteAddress: addressOf(call),
     })
     if (response.statusCode === 304) return undefined
-    const { payload } = response
+    const { rawPayload: json } = response
     if (response.statusCode !== 200)
       throw new SyncError(codes.get(response.statusCode) ?? internal, response.json().detail)
-    // Compares texts, because each stream would otherwise parse all flags.
-    const isEmpty = payload.endsWith('"flags":{}}') && !String(response.headers['flags-warning']).includes(unsupported)
-    const isOther = environment && !payload.startsWith(`{"metadata":${JSON.stringify({ flagSetId: selector })}`)
+    // Compares bytes, because parsing all flags would take long.
+    const hasNoFlags = json.subarray(-noFlags.length).equals(noFlags)
+    const isEmpty = hasNoFlags && !String(response.headers['flags-warning']).includes(unsupported)
+    const start = Buffer.from(`{"metadata":${JSON.stringify({ flagSetId: selector })}`)
+    const isOther = environment && !json.subarray(0, start.length).equals(start)
     // An empty definition would remove all flags from the provider.
     if (selector && (isEmpty || isOther))
       throw new SyncError(notFound, `No flags for the selector "${selector}". Use flagSetId=NAMESPACE|ENVIRONMENT.`)
-    this.#checkSize(selector, Buffer.byteLength(payload))
-    return { flagConfiguration: payload, etag: String(response.headers.etag) }
+    this.#checkSize(selector, json.length)
+    const etag = String(response.headers.etag)
+    return { name: `${etag} ${headers['user-agent']}`, etag, bytes: encodeDefinitions(json) }
   }
 
   /** Providers that reject a message serve the defaults of the program, and only retry. */
@@ -128,49 +123,45 @@ class FlagdDefinitions {
   }
 
   /** Sends the definitions when the stream opens, and after each change until it closes. */
-  async follow(call: Stream): Promise<void> {
-    if (this.#readers.size >= flagdStreamsMax)
-      throw new SyncError(exhausted, 'This node serves the maximum number of streams.')
-    let isDue = true
-    let wake = () => {}
-    const notify = () => {
-      isDue = true
-      wake()
+  follow(call: Stream): void {
+    const fail = (error: unknown) => void call.emit('error', error)
+    if (this.feeds.count >= flagdStreamsMax) {
+      fail(new SyncError(exhausted, 'This node serves the maximum number of streams.'))
+      return
     }
-    const waitForNews = () =>
-      new Promise<void>((resolve) => {
-        wake = resolve
-        if (isDue) resolve()
-      })
-    this.#readers.add(notify)
-    const [namespace = '', environment = ''] = selectorOf(call).split('|')
+    const selector = selectorOf(call)
+    const [namespace = '', environment = ''] = selector.split('|')
     const scope = { namespace: namespace || 'default', environment: environment || 'default' }
-    const remove = this.#app.clients.addProvider({ address: addressOf(call), ...scope })
-    for (const event of ['drain', 'close', 'cancelled']) call.on(event, notify)
-    try {
-      let sent = ''
-      for (let known = ''; !call.cancelled && !call.destroyed; await waitForNews()) {
-        if (known !== '') await delay(combinedMs)
-        isDue = false
-        // A slow reader receives the newest definitions after it has read the previous ones.
-        const definitions = call.writableNeedDrain ? undefined : await this.read(call, known)
-        if (!definitions) continue
-        known = definitions.etag
-        const { flagConfiguration } = definitions
-        // The entity tag also changes with settings of other environments.
-        const digest = hash('sha256', flagConfiguration)
-        if (digest !== sent) call.write({ flagConfiguration })
-        sent = digest
-      }
-    } finally {
-      this.#readers.delete(notify)
-      remove()
+    const forget = this.#app.clients.addProvider({ address: addressOf(call), ...scope })
+    // The feed outlives the stream that has created it.
+    const [peer, { metadata, request }] = [call.getPeer(), call]
+    const read = (known: string) => this.read({ getPeer: () => peer, metadata, request }, known)
+    const write = (bytes: Buffer, onSent: () => void) => void call.write(bytes, onSent)
+    const leave = this.feeds.add(JSON.stringify([selector, headersOf(call)]), read, { write, fail })
+    const ends = ['close', 'cancelled', 'error']
+    const end = () => {
+      for (const event of ends) call.off(event, end)
+      leave()
+      forget()
     }
+    for (const event of ends) call.on(event, end)
   }
+}
 
-  readonly notify = (): void => {
-    for (const notify of this.#readers) notify()
-  }
+const noFlags = Buffer.from('"flags":{}}')
+
+/** Encodes the message `Definitions` once for all streams: the tag of its text, the length as a varint, and the text. */
+function encodeDefinitions(json: Buffer): Buffer {
+  const head = [0x0a]
+  let length = json.length
+  for (; length > 0x7f; length >>>= 7) head.push((length & 0x7f) | 0x80)
+  return Buffer.concat([Buffer.from([...head, length]), json])
+}
+
+/** Returns the metadata that determines the response. */
+function headersOf({ metadata }: Call): Readonly<Record<string, string>> {
+  const all = ['authorization', 'user-agent', 'x-api-key'].map((name) => [name, String(metadata.get(name)[0] ?? '')])
+  return Object.fromEntries(all.filter(([, value]) => value !== ''))
 }
 
 /** Returns `NAMESPACE|ENVIRONMENT`, or '' for the default. */
@@ -216,15 +207,13 @@ export async function startFlagdSync(
   const definition = fromJSON({ nested } as Parameters<typeof fromJSON>[0], { defaults: true })
   const definitions = new FlagdDefinitions(app, logger)
   const server = new Server()
-  server.addService(definition[`${packageName}.FlagSyncService`] as ServiceDefinition, {
-    SyncFlags(call: Stream) {
-      definitions.follow(call).then(
-        () => call.end(),
-        (error) => call.emit('error', error),
-      )
-    },
-    FetchAllFlags(call: ServerUnaryCall<SyncRequest, Definitions>, reply: sendUnaryData<Definitions>) {
-      definitions.read(call).then((found) => reply(null, found), reply)
+  const methods = definition[`${packageName}.FlagSyncService`] as ServiceDefinition
+  for (const name of ['SyncFlags', 'FetchAllFlags'])
+    Object.assign(methods[name] as object, { responseSerialize: (bytes: Buffer) => bytes })
+  server.addService(methods, {
+    SyncFlags: (call: Stream) => definitions.follow(call),
+    FetchAllFlags(call: ServerUnaryCall<SyncRequest, Buffer>, reply: sendUnaryData<Buffer>) {
+      definitions.read(call).then((found) => reply(null, found?.bytes), reply)
     },
     GetMetadata(_call: unknown, reply: sendUnaryData<object>) {
       reply(null, { metadata: {} })
@@ -237,7 +226,7 @@ export async function startFlagdSync(
   })
   logger.info({ port: bound }, 'serving providers of flagd')
   // A revoked key ends its streams.
-  const unsubscribe = [catalog.onChange(definitions.notify), catalog.keys.onChange(definitions.notify)]
+  const unsubscribe = [catalog.onChange(definitions.feeds.notify), catalog.keys.onChange(definitions.feeds.notify)]
   return {
     port: bound,
     stop() {

@@ -13,23 +13,28 @@ const pauseMs = 1_000
 const pauseFactor = 4
 /** Maximum prepared environments. The node translates others for the first provider that asks. */
 const scopesMax = 10
+/** Changed flags from which the node prepares again. It translates fewer ones within the deadline of a provider. */
+const changedMin = 100
 /** Providers that receive different conditions. Those for Java and Node.js use the translation for Python. */
 const userAgents = ['grpc-go', 'grpc-python']
 
 /**
- * Translates the flags to the format of flagd at the start and after changes. Providers wait only 500 ms for all flags,
+ * Translates the flags to the format of flagd at the start and after large changes. Providers wait only 500 ms for all flags,
  * and the first translation of 10,000 flags takes longer. Returns a function that ends it.
  */
 export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: PrepareDeps): () => void {
   let timer: NodeJS.Timeout | undefined
   let isStopped = false
   let lastedMs = 0
+  /** Since the last translation. */
+  let changed = 0
 
   function schedule(): void {
     if (isStopped) return
     timer ??= setTimeout(
       async () => {
         timer = undefined
+        changed = 0
         const startMs = performance.now()
         const isDone = await translateAll()
         lastedMs = performance.now() - startMs
@@ -56,7 +61,10 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
     return true
   }
 
-  const unsubscribe = catalog.onChange(schedule)
+  const unsubscribe = catalog.onChange(({ namespaces }) => {
+    changed += namespaces.values().reduce((sum, { flags }) => sum + flags.size, 0)
+    if (changed >= changedMin) schedule()
+  })
   schedule()
   return () => {
     isStopped = true
@@ -67,7 +75,7 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
 
 function scopesOf(ruleset: PrepareDeps['catalog']['ruleset']) {
   return ruleset.namespaces().flatMap((namespace) => {
-    const own = ruleset.flags(namespace).flatMap(({ environments = {} }) => Object.keys(environments))
+    const own = ruleset.others(namespace).environments.keys()
     return [...new Set(['default', ...own])].map((environment) => ({ namespace, environment }))
   })
 }

@@ -1,14 +1,19 @@
-import type { SdkFormat } from '../../http/compat/translation-cache.ts'
-import { selfContained } from '../../http/compat/translations.ts'
+import { conditionText } from '../../formats/json-logic/flag-logic.ts'
+import type { SdkFormat } from '../../http/compat/sdk-format.ts'
 import { type ExportedFlagd, exportFlagd } from './model/export-flagd.ts'
+import { messageTextMax } from './model/share-conditions.ts'
 
 /** The format of flagd and its providers. */
 export const flagdFormat: SdkFormat<ExportedFlagd> = {
-  ...selfContained,
   name: 'flagd',
   server: 'flagd',
   algorithms: ['flagd'],
+  omitsInvalid: true,
+  documentTextMax: messageTextMax,
   translate: exportFlagd,
+  textOf: ({ flag }) => JSON.stringify(flag),
+  segmentsOf: ({ evaluators }) =>
+    new Map(Object.entries(evaluators).map(([name, condition]) => [name, conditionText(condition)])),
 }
 
 /** The same for engines in which shorter conditions have the same result. */

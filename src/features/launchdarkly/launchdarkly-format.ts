@@ -1,4 +1,4 @@
-import type { SdkFormat } from '../../http/compat/translation-cache.ts'
+import { noSegments, type SdkFormat, type SegmentTexts } from '../../http/compat/sdk-format.ts'
 import type { ExportedSegment } from './model/export-document.ts'
 import { exportFlag } from './model/export-flag.ts'
 
@@ -6,8 +6,8 @@ import { exportFlag } from './model/export-flag.ts'
 export interface ServerFlag {
   /** JSON without the version and the opening brace. See `versioned`. */
   readonly text: string
-  /** Keyed by segment. */
-  readonly segments: ReadonlyMap<string, string>
+  /** In the same form. */
+  readonly segments: SegmentTexts
   readonly parents: readonly string[]
 }
 
@@ -37,12 +37,12 @@ export const launchDarklyFormat: SdkFormat<ServerFlag> = {
     const { flag: exported, segments } = made
     return {
       text: JSON.stringify(exported).slice(1),
-      segments: new Map([...segments].map(([key, segment]) => [key, textOf(segment)])),
+      segments:
+        segments.size === 0 ? noSegments : new Map([...segments].map(([key, segment]) => [key, textOf(segment)])),
       parents: exported.prerequisites.map(({ key }) => key),
     }
   },
-  // Named segments are shared, and generated ones belong to the flag.
-  textIn: ({ text, segments }) =>
-    [...segments].reduce((sum, [key, segment]) => sum + (key.startsWith('~') ? segment.length : 0), text.length),
+  textOf: ({ text }) => text,
+  segmentsOf: ({ segments }) => segments,
   parentsOf: ({ parents }) => parents,
 }

@@ -1,9 +1,7 @@
-import { changesBetween, sharedFrames } from '../../http/compat/shared-frames.ts'
-import type { Translation } from '../../http/compat/translation-cache.ts'
-import { jsonFrame } from '../../http/stream/sse.ts'
+import { sharedFrames } from '../../http/compat/shared-frames.ts'
+import type { Translation, TranslationChanges } from '../../http/compat/translation.ts'
+import { frameParts, frameText } from '../../http/stream/sse.ts'
 import { type ServerFlag, versioned } from './launchdarkly-format.ts'
-
-type Items = ReadonlyMap<string, ServerFlag>
 
 let lastVersion = 0
 const versions = new WeakMap<object, number>()
@@ -19,14 +17,9 @@ export function versionOf(translation: Translation<ServerFlag>): number {
   return version
 }
 
-/** Returns the segments that the flags need. */
-function segmentsOf(items: Items): Map<string, string> {
-  return new Map([...items.values()].flatMap(({ segments }) => [...segments]))
-}
-
 /** Returns an object with all flags in parts. */
 export function flagParts(translation: Translation<ServerFlag>): Generator<string> {
-  const texts = [...translation.items].map(([key, { text }]) => [key, text] as const)
+  const texts = translation.items.entries().map(([key, { text }]) => [key, text] as const)
   return objectParts(texts, versionOf(translation))
 }
 
@@ -35,7 +28,7 @@ export function* documentParts(translation: Translation<ServerFlag>): Generator<
   yield '{"flags":'
   yield* flagParts(translation)
   yield ',"segments":'
-  yield* objectParts(segmentsOf(translation.items), versionOf(translation))
+  yield* objectParts(translation.segments, versionOf(translation))
   yield '}'
 }
 
@@ -49,13 +42,16 @@ function* objectParts(texts: Iterable<readonly [key: string, text: string]>, ver
 }
 
 /** Returns the event for a server SDK that has last received this state: all flags, or each change. */
-export const serverFrameSince = sharedFrames<ServerFlag>((all, sent) => {
-  if (all.state === sent) return null
-  const before = all.earlier.find(({ state }) => state === sent)
-  if (!before) return jsonFrame('put', all.state, `{"path":"/","data":${[...documentParts(all)].join('')}}`)
-  const changes = changesSince(before.items, all.items)
-  return changes.length === 0 ? null : Buffer.concat(changes.map((change) => frameOf(change, all)))
+export const serverFrameSince = sharedFrames<ServerFlag>({
+  all: (all) => frameParts('put', all.state, putParts(all)),
+  changed: (all, changes) => inOrder(changes).map((change) => frameOf(change, all)),
 })
+
+function* putParts(all: Translation<ServerFlag>): Generator<string> {
+  yield '{"path":"/","data":'
+  yield* documentParts(all)
+  yield '}'
+}
 
 /** A new, changed or removed flag or segment. */
 export interface Change {
@@ -66,21 +62,16 @@ export interface Change {
 }
 
 /** SDKs apply changes one by one, so segments arrive before the flags that need them, and leave after them. */
-export function changesSince(before: Items, items: Items): Change[] {
-  const { updated, removed } = changesBetween(before, items)
-  const segments = changesBetween(segmentsOf(before), segmentsOf(items))
-  const changed = [...updated].filter(([key, { text }]) => before.get(key)?.text !== text)
-  return [
-    ...[...segments.updated].map(([key, text]): Change => ({ kind: 'segment', key, text })),
-    ...changed.map(([key, { text }]): Change => ({ kind: 'flag', key, text })),
-    ...[...removed.keys()].map((key): Change => ({ kind: 'flag', key })),
-    ...[...segments.removed.keys()].map((key): Change => ({ kind: 'segment', key })),
-  ]
+export function* inOrder({ items, segments }: TranslationChanges<ServerFlag>): Generator<Change> {
+  for (const [key, text] of segments.updated) yield { kind: 'segment', key, text }
+  for (const [key, { text }] of items.updated) yield { kind: 'flag', key, text }
+  for (const key of items.removed.keys()) yield { kind: 'flag', key }
+  for (const key of segments.removed.keys()) yield { kind: 'segment', key }
 }
 
-function frameOf({ kind, key, text }: Change, all: Translation<ServerFlag>): Buffer {
+function frameOf({ kind, key, text }: Change, all: Translation<ServerFlag>): string {
   const version = versionOf(all)
   const path = JSON.stringify(`/${kind}s/${key}`)
-  if (text === undefined) return jsonFrame('delete', all.state, `{"path":${path},"version":${version}}`)
-  return jsonFrame('patch', all.state, `{"path":${path},"data":${versioned(text, version)}}`)
+  if (text === undefined) return frameText('delete', all.state, `{"path":${path},"version":${version}}`)
+  return frameText('patch', all.state, `{"path":${path},"data":${versioned(text, version)}}`)
 }

@@ -2,11 +2,12 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { type FollowDeps, followState, followTranslation } from '../../http/compat/follow-state.ts'
+import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
+import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import type { PolledDeps } from '../../http/compat/translations.ts'
+import { updatesBy } from '../../http/compat/shared-frames.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import type { App } from '../../http/types.ts'
 import { knows, sendJson } from '../../http/writes/writing.ts'
@@ -37,7 +38,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       reportOmitted(reply, scope, await cache.of(scope))
-      return followTranslation(request, reply, { cache, frameSince: serverFrameSince }, deps)
+      return followTranslation(request, reply, { cache, update: updatesBy(serverFrameSince) }, deps)
     },
   })
 
@@ -83,10 +84,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
       async handler(request, reply) {
         const name = request.params['*']
         const all = await cache.of(scopeOfRequest(request))
-        const text =
-          kind === 'flags'
-            ? all.items.get(name)?.text
-            : [...all.items.values()].find(({ segments }) => segments.has(name))?.segments.get(name)
+        const text = kind === 'flags' ? all.items.get(name)?.text : all.segments.get(name)
         if (text !== undefined) return sendJson(reply, versioned(text, versionOf(all)))
         const reason = all.missing.get(name)
         throw new FlagsError('FLAG_NOT_FOUND', `There is no "${name}" in ${kind}${reason ? `: ${reason}` : ''}.`)
@@ -129,8 +127,8 @@ function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: 
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       reportOmitted(reply, scope, await cache.of(scope))
-      const next = async (sent: string) => transferUpdate(await cache.of(scope), sent, request.query.basis)
-      return followState(request, reply, next, deps)
+      const { basis } = request.query
+      return followTranslation(request, reply, { cache, update: (all, sent) => transferUpdate(all, sent, basis) }, deps)
     },
   })
 }

@@ -1,23 +1,25 @@
 import type { Update } from '../../http/compat/follow-state.ts'
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
-import type { Translation } from '../../http/compat/translation-cache.ts'
-import { jsonFrame } from '../../http/stream/sse.ts'
+import type { Translation } from '../../http/compat/translation.ts'
+import { frameText } from '../../http/stream/sse.ts'
 import { type ServerFlag, versioned } from './launchdarkly-format.ts'
-import { type Change, changesSince, versionOf } from './server-events.ts'
+import { type Change, inOrder, versionOf } from './server-events.ts'
 
 /** An event of the newer protocol (FDv2), with its data as JSON. */
 export type TransferEvent = readonly [name: string, json: string]
 
 /** Returns the events for an SDK with the state `basis`: that nothing is new, or all flags and segments. */
 export function* transferEvents(all: Translation<ServerFlag>, basis: string | undefined): Generator<TransferEvent> {
+  const items = { updated: all.items, removed: new Map() }
+  const segments = { updated: all.segments, removed: new Map() }
   if (basis === all.state) yield intentOf(versionOf(all), 'none')
-  else yield* changeEvents(all, intentOf(versionOf(all), 'xfer-full'), changesSince(new Map(), all.items))
+  else yield* changeEvents(all, intentOf(versionOf(all), 'xfer-full'), inOrder({ items, segments }))
 }
 
 function* changeEvents(
   all: Translation<ServerFlag>,
   first: TransferEvent,
-  changes: readonly Change[],
+  changes: Iterable<Change>,
 ): Generator<TransferEvent> {
   const version = versionOf(all)
   yield first
@@ -53,18 +55,18 @@ export function* transferParts(events: Iterable<TransferEvent>): Generator<strin
 }
 
 export function framesOf(events: Iterable<TransferEvent>, id: string): Buffer {
-  return Buffer.concat([...events].map(([name, json]) => jsonFrame(name, id, json)))
+  return Buffer.from([...textsOf(events, id)].join(''))
+}
+
+function* textsOf(events: Iterable<TransferEvent>, id: string): Generator<string> {
+  for (const [name, json] of events) yield frameText(name, id, json)
 }
 
 /** Returns the events for a stream that has last received the state `sent`: each change, or all flags. */
-const frameSince = sharedFrames<ServerFlag>((all, sent) => {
-  if (sent === all.state) return null
-  const before = all.earlier.find(({ state }) => state === sent)
-  if (!before) return framesOf(transferEvents(all, undefined), all.state)
-  const changes = changesSince(before.items, all.items)
-  return changes.length === 0
-    ? null
-    : framesOf(changeEvents(all, intentOf(versionOf(all), 'xfer-changes'), changes), all.state)
+const frameSince = sharedFrames<ServerFlag>({
+  all: (all) => textsOf(transferEvents(all, undefined), all.state),
+  changed: (all, changes) =>
+    textsOf(changeEvents(all, intentOf(versionOf(all), 'xfer-changes'), inOrder(changes)), all.state),
 })
 
 /** Precedes the state of an SDK that has its flags from another connection. */
@@ -75,10 +77,14 @@ const elsewhere = 'elsewhere '
  * another connection, possibly of a node with higher versions. It would ignore single changes, so the first change
  * replaces everything.
  */
-export function transferUpdate(all: Translation<ServerFlag>, sent: string, basis: string | undefined): Update {
+export async function transferUpdate(
+  all: Translation<ServerFlag>,
+  sent: string,
+  basis: string | undefined,
+): Promise<Update> {
   const unchanged = elsewhere + all.state
   if (sent === unchanged) return { state: unchanged, frame: null }
   if (sent === '' && basis === all.state)
     return { state: unchanged, frame: framesOf(transferEvents(all, basis), all.state) }
-  return { state: all.state, frame: frameSince(all, sent) }
+  return { state: all.state, frame: await frameSince(all, sent) }
 }

@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders } from 'node:http'
 import type { Logger } from 'pino'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
@@ -6,24 +7,31 @@ import { type FollowDeps, followTranslation } from '../../http/compat/follow-sta
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { SdkUses } from '../../http/compat/sdk-uses.ts'
-import type { TranslationCache } from '../../http/compat/translation-cache.ts'
+import { updatesBy } from '../../http/compat/shared-frames.ts'
+import type { Translations } from '../../http/compat/translations.ts'
 import type { FastHandler } from '../../http/fast-path/fast-router.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { jsonParts, type ResponseCache } from '../../http/server/response-cache.ts'
+import type { ResponseCache } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
-import { knows } from '../../http/writes/writing.ts'
-import { frameSince, hydration } from './feature-events.ts'
-import type { ExportedFeature } from './model/export-feature.ts'
+import { knows, sendJson } from '../../http/writes/writing.ts'
+import { deltaParts, featuresParts, frameSince } from './feature-events.ts'
+import { inlineUnleashFormat, unleashFormat } from './sdk-format.ts'
 
 export interface UnleashClientDeps extends FollowDeps {
-  readonly book: TranslationCache<ExportedFeature>
   readonly documents: ResponseCache
   readonly logger: Pick<Logger, 'warn'>
   readonly sdkUses: SdkUses
+  readonly translations: Translations
 }
 
 /** The supported version of Unleash's client specification. */
 const specification = '5.2.0'
+
+/** True for SDKs that announce version 4.2 of the specification or a newer one, which has segments. */
+function knowsSegments(headers: IncomingHttpHeaders): boolean {
+  const [major = 0, minor = 0] = String(headers['unleash-client-spec']).split('.').map(Number)
+  return major > 4 || (major === 4 && minor >= 2)
+}
 
 const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'for the SDKs of Unleash' } as const
 
@@ -32,7 +40,9 @@ const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'f
  * `/streaming`.
  */
 export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
-  const { book, clients, documents, logger, sdkUses } = deps
+  const { clients, documents, logger, sdkUses, translations } = deps
+  const [withSegments, inline] = [translations.in(unleashFormat), translations.in(inlineUnleashFormat)]
+  const cacheFor = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that unleash SDKs do not support'),
     (scope) => sdkUses.note('unleash', scope),
@@ -40,7 +50,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
 
   /** Answers polls without a change, which are the majority. */
   const unchanged: FastHandler = ({ scope, headers, caller, address = '' }) => {
-    const all = headers['if-none-match'] === undefined ? undefined : book.known(scope)
+    const all = headers['if-none-match'] === undefined ? undefined : cacheFor(headers).known(scope)
     if (!all || all.etag !== headers['if-none-match'] || all.missing.size > 0) return undefined
     if (all.environment !== scope.environment) return undefined
     if (!clients.polledAgain({ ...scope, headers, caller, ip: address })) return undefined
@@ -50,9 +60,9 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     }
   }
 
-  for (const [url, wrap] of [
-    ['/features', (features: ExportedFeature[]) => ({ head: { version: 2 }, lists: { features, segments: [] } })],
-    ['/delta', (features: ExportedFeature[]) => ({ head: {}, lists: { events: [hydration(features)] } })],
+  for (const [url, partsOf] of [
+    ['/features', featuresParts],
+    ['/delta', deltaParts],
   ] as const) {
     app.route({
       method: 'GET',
@@ -61,13 +71,12 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
       schema: { querystring: vendorQuery },
       async handler(request, reply) {
         const scope = scopeOfRequest(request)
-        const all = await book.of(scope)
+        const all = await cacheFor(request.headers).of(scope)
         reply.header('etag', all.etag).header('cache-control', revalidated).header('unleash-client-spec', specification)
         reportOmitted(reply, scope, all)
         if (knows(request, all.etag)) return reply.code(304).send()
-        const name = `unleash ${url} ${scope.namespace} ${all.environment}`
-        const { head, lists } = wrap([...all.items.values()])
-        return documents.send(request, reply, { name, version: all.state, parts: () => jsonParts(head, lists) })
+        const name = `unleash ${url} ${all.segments.size > 0} ${scope.namespace} ${all.environment}`
+        return documents.send(request, reply, { name, version: all.state, parts: () => partsOf(all) })
       },
     })
   }
@@ -79,9 +88,9 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     schema: { querystring: vendorQuery },
     async handler(request, reply) {
       const { name } = request.params
-      const { items, missing } = await book.of(scopeOfRequest(request))
+      const { items, missing } = await inline.of(scopeOfRequest(request))
       const feature = items.get(name)
-      if (feature) return reply.send(feature)
+      if (feature) return sendJson(reply, feature.text)
       const reason = missing.get(name)
       throw new FlagsError('FLAG_NOT_FOUND', `There is no feature "${name}"${reason ? `: ${reason}` : ''}.`)
     },
@@ -93,6 +102,8 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     config,
     schema: { querystring: vendorQuery },
     exposeHeadRoute: false,
-    handler: (request, reply) => followTranslation(request, reply, { cache: book, frameSince }, deps),
+    // Streams are newer than segments, so all their clients know them.
+    handler: (request, reply) =>
+      followTranslation(request, reply, { cache: withSegments, update: updatesBy(frameSince) }, deps),
   })
 }

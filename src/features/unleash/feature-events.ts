@@ -1,12 +1,54 @@
 import { unleashHydrationBytesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { changesBetween, sharedFrames } from '../../http/compat/shared-frames.ts'
-import { eventFrame } from '../../http/stream/sse.ts'
-import type { ExportedFeature } from './model/export-feature.ts'
+import { sharedFrames } from '../../http/compat/shared-frames.ts'
+import type { Translation, TranslationChanges } from '../../http/compat/translation.ts'
+import { frameText } from '../../http/stream/sse.ts'
+import type { ServerFeature } from './sdk-format.ts'
 
-/** Returns an event with all features, or with the first part of many. */
-export function hydration(features: readonly ExportedFeature[]): object {
-  return { type: 'hydration', eventId: eventId(), features, segments: [] }
+type Features = Translation<ServerFeature>
+
+/** The JSON of a feature or segment. */
+interface Definition {
+  readonly kind: 'feature' | 'segment'
+  readonly text: string
+}
+
+/** Returns the response of `/features` in parts. */
+export function featuresParts(all: Features): Iterable<string> {
+  return listParts('"version":2', textsOf(all), all.segments.values())
+}
+
+/** Returns the response of `/delta` in parts. */
+export function* deltaParts(all: Features): Iterable<string> {
+  yield '{"events":['
+  yield* listParts(hydration(), textsOf(all), all.segments.values())
+  yield ']}'
+}
+
+function textsOf({ items }: Features): Iterable<string> {
+  return items.values().map(({ text }) => text)
+}
+
+/** Returns an object with the properties `head`, features and segments. */
+function* listParts(head: string, features: Iterable<string>, segments: Iterable<string>): Iterable<string> {
+  yield `{${head},"features":[`
+  yield* separated(features)
+  yield '],"segments":['
+  yield* separated(segments)
+  yield ']}'
+}
+
+function* separated(texts: Iterable<string>): Iterable<string> {
+  let separator = ''
+  for (const text of texts) {
+    yield separator + text
+    separator = ','
+  }
+}
+
+/** Returns the first properties of the event that replaces all features and segments. */
+function hydration(): string {
+  return `"type":"hydration","eventId":${eventId()}`
 }
 
 /** Returns a number that increases and fits 32 bits. */
@@ -18,47 +60,61 @@ function eventId(): number {
  * Returns the frame for a stream that has last received the features of this state. Splits long content into several
  * events, because the SDKs for Python and Ruby cannot switch to polling.
  */
-export const frameSince = sharedFrames<ExportedFeature>((all, sent) => {
-  if (all.state === sent) return null
-  const before = all.earlier.find(({ state }) => state === sent)
-  const frame = (events: readonly object[], name = 'unleash-updated') => eventFrame(name, all.state, { events })
-  if (before) {
-    const changes = eventsBetween(before.items, all.items)
-    return changes.length === 0 ? null : Buffer.concat(inParts(changes).map((part) => frame(part)))
-  }
-  const [first = [], ...more] = inParts([...all.items.values()])
-  const greeting = frame([hydration(first)], sent === '' ? 'unleash-connected' : undefined)
-  return Buffer.concat([greeting, ...more.map((features) => frame(features.map(update)))])
+export const frameSince = sharedFrames<ServerFeature>({
+  *all(all, isFirst) {
+    const parts = inParts(definitionsOf(all), ({ text }) => text)
+    const first = parts.next().value ?? []
+    const ofKind = (kind: Definition['kind']) => first.filter((one) => one.kind === kind).map(({ text }) => text)
+    const greeting = [...listParts(hydration(), ofKind('feature'), ofKind('segment'))].join('')
+    yield frameOf(all, [greeting], isFirst ? 'unleash-connected' : undefined)
+    for (const part of parts) yield frameOf(all, part.map(update))
+  },
+  changed: (all, changes) => inParts(eventsOf(changes), (text) => text).map((part) => frameOf(all, part)),
 })
 
+function frameOf({ state }: Features, events: readonly string[], name = 'unleash-updated'): string {
+  return frameText(name, state, `{"events":[${events.join()}]}`)
+}
+
+/** Returns all features, each after the segments that it needs. */
+function* definitionsOf({ items, segments }: Features): Iterable<Definition> {
+  const sent = new Set<string>()
+  for (const feature of items.values()) {
+    for (const id of feature.segments.keys()) {
+      if (!sent.has(id)) yield { kind: 'segment', text: segments.get(id) as string }
+      sent.add(id)
+    }
+    yield { kind: 'feature', text: feature.text }
+  }
+}
+
 /** Splits a list into parts that fit one event each. */
-function inParts<Item extends object>(items: readonly Item[]): Item[][] {
-  const parts: Item[][] = []
-  let bytes = Number.POSITIVE_INFINITY
+function* inParts<Item>(items: Iterable<Item>, textOf: (item: Item) => string): Generator<Item[], undefined> {
+  let [part, bytes]: [Item[], number] = [[], 0]
   for (const item of items) {
     // Includes the event around the feature.
-    const itemBytes = Buffer.byteLength(JSON.stringify(item)) + 100
-    bytes += itemBytes
-    if (bytes <= unleashHydrationBytesMax) parts.at(-1)?.push(item)
-    else {
-      parts.push([item])
-      bytes = itemBytes
+    const itemBytes = Buffer.byteLength(textOf(item)) + 100
+    if (part.length > 0 && bytes + itemBytes > unleashHydrationBytesMax) {
+      yield part
+      part = []
+      bytes = 0
     }
+    part.push(item)
+    bytes += itemBytes
   }
-  return parts
+  if (part.length > 0) yield part
 }
 
-function update(feature: ExportedFeature): object {
-  return { type: 'feature-updated', eventId: eventId(), feature }
+function update({ kind, text }: Definition): string {
+  return `{"type":"${kind}-updated","eventId":${eventId()},"${kind}":${text}}`
 }
 
-function eventsBetween(...versions: Parameters<typeof changesBetween<ExportedFeature>>): object[] {
-  const { updated, removed } = changesBetween(...versions)
-  const removals = [...removed.values()].map(({ name: featureName, project }) => ({
-    type: 'feature-removed',
-    eventId: eventId(),
-    featureName,
-    project,
-  }))
-  return [...[...updated.values()].map(update), ...removals]
+/** Segments arrive before the features that need them, and leave after them. */
+function* eventsOf({ items, segments }: TranslationChanges<ServerFeature>): Iterable<string> {
+  for (const text of segments.updated.values()) yield update({ kind: 'segment', text })
+  for (const { text } of items.updated.values()) yield update({ kind: 'feature', text })
+  for (const [featureName, { project }] of items.removed)
+    yield JSON.stringify({ type: 'feature-removed', eventId: eventId(), featureName, project })
+  for (const id of segments.removed.keys())
+    yield JSON.stringify({ type: 'segment-removed', eventId: eventId(), segmentId: Number(id) })
 }

@@ -1,7 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Catalog } from '../../catalog/ports.ts'
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
-import type { Translations } from '../../http/compat/translation-cache.ts'
 import type { NodeView } from '../../http/ports.ts'
 import { checkLoaded } from '../../http/routes/health.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
@@ -10,16 +9,11 @@ import type { App } from '../../http/types.ts'
 import { type UnleashClientDeps, unleashClientRoutes } from './client-routes.ts'
 import { readEnvironmentAsField, type UnleashFrontendDeps, unleashFrontendRoutes } from './frontend-routes.ts'
 import { type UnleashReportDeps, unleashReportRoutes } from './report-routes.ts'
-import { unleashFormat } from './sdk-format.ts'
 
-export interface UnleashDeps
-  extends Omit<UnleashClientDeps, 'book'>,
-    UnleashFrontendDeps,
-    Omit<UnleashReportDeps, 'access'> {
+export interface UnleashDeps extends UnleashClientDeps, UnleashFrontendDeps, Omit<UnleashReportDeps, 'access'> {
   readonly catalog: Catalog
   readonly node: NodeView
   readonly settings: HttpSettings
-  readonly translations: Translations
 }
 
 /** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
@@ -33,7 +27,7 @@ export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> 
   await app.register(
     async (scope: App) => {
       scope.addHook('preValidation', awaitFlags)
-      unleashClientRoutes(scope, { ...deps, book: deps.translations.in(unleashFormat) })
+      unleashClientRoutes(scope, deps)
       unleashReportRoutes(scope, { ...deps, access: readingUnleash })
     },
     { prefix: '/api/client' },

@@ -84,7 +84,7 @@ const comparedEachMax = 4
 export function isOneOf(value: Json, texts: readonly string[], dialect: Dialect): Json {
   const isExact = isSubject(value) || dialect.hasStrictIn
   if (texts.length <= (isExact ? 1 : comparedEachMax)) return some(texts.map((text) => ({ '===': [value, text] })))
-  const isIn: Json = { in: [value, [...texts]] }
+  const isIn: Json = { in: [value, texts as string[]] }
   return isExact ? isIn : { and: [dialect.isText(value), isIn] }
 }
 

@@ -1,4 +1,5 @@
-import { referenceDepthMax } from '../../base/limits.ts'
+import { isObject } from '../../base/is-object.ts'
+import { copiedTextMax, referenceDepthMax } from '../../base/limits.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type {
@@ -7,12 +8,15 @@ import type {
   Json,
   Overrides,
   Prerequisite,
+  SegmentDefinition,
   Serve,
   Targeting,
 } from '../../evaluation/model/model.ts'
+import { segmentReferences } from '../../evaluation/model/references.ts'
 import type { ExportSource } from '../export-source.ts'
 import { Inexpressible } from '../inexpressible.ts'
 import { overrideLevels } from '../override-cases.ts'
+import { wholeSegment } from '../whole-segment.ts'
 import { anyItem, comparisonLogic, type Dialect, every, isOneOf, not, some, variable } from './comparison-logic.ts'
 
 /** What an export contains. */
@@ -33,8 +37,14 @@ export interface FlagDialect extends Dialect {
 /** A condition and the name of a variation. Null means the default of the caller. */
 export type Branch = readonly [condition: Json, variation: Json]
 
-/** Maximum characters of the definitions that a flag copies from others. Evaluating it at a node is then faster. */
-const copiedTextMax = 256 * 1024
+/** The conditions of segments without references, by dialect. All flags share them, with their text. */
+const ofSegments = new WeakMap<SegmentDefinition, Map<string, Json>>()
+const texts = new WeakMap<object, string>()
+
+/** Returns the JSON of a condition. */
+export function conditionText(condition: Json): string {
+  return (isObject(condition) ? texts.get(condition) : undefined) ?? JSON.stringify(condition)
+}
 
 /**
  * Translates conditions and flags to JsonLogic with the same results for every context. The formats have no references
@@ -124,16 +134,31 @@ export class FlagLogic {
   }
 
   #segment(key: string): Json {
-    const condition = this.#copy(`segment "${key}"`, () => {
-      const segment = this.#source.segment(key)
-      if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
-      const { included = [], excluded = [], if: condition } = segment
-      const isListed = (ids: readonly string[]) =>
-        ids.length > 0 && isOneOf(variable('targetingKey'), ids, this.#dialect)
-      const isMember = some([isListed(included), condition ? this.condition(condition) : false])
-      return every([not(isListed(excluded)), isMember])
+    const share = (condition: Json) =>
+      typeof condition === 'object' ? (this.#dialect.share?.(key, condition) ?? condition) : condition
+    const segment = wholeSegment(key, this.#source.segment)
+    if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
+    const { flags, segments } = segmentReferences(segment)
+    const name = `segment "${key}"`
+    if (flags.size + segments.size > 0) return share(this.#copy(name, () => this.#membership(segment)))
+    // The limit of copies counts only the reference to a shared condition.
+    return this.#copy(name, () => share(this.#cachedMembership(segment)))
+  }
+
+  #cachedMembership(segment: SegmentDefinition): Json {
+    const { hasFlagdOperators, hasStrictIn, missingKey } = this.#dialect
+    const byDialect = ofSegments.getOrInsertComputed(segment, () => new Map())
+    return byDialect.getOrInsertComputed(`${hasFlagdOperators} ${hasStrictIn} ${missingKey}`, () => {
+      const condition = this.#membership(segment)
+      if (isObject(condition)) texts.set(condition, JSON.stringify(condition))
+      return condition
     })
-    return typeof condition === 'object' ? (this.#dialect.share?.(key, condition) ?? condition) : condition
+  }
+
+  #membership({ included = [], excluded = [], if: condition }: SegmentDefinition): Json {
+    const isListed = (ids: readonly string[]) => ids.length > 0 && isOneOf(variable('targetingKey'), ids, this.#dialect)
+    const isMember = some([isListed(included), condition ? this.condition(condition) : false])
+    return every([not(isListed(excluded)), isMember])
   }
 
   #copy(name: string, translate: () => Json): Json {
@@ -145,7 +170,7 @@ export class FlagLogic {
       this.#depth++
       const logic = translate()
       this.#depth--
-      copy = { logic, length: JSON.stringify(logic).length }
+      copy = { logic, length: conditionText(logic).length }
       this.#copies.set(name, copy)
     }
     this.#copiedText += copy.length

@@ -5,10 +5,16 @@ import type { EventStream } from '../stream/sse.ts'
 import { startEventStream } from '../stream/start-event-stream.ts'
 import type { StreamClient } from '../stream/stream-client.ts'
 import { networkOf } from '../transport/network-of.ts'
-import type { FrameSince } from './shared-frames.ts'
+import type { Translation } from './translation.ts'
 import type { TranslationCache } from './translation-cache.ts'
 
 export type FollowDeps = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted' | 'streams'>
+
+export interface FollowedTranslation<Item> {
+  readonly cache: TranslationCache<Item>
+  /** `sent` is the state that the client has, or '' for none. */
+  update(translation: Translation<Item>, sent: string): Promise<Update>
+}
 
 /**
  * Opens an event stream that sends the flags of a scope in the format of another server, and then each change. See
@@ -17,15 +23,18 @@ export type FollowDeps = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted
 export function followTranslation<Item>(
   request: FastifyRequest,
   reply: FastifyReply,
-  { cache, frameSince }: { readonly cache: TranslationCache<Item>; readonly frameSince: FrameSince<Item> },
+  { cache, update }: FollowedTranslation<Item>,
   deps: FollowDeps,
 ): Promise<FastifyReply> {
   const scope = scopeOfRequest(request)
-  const next = async (sent: string) => {
-    const all = await cache.of(scope)
-    return { state: all.state, frame: frameSince(all, sent) }
-  }
-  return followState(request, reply, next, deps)
+  onClose(reply, cache.follow(scope))
+  return followState(request, reply, async (sent) => update(await cache.of(scope), sent), deps)
+}
+
+/** The client can have left while the route prepared the flags. */
+function onClose({ raw }: FastifyReply, listener: () => void): void {
+  if (raw.destroyed) listener()
+  else raw.once('close', listener)
 }
 
 /** The current state, and the frame that brings a client to it. null if the client has it already. */
@@ -87,7 +96,7 @@ export async function followState(
     client = kind && clients.follow(request, reply.raw, { kind, canAnswer: false })
     return opened
   }
-  reply.raw.once('close', changes.join(update))
+  onClose(reply, changes.join(update))
   await tell()
   return reply
 }

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify'
 import { addWarning } from '../add-warning.ts'
 import type { Scope } from '../schemas.ts'
-import type { Translation } from './translation-cache.ts'
+import type { Translation } from './translation.ts'
 
 /** Maximum flags in the header. The log contains up to 100. */
 const namedMax = 10

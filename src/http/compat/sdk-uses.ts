@@ -6,7 +6,8 @@ import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../.
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Scope } from '../schemas.ts'
 import type { WarnOfClients } from '../writes/change-warnings.ts'
-import type { SdkFormat, Translations } from './translation-cache.ts'
+import type { SdkFormat } from './sdk-format.ts'
+import type { Translations } from './translations.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
 

@@ -1,36 +1,33 @@
-import type { Translation } from './translation-cache.ts'
+import { bytesOf } from '../server/response-cache.ts'
+import type { FollowedTranslation } from './follow-state.ts'
+import { changesSince, type Translation, type TranslationChanges } from './translation.ts'
 
 /** Returns the frame for a stream that has last received the state `sent`, or '' for none. null if nothing changed. */
-export type FrameSince<Item> = (translation: Translation<Item>, sent: string) => Buffer | null
+export type FrameSince<Item> = (translation: Translation<Item>, sent: string) => Promise<Buffer | null>
+
+/** The events of a protocol. Each function returns their text in parts that are quick to create. */
+export interface TranslationEvents<Item> {
+  /** Replaces all flags of an SDK. `isFirst` is true at the start of a stream. */
+  all(translation: Translation<Item>, isFirst: boolean): Iterable<string>
+  changed(translation: Translation<Item>, changes: TranslationChanges<Item>): Iterable<string>
+}
 
 /** Creates each frame once, because streams of a scope with the same state receive the same bytes. */
-export function sharedFrames<Item>(make: FrameSince<Item>): FrameSince<Item> {
-  const frames = new WeakMap<Translation<Item>, Map<string, Buffer | null>>()
-  return (translation, sent) => {
-    const made = frames.get(translation) ?? new Map<string, Buffer | null>()
-    frames.set(translation, made)
-    let frame = made.get(sent)
-    if (frame === undefined) {
-      frame = make(translation, sent)
-      made.set(sent, frame)
-    }
-    return frame
+export function sharedFrames<Item>(events: TranslationEvents<Item>): FrameSince<Item> {
+  const frames = new WeakMap<Translation<Item>, Map<string, Promise<Buffer>>>()
+  return async (translation, sent) => {
+    if (translation.state === sent) return null
+    // All states that the translation does not remember lead to the same frame.
+    const from = sent === '' || translation.steps.some((step) => step.from === sent) ? sent : 'unknown'
+    const made = frames.getOrInsertComputed(translation, () => new Map())
+    return made.getOrInsertComputed(from, () => {
+      const changes = changesSince(translation, from)
+      return bytesOf(changes ? events.changed(translation, changes) : events.all(translation, from === ''))
+    })
   }
 }
 
-/** Items that differ between two versions. */
-export interface ItemChanges<Item> {
-  /** New and changed items, keyed by flag. */
-  readonly updated: ReadonlyMap<string, Item>
-  readonly removed: ReadonlyMap<string, Item>
-}
-
-export function changesBetween<Item>(
-  before: ReadonlyMap<string, Item>,
-  after: ReadonlyMap<string, Item>,
-): ItemChanges<Item> {
-  return {
-    updated: new Map([...after].filter(([key, item]) => before.get(key) !== item)),
-    removed: new Map([...before].filter(([key]) => !after.has(key))),
-  }
+/** Returns the `update` of a stream whose state is that of its translation. */
+export function updatesBy<Item>(frameSince: FrameSince<Item>): FollowedTranslation<Item>['update'] {
+  return async (translation, sent) => ({ state: translation.state, frame: await frameSince(translation, sent) })
 }

@@ -1,38 +1,34 @@
-import type { Logger } from 'pino'
-import type { Catalog } from '../../catalog/ports.ts'
-import type { NodeView } from '../ports.ts'
-import type { ResponseCache } from '../server/response-cache.ts'
-import type { SdkUses } from './sdk-uses.ts'
-import { type SdkFormat, type SdkTranslator, TranslationCache, type Translations } from './translation-cache.ts'
+import type { Scope } from '../schemas.ts'
+import type { SdkFormat, SdkTranslator } from './sdk-format.ts'
+import type { TranslatedRuleset } from './translated-flags.ts'
+import { TranslationCache } from './translation-cache.ts'
 
-/** Dependencies of the documents that providers poll. */
-export interface PolledDeps {
-  readonly documents: ResponseCache
-  readonly logger: Pick<Logger, 'warn'>
-  readonly node: NodeView
-  readonly sdkUses: SdkUses
-  readonly translations: Translations
+/** The flags in the formats of other servers, which all routes share. */
+export interface Translations {
+  /** In alphabetical order. */
+  readonly formats: readonly SdkFormat[]
+  in<Item>(format: SdkTranslator<Item>): TranslationCache<Item>
+  /** Returns a hint for each scope in which SDKs of this node lack flags because of their size. */
+  hints(isInView: (scope: Scope) => boolean): readonly string[]
 }
 
-/** The properties of formats in which a flag contains copies of the flags that it depends on. */
-export const selfContained = {
-  omitsInvalid: true,
-  textIn: (item: unknown) => JSON.stringify(item).length,
-  parentsOf: () => [],
-} as const
-
-/** `current` identifies the current answers of the node. */
-export function createTranslations(
-  catalog: Catalog,
-  current: () => string,
-  formats: readonly SdkFormat[],
-): Translations {
-  const caches = new Map<object, unknown>()
+export function createTranslations(ruleset: TranslatedRuleset, formats: readonly SdkFormat[]): Translations {
+  const caches = new Map<object, TranslationCache<unknown>>()
+  const hintsOf = (cache: TranslationCache<unknown>, isInView: (scope: Scope) => boolean) =>
+    cache
+      .oversized()
+      .filter(isInView)
+      .map(({ namespace, environment, flags }) => {
+        const place = namespace === 'default' ? environment : `${environment} of the namespace ${namespace}`
+        return `SDKs of ${cache.server} in ${place} do not receive the ${flags} largest flags, because all flags together are too large: update the SDKs, or shorten the lists of users`
+      })
   return {
     formats: formats.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-    in<Item>(format: SdkTranslator<Item>) {
-      if (!caches.has(format)) caches.set(format, new TranslationCache(format, catalog, current))
-      return caches.get(format) as TranslationCache<Item>
-    },
+    in: <Item>(format: SdkTranslator<Item>) =>
+      caches.getOrInsertComputed(
+        format,
+        () => new TranslationCache<unknown>(format, ruleset),
+      ) as TranslationCache<Item>,
+    hints: (isInView) => [...new Set([...caches.values()].flatMap((cache) => hintsOf(cache, isInView)))],
   }
 }

@@ -11,6 +11,7 @@ import {
   largeResponseBytesMin,
   sliceMs,
 } from '../../base/limits.ts'
+import { Semaphore } from '../transport/semaphore.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import { holderOf } from './large-responses.ts'
 
@@ -159,29 +160,8 @@ class KeptDocuments {
   }
 }
 
-/** A semaphore that runs up to `max` tasks concurrently. */
-class Semaphore {
-  #free: number
-  readonly #waiting: (() => void)[] = []
-
-  constructor(max: number) {
-    this.#free = max
-  }
-
-  async take<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#free > 0) this.#free--
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    try {
-      return await work()
-    } finally {
-      const next = this.#waiting.shift()
-      if (next) next()
-      else this.#free++
-    }
-  }
-}
-
-async function bytesOf(parts: Iterable<string>): Promise<Buffer> {
+/** Encodes the parts of a text, and yields to the event loop in between. */
+export async function bytesOf(parts: Iterable<string>): Promise<Buffer> {
   const pieces: Buffer[] = []
   let [text, startMs] = ['', performance.now()]
   for (const part of parts) {

@@ -26,6 +26,8 @@ export interface MemoryLimits {
   readonly answers: number
   /** Bytes of frames from members of the mesh. */
   readonly frames: number
+  /** Flags per format of another server that stay translated for clients that poll. Each takes about 1 KB. */
+  readonly translatedFlags: number
 }
 
 /** Returns the limit of the control group, or the memory of the machine. */
@@ -39,6 +41,7 @@ export function limitsFor(bytes: number): MemoryLimits {
     bodies: Math.min(bodiesBytesMax, Math.floor((bodiesBytesMax * bytes) / normalBytes)),
     answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
     frames: Math.max(4 * bulkFrameBytesMax, Math.min(framesBytesMax, Math.floor(bytes / 8))),
+    translatedFlags: Math.min(200_000, Math.floor(bytes / 16 / 1024)),
   }
 }
 

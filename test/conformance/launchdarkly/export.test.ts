@@ -20,7 +20,7 @@ let documentsSent = 0
 /** Sends the flags to the SDK, and returns the keys of those that it received. */
 async function send(ruleset: Ruleset): Promise<ReadonlySet<string>> {
   const root = String(++documentsSent)
-  const all = await new TranslationCache(launchDarklyFormat, { ruleset } as never, () => root).of(scope)
+  const all = await new TranslationCache(launchDarklyFormat, ruleset).of(scope)
   // The SDK reports this flag as changed when it has read all of them.
   const marker = {
     text: `"key":"marker","on":false,"variations":[${root}],"offVariation":0}`,
@@ -28,7 +28,7 @@ async function send(ruleset: Ruleset): Promise<ReadonlySet<string>> {
     parents: [],
   }
   const changed = documentsSent === 1 ? undefined : changeOf(client, 'marker')
-  server.send(serverFrameSince({ ...all, items: new Map([...all.items, ['marker', marker]]) }, '') as Buffer)
+  server.send((await serverFrameSince({ ...all, items: new Map([...all.items, ['marker', marker]]) }, '')) as Buffer)
   await changed
   return new Set(all.items.keys())
 }

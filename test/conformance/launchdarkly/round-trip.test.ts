@@ -13,10 +13,10 @@ import { variationIndex } from './server-sdk.ts'
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
 
 /** Returns what a node serves after an import. */
-async function servedAfterImport(source: object, root: string, inEnvironment = 'default'): Promise<ServerDocument> {
+async function servedAfterImport(source: object, inEnvironment = 'default'): Promise<ServerDocument> {
   const { document } = vendorToDocument('launchdarkly', source, 'default')
   const ruleset = rulesetOf(document.flags as object[], document.segments as object[])
-  const cache = new TranslationCache(launchDarklyFormat, { ruleset } as never, () => root)
+  const cache = new TranslationCache(launchDarklyFormat, ruleset)
   const all = await cache.of({ namespace: 'default', environment: inEnvironment })
   return JSON.parse([...documentParts(all)].join(''))
 }
@@ -30,7 +30,7 @@ test('an SDK gets the same variations from imported flags as from LaunchDarkly, 
   const counts = { compared: 0, omitted: 0, rollouts: 0 }
   await fc.assert(
     fc.asyncProperty(environment, fc.array(context, { minLength: 8, maxLength: 8 }), async (source, contexts) => {
-      const served = await servedAfterImport(source, String(counts.compared))
+      const served = await servedAfterImport(source)
       await original.load(source)
       await own.load(served)
       for (const key of Object.keys(source.flags)) {
@@ -79,7 +79,7 @@ test('a segment with a percentage keeps its users in each environment, which has
       own.client.close()
     })
     await original.load(source)
-    await own.load(await servedAfterImport({ environments, descriptions: {} }, name, name))
+    await own.load(await servedAfterImport({ environments, descriptions: {} }, name))
     const variationsOf = ({ client }: typeof own) =>
       Promise.all(
         Array.from({ length: 200 }, (_, id) => variationIndex(client, 'shop', { kind: 'user', key: `u${id}` })),

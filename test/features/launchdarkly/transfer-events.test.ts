@@ -43,12 +43,12 @@ async function createStream({ isKnown = false } = {}) {
   const { catalog } = createMemoryCatalog()
   const change = (document: object) => catalog.importDocument(document, 'merge', 'default', options)
   await change({ flags: [{ key: 'a', enabled: true }, { key: 'b' }] })
-  const cache = new TranslationCache(launchDarklyFormat, catalog, catalog.root)
+  const cache = new TranslationCache(launchDarklyFormat, catalog.ruleset)
   const known = isKnown ? (await cache.of(scope)).state : undefined
   let sent = ''
   /** Returns the names of the next events, with the keys of flags. */
   async function next(): Promise<string[] | null> {
-    const { state, frame } = transferUpdate(await cache.of(scope), sent, known)
+    const { state, frame } = await transferUpdate(await cache.of(scope), sent, known)
     sent = state
     if (frame === null) return null
     return [...String(frame).matchAll(/^event: (.*)\nid: .*\ndata: (.*)$/gm)].map(([, event, data = '']) => {

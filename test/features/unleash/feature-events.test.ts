@@ -20,11 +20,11 @@ async function createCache() {
     ],
     segments: [{ key: 's', included: ['ann'] }],
   })
-  const cache = new TranslationCache(unleashFormat, catalog, catalog.root)
+  const cache = new TranslationCache(unleashFormat, catalog.ruleset)
   const first = (await cache.of(scope)).state
   /** Returns what a stream receives that has all earlier events. */
   const eventsSince = async (state = first) => {
-    const frame = frameSince(await cache.of(scope), state)
+    const frame = await frameSince(await cache.of(scope), state)
     return frame && (JSON.parse(/^data: (.*)$/m.exec(String(frame))?.[1] ?? '') as { events: object[] }).events
   }
   return { catalog, change, eventsSince }
@@ -65,8 +65,8 @@ test('features that are too many for one event come in several, which the SDKs f
     fallthrough: { variation: 'on' },
   }))
   await catalog.importDocument({ flags }, 'merge', 'default', options)
-  const cache = new TranslationCache(unleashFormat, catalog, catalog.root)
-  const frames = String(frameSince(await cache.of(scope), ''))
+  const cache = new TranslationCache(unleashFormat, catalog.ruleset)
+  const frames = String(await frameSince(await cache.of(scope), ''))
     .trim()
     .split('\n\n')
   const events = frames.map((frame) => {

@@ -21,10 +21,9 @@ test('a version that cannot be translated does not prevent later ones', async ()
       if (name === 'broken') throw new Error('broken')
       return { key }
     },
-    textIn: () => 0,
-    parentsOf: () => [],
+    textOf: JSON.stringify,
   }
-  const cache = new TranslationCache(format, catalog, catalog.root)
+  const cache = new TranslationCache(format, catalog.ruleset)
   const scope = { namespace: 'default', environment: 'default' }
   await expect(cache.of(scope)).rejects.toThrow('broken')
   await send('PATCH', '/flags/a', { name: 'repaired' })
@@ -63,7 +62,7 @@ test.each(['flagd', 'goff', 'launchdarkly'] as const)(
     const [a, b] = mesh.nodes as [TestNode, TestNode]
     const scope = { namespace: 'default', environment: 'default' }
     const parent = { key: 'parent', enabled: true }
-    const cache = new TranslationCache<unknown>(formats[format], a.catalog, a.catalog.root)
+    const cache = new TranslationCache<unknown>(formats[format], a.catalog.ruleset)
     await a.catalog.flags.create('default', parent, a)
     await a.catalog.flags.create('default', { key: 'child', enabled: true }, a)
     await mesh.converged()

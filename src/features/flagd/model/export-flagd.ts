@@ -9,6 +9,7 @@ import { variable } from '../../../formats/json-logic/comparison-logic.ts'
 import {
   type Branch,
   branchesLogic,
+  conditionText,
   type EnvironmentScope,
   type FlagDialect,
   FlagLogic,
@@ -24,6 +25,7 @@ export interface ExportedFlagd {
   readonly evaluators: Readonly<Record<string, Json>>
 }
 
+const noEvaluators: ExportedFlagd['evaluators'] = {}
 const targetingKey: Json = { var: 'targetingKey' }
 
 /**
@@ -92,7 +94,7 @@ class FlagdExport {
         !isConstant && { targeting: this.#guarded(this.#shortened(targeting, defaultVariant)) }),
       ...(metadata && { metadata }),
     }
-    return { flag, evaluators: this.#evaluators }
+    return { flag, evaluators: Object.keys(this.#evaluators).length === 0 ? noEvaluators : this.#evaluators }
   }
 
   /** Omits the last result of an `if` if it is the default variant, which flagd serves without a result. */
@@ -114,7 +116,7 @@ class FlagdExport {
       missingKey: null,
       isSince: (atMs) => ({ '>=': [{ var: '$flagd.timestamp' }, atMs / 1_000] }),
       share: (key, condition) => {
-        const text = JSON.stringify(condition)
+        const text = conditionText(condition)
         // Some providers insert evaluators by a regular expression, in which these characters have a meaning.
         if (text.length < sharedTextMin || /[\\$]/.test(text)) return condition
         this.#evaluators[`segment-${key}`] = condition

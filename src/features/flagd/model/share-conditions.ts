@@ -5,7 +5,7 @@ import type { Json } from '../../../evaluation/model/model.ts'
 import type { ExportedFlagd } from './export-flagd.ts'
 
 /** Characters that fit into a message, with a reserve for UTF-8. */
-const messageTextMax = 0.8 * flagdMessageBytesMax
+export const messageTextMax = 0.8 * flagdMessageBytesMax
 
 /** Some providers insert references by a regular expression, in which these characters have a meaning. */
 const special = /[\\$]/

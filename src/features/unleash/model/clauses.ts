@@ -2,6 +2,8 @@ import { referenceDepthMax } from '../../../base/limits.ts'
 import type { BucketCondition, Condition, Json, SegmentDefinition } from '../../../evaluation/model/model.ts'
 import { lacksZone, parseLooseDate } from '../../../evaluation/model/values/loose-date.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
+import { wholeSegment } from '../../../formats/whole-segment.ts'
+import type { SharedLists } from './shared-lists.ts'
 import type { UnleashConstraint } from './unleash-document.ts'
 
 /** Constraints that must all match, and at most one percentage, as in a strategy of Unleash. */
@@ -25,11 +27,14 @@ const allContexts: readonly Clause[] = [{ constraints: [] }]
  */
 export class Clauses {
   readonly #findSegment: FindSegment
+  readonly #lists: SharedLists | undefined
   /** The key combines the wanted result with the segment. Null while the segment is being converted. */
   readonly #ofSegments = new Map<string, readonly Clause[] | null>()
   #depth = 0
 
-  constructor(findSegment: FindSegment) {
+  /** `lists` learns which constraints come from which segment. */
+  constructor(findSegment: FindSegment, lists?: SharedLists) {
+    this.#lists = lists
     this.#findSegment = findSegment
   }
 
@@ -63,6 +68,11 @@ export class Clauses {
     const clauses = this.of(segmentCondition(key, this.#findSegment), holds)
     this.#depth--
     this.#ofSegments.set(name, clauses)
+    this.#lists?.note(
+      key,
+      holds,
+      clauses.flatMap(({ constraints }) => constraints),
+    )
     return clauses
   }
 }
@@ -95,10 +105,10 @@ export function tooMany(what: string, max: number): Inexpressible {
 
 /** `excluded` takes precedence over `included`, and `included` over the condition of the segment. */
 function segmentCondition(key: string, findSegment: FindSegment): Condition {
-  const segment = findSegment(key)
+  const segment = wholeSegment(key, findSegment)
   if (!segment) throw new Inexpressible(`there is no segment "${key}"`)
   const listed = (values: readonly string[] = []): Condition =>
-    values.length === 0 ? { any: [] } : { attribute: 'targetingKey', op: 'in', values: [...values] }
+    values.length === 0 ? { any: [] } : { attribute: 'targetingKey', op: 'in', values: values as string[] }
   const member: Condition = { any: [listed(segment.included), ...(segment.if ? [segment.if] : [])] }
   return segment.excluded?.length ? { all: [{ not: listed(segment.excluded) }, member] } : member
 }
@@ -165,18 +175,27 @@ function comparison({ attribute, op, values = [], caseInsensitive }: Comparison,
 function ownConstraint(operator: string, values: readonly Json[], caseInsensitive?: boolean) {
   const takesSeveral = operator === 'IN' || operator.startsWith('STR_') || operator === 'IN_CIDR'
   const compared = takesSeveral
-    ? { values: operator === 'IN' ? cleanTexts(values) : values.map(String) }
+    ? { values: operator === 'IN' ? cleanTexts(values) : asTexts(values) }
     : { value: String(values[0] ?? '') }
   return { operator, ...compared, ...(caseInsensitive && { caseInsensitive }) }
 }
 
+/** Results are cached here and below, because many flags share the long list of a segment. */
+const convertedLists = new WeakMap<readonly Json[], string[]>()
+const cleanLists = new WeakSet<readonly Json[]>()
+
+function asTexts(values: readonly Json[]): string[] {
+  return convertedLists.getOrInsertComputed(values, () => values.map(String))
+}
+
 /** Unleash trims the values of a constraint and ignores empty ones. Numbers and booleans differ from their texts. */
 function cleanTexts(values: readonly Json[]): string[] {
-  return values.map((value) => {
+  for (const value of cleanLists.has(values) ? [] : values) {
     if (typeof value !== 'string')
       throw new Inexpressible(`it compares with ${JSON.stringify(value)}, which is not text`)
     if (value === '' || value !== value.trim())
       throw new Inexpressible('it compares with a text that is empty, or starts or ends with a space')
-    return value
-  })
+  }
+  cleanLists.add(values)
+  return values as string[]
 }

@@ -16,6 +16,7 @@ import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
 import { type Clause, Clauses, product, tooMany } from './clauses.ts'
 import { type FeatureNotes, notesOf } from './feature-tags.ts'
+import type { SharedLists } from './shared-lists.ts'
 import type { UnleashDependency, UnleashStrategy, UnleashVariant } from './unleash-document.ts'
 import { resultOfVariation, type VariantResult } from './variant-result.ts'
 
@@ -42,14 +43,19 @@ export interface ExportScope {
  *   serves `off` becomes no strategy; all later strategies require that it does not match.
  * - A percentage has an equivalent only if it uses the hash of Unleash. Otherwise users would silently change their
  *   variation.
- * - Conditions of segments become constraints of the strategies.
+ * - Conditions of segments become constraints of the strategies. With `lists`, long ones become segments of Unleash.
  */
-export function exportFeature(flag: Flag, scope: ExportScope, source: ExportSource): ExportedFeature | string {
+export function exportFeature(
+  flag: Flag,
+  scope: ExportScope,
+  source: ExportSource,
+  lists?: SharedLists,
+): ExportedFeature | string {
   try {
     const settings = settingsIn(flag, scope.environment)
     const { targeting } = settings
     const enabled = isOnAt(settings, source.nowMs)
-    const strategies = enabled ? strategiesOf(flag, targeting, source) : []
+    const strategies = enabled ? strategiesOf(flag, targeting, source, lists) : []
     const { prerequisites = [] } = targeting
     return {
       name: flag.key,
@@ -83,6 +89,7 @@ function strategiesOf(
   flag: FlagDefinition,
   { overrides = {}, rules = [], fallthrough, offVariation, prerequisites }: Targeting,
   source: ExportSource,
+  lists?: SharedLists,
 ) {
   const results = resultsOf(flag)
   if (prerequisites?.length && results(offVariation).enabled)
@@ -92,7 +99,7 @@ function strategiesOf(
     ...rules,
     ...(fallthrough ? [{ if: { all: [] }, serve: fallthrough }] : []),
   ]
-  const asClauses = new Clauses(source.segment)
+  const asClauses = new Clauses(source.segment, lists)
   const strategies: UnleashStrategy[] = []
   let constraints = 0
   /** Conditions of earlier cases that serve `off`. Later cases must not match them. */
@@ -105,7 +112,8 @@ function strategiesOf(
     }
     const clauses = product([condition, ...excluded].map((one, i) => asClauses.of(one, i === 0)))
     for (const clause of clauses) {
-      strategies.push(strategyOf(clause, servedAt(serve, source.nowMs), results, flag.key))
+      const strategy = strategyOf(clause, servedAt(serve, source.nowMs), results, flag.key)
+      strategies.push({ ...strategy, ...lists?.replace(clause.constraints) })
       constraints += clause.constraints.length
       if (constraints > constraintsMax) throw tooMany('constraints', constraintsMax)
     }
