@@ -6,8 +6,10 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import {
   compressedBytesMin,
+  documentsAheadBytesMax,
   documentsAtOnceMax,
   documentsKeptBytesMax,
+  documentsOfCallerMin,
   largeResponseBytesMin,
   sliceMs,
 } from '../../base/limits.ts'
@@ -81,13 +83,21 @@ function sendJson(reply: FastifyReply, encoding: Packed['encoding'], body: Buffe
 export function createResponseCache(budget: SharedBudget, keptBytesMax = documentsKeptBytesMax): ResponseCache {
   const kept = new KeptDocuments(keptBytesMax)
   const turns = new Semaphore(documentsAtOnceMax)
+  let madeBytes = 0
 
   /** Only the first request counts against the budget and the semaphore. The others wait for its result. */
   function shared(holder: string, name: string, version: string, make: () => Promise<Buffer>): Promise<Buffer> {
     return kept.of(name, version, async () => {
       if (!budget.take(holder, 1)) throw tooManyDocuments()
+      const isFurther = budget.shareOf(holder).held > documentsOfCallerMin
+      const startBytes = madeBytes
       try {
-        return await turns.take(make)
+        return await turns.take(async () => {
+          if (isFurther && madeBytes - startBytes > documentsAheadBytesMax) throw tooManyDocuments()
+          const bytes = await make()
+          madeBytes += bytes.length
+          return bytes
+        })
       } finally {
         budget.give(holder, 1)
       }

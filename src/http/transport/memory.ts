@@ -41,7 +41,7 @@ export function limitsFor(bytes: number): MemoryLimits {
     bodies: Math.min(bodiesBytesMax, Math.floor((bodiesBytesMax * bytes) / normalBytes)),
     answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
     frames: Math.max(4 * bulkFrameBytesMax, Math.min(framesBytesMax, Math.floor(bytes / 8))),
-    translatedFlags: Math.min(200_000, Math.floor(bytes / 16 / 1024)),
+    translatedFlags: Math.floor(Math.min(bytes, normalBytes) / 16 / 1024),
   }
 }
 

@@ -6,7 +6,12 @@ import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
 const megabyte = 1024 * 1024
 
 test('machines with 2 GB or more have the normal limits, and smaller ones less', () => {
-  const normal = { bodies: bodiesBytesMax, answers: responsesBytesMax, frames: framesBytesMax }
+  const normal = {
+    bodies: bodiesBytesMax,
+    answers: responsesBytesMax,
+    frames: framesBytesMax,
+    translatedFlags: 131_072,
+  }
   for (const gigabytes of [2, 4, 64]) expect(limitsFor(gigabytes * 1024 * megabyte)).toEqual(normal)
   for (const megabytes of [256, 512, 1024]) {
     const { bodies, answers, frames } = limitsFor(megabytes * megabyte)
