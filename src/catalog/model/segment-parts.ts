@@ -5,9 +5,7 @@ import type { Condition, Segment, SegmentDefinition } from '../../evaluation/mod
 import { partKeyOf, partKeysOf, partMark } from '../../evaluation/model/part-keys.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { digestOf } from '../../evaluation/ruleset/flag-version.ts'
-
-/** Characters of the user list in one part, at most three bytes each. A change of one user writes one part. */
-const partCharactersMax = 250_000
+import { charactersOf, partCharactersMax } from './user-lists.ts'
 
 /** A segment as people send it. */
 export type SegmentBody = Partial<SegmentDefinition> & { readonly key: string }
@@ -48,7 +46,7 @@ export function joinParts<S extends SegmentDefinition & Partial<Segment>>(segmen
 }
 
 /** Returns a stored segment without the references to its parts, and so without their users. */
-export function withoutParts<S extends SegmentDefinition>(segment: S): S {
+export function withoutParts<S extends SegmentBody>(segment: S): S {
   const parts = partKeysOf(segment).length
   if (parts === 0) return segment
   const { if: condition, ...rest } = segment
@@ -97,32 +95,30 @@ function newestOf(stored: readonly Partial<Segment>[]): Partial<Segment> {
 }
 
 /** Returns a segment and its parts. Users stay in the part that has them. */
-export function splitUp(
-  { included = [], if: condition, ...rest }: SegmentBody,
-  read: ReadSegment,
-): readonly [SegmentBody, ...SegmentBody[]] {
-  const { key } = rest
+export function splitUp(body: SegmentBody, read: ReadSegment): readonly [SegmentBody, ...SegmentBody[]] {
+  const { key, included = [] } = body
   const held = read(key)
   const left = new Set(included)
   const lists = (held ? partKeysOf(held) : []).map((part) =>
     (read(part)?.included ?? []).filter((user) => left.delete(user)),
   )
   let index = 0
-  let characters = sizeOf(lists[0])
+  let characters = charactersOf(lists[0])
   for (const user of left) {
-    const more = sizeOf([user])
-    while (characters > 0 && characters + more > partCharactersMax) characters = sizeOf(lists[++index])
+    const more = charactersOf([user])
+    while (characters > 0 && characters + more > partCharactersMax) characters = charactersOf(lists[++index])
     const list = lists[index] ?? []
     lists[index] = list
     list.push(user)
     characters += more
   }
   const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
-  const any = [...parts.map((part) => ({ segment: part.key })), ...(condition ? [condition] : [])]
-  return [{ ...rest, if: { any } }, ...parts]
+  return [withParts(body, parts.length), ...parts]
 }
 
-function sizeOf(users: readonly string[] = []): number {
-  // With quotes and a comma.
-  return users.reduce((sum, user) => sum + user.length + 3, 0)
+/** Returns a segment that includes this number of parts, in place of its own users and its previous parts. */
+export function withParts(segment: SegmentBody, count: number): SegmentBody {
+  const { included: _, if: condition, ...rest } = withoutParts(segment)
+  const parts = Array.from({ length: count }, (_, index) => ({ segment: partKeyOf(segment.key, index) }))
+  return { ...rest, if: { any: [...parts, ...(condition ? [condition] : [])] } }
 }

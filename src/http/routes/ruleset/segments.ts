@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { segmentBodyBytesMax } from '../../../base/limits.ts'
+import { changeUsers } from '../../../catalog/long-segments/change-users.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { Segment } from '../../../evaluation/model/model.ts'
 import { keySchema, segmentDocumentSchema } from '../../../evaluation/model/schema.ts'
@@ -17,6 +18,8 @@ const listQuery = z.strictObject({ namespace, ...pageFields })
 const readQuery = z.strictObject({ namespace })
 const users = z.array(z.string()).default([])
 const usersBody = z.strictObject({ add: users, remove: users })
+/** RFC 7240, section 4.2. */
+const minimal = /(?:^|,)\s*return\s*=\s*"?minimal\b/i
 
 /** Adds `/segments`, with the same routes as `/flags`. */
 export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void {
@@ -119,7 +122,8 @@ function changeRoutes(app: App, catalog: Catalog): void {
       access: writing,
       operation: {
         tag: 'Segments',
-        summary: 'Add and remove included users of a segment',
+        summary:
+          'Add and remove included users of a segment. With `Prefer: return=minimal`, the response lacks the list',
         headers: ifMatch,
         example: { add: ['user-7'], remove: ['user-8'] },
         errorResponses: { ...missing, ...stale, ...invalid },
@@ -129,15 +133,17 @@ function changeRoutes(app: App, catalog: Catalog): void {
     schema: { params: keyParams, querystring: writeQuery, body: usersBody },
     bodyLimit: segmentBodyBytesMax,
     async handler(request, reply) {
-      const { add, remove } = request.body
-      const next = ({ included = [], ...held }: Segment) => {
-        const users = new Set([...included, ...add])
-        for (const user of remove) users.delete(user)
-        return { ...held, included: [...users] }
-      }
-      const options = writeOptions(request, request.query)
-      const written = await catalog.segments.revise(request.query.namespace, request.params.key, next, options)
-      return sendWritten(reply, written, segmentWarningsOf)
+      const { query, params, body } = request
+      const named = { namespace: query.namespace, key: params.key }
+      const { isWhole, ...written } = await changeUsers(catalog, named, body, writeOptions(request, query))
+      const isMinimal = minimal.test(String(request.headers.prefer))
+      if (isWhole && !isMinimal) return sendWritten(reply, written, segmentWarningsOf)
+      // Checks only the new users. Their path is that of the list, without a position.
+      const warn = () => (body.add.length > 0 ? segmentWarningsOf({ ...named, included: body.add }) : [])
+      const { included: _, ...rest } = written.value
+      if (isMinimal) reply.header('preference-applied', 'return=minimal')
+      const value: Segment = isMinimal ? rest : (catalog.segments.get(named.namespace, named.key) ?? rest)
+      return sendWritten(reply, { ...written, value, former: undefined }, warn)
     },
   })
 }

@@ -1,0 +1,128 @@
+import { type ErrorCode, FlagsError } from '../../base/errors.ts'
+import type { Segment } from '../../evaluation/model/model.ts'
+import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
+import { type Revision, withoutProvenance } from '../model/resource-change.ts'
+import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
+import { charactersOf, newListsMax, type UsersChange, withUsers } from '../model/user-lists.ts'
+import type { Catalog, WriteOptions, Written } from '../ports.ts'
+import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
+
+/** Characters from which a list gets parts when single users change: 820 UUIDs, or 17 KB in the audit log. */
+const partedCharactersMin = 32_000
+/** Errors that the first parts of a segment can cause, such as for a long key. The list then stays whole. */
+const causedByParts: readonly ErrorCode[] = ['INVALID', 'MALFORMED', 'RULESET_TOO_LARGE']
+
+type Deps = Pick<Catalog, 'registers' | 'ruleset' | 'segments'>
+
+interface Named {
+  readonly namespace: string
+  readonly key: string
+}
+
+/** `isWhole` is false if the value lacks the users, because joining the parts of a long list takes long. */
+export interface ChangedUsers extends Written<Segment> {
+  readonly isWhole: boolean
+}
+
+/**
+ * Adds and removes included users. Of a long list, it writes only small parts, because the audit log and each client
+ * receive everything that a write changes. Throws the errors of `revise`.
+ */
+export async function changeUsers(
+  deps: Deps,
+  named: Named,
+  change: UsersChange,
+  options: WriteOptions,
+): Promise<ChangedUsers> {
+  const { namespace, key } = named
+  const held = deps.ruleset.segment(namespace, key)
+  const hasParts = held !== undefined && partKeysOf(held).length > 0
+  if (hasParts || (held && canGetParts(deps, held, change))) {
+    try {
+      return (await changeParts(deps, named, change, options)) ?? (await changeUsers(deps, named, change, options))
+    } catch (error) {
+      if (hasParts || !(error instanceof FlagsError && causedByParts.includes(error.code))) throw error
+    }
+  }
+  const next = ({ included = [], ...rest }: Segment) => {
+    return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
+  }
+  return { ...(await deps.segments.revise(namespace, key, next, options)), isWhole: true }
+}
+
+function canGetParts(
+  { ruleset, segments }: Deps,
+  { namespace, key, included = [] }: Segment,
+  change: UsersChange,
+): boolean {
+  if (charactersOf(included) < partedCharactersMin) return false
+  const keys = partKeys(key, newListsMax([...included, ...change.add]))
+  // The store hides a segment that is itself a part.
+  return segments.get(namespace, key) !== undefined && keys.every((part) => !ruleset.segment(namespace, part))
+}
+
+function partKeys(key: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => partKeyOf(key, index))
+}
+
+/** Returns undefined if other writes have changed the segment so much that the locks do not cover its parts. */
+async function changeParts(
+  { registers, ruleset }: Deps,
+  { namespace, key }: Named,
+  change: UsersChange,
+  options: WriteOptions,
+): Promise<ChangedUsers | undefined> {
+  const read = (name: string) => ruleset.segment(namespace, name)
+  const versionOf = () => ruleset.segmentVersion(namespace, key) as string
+  const first = read(key) as Segment
+  const count = partKeysOf(first).length + newListsMax([...(first.included ?? []), ...change.add])
+  const keys = [key, ...partKeys(key, count)]
+  let bodies: ReadonlyMap<string, SegmentBody> | undefined | null = null
+  // The first revision plans all of them, when the write has the locks.
+  const plan = () => {
+    const held = read(key)
+    if (!held) return undefined
+    checkPreconditions({ kind: 'segment', key, before: { version: versionOf() } }, options)
+    const planned = changedBodies(held, read, change)
+    return planned.keys().every((name) => keys.includes(name)) ? planned : undefined
+  }
+  const revisions = keys.map((name): Revision => {
+    const revise = () => {
+      if (bodies === null) bodies = plan()
+      return bodies?.get(name)
+    }
+    return { kind: 'segment', namespace, key: name, revise }
+  })
+  const written = await registers.applyBatch(revisions, { ...withoutPreconditions(options), change: 'updated' })
+  if (!bodies) return undefined
+  const { value: report, changes: _, ...replication } = written
+  const held = read(key)
+  if (!held) throw new FlagsError('NOT_FOUND', `Another write has deleted the segment "${key}".`)
+  const withoutUsers = (name: string) => {
+    const part = read(name)
+    return part && { ...part, included: [] }
+  }
+  const { included: __, ...rest } = joinParts(held, withoutUsers)
+  const value = { ...rest, version: versionOf() }
+  return { value, created: false, ignored: report.warnings, isWhole: false, ...replication }
+}
+
+/** Returns the parts that change, and the segment if it gets more parts. */
+function changedBodies(
+  held: Segment,
+  read: (key: string) => Segment | undefined,
+  change: UsersChange,
+): ReadonlyMap<string, SegmentBody> {
+  const { key, included: own = [] } = held
+  const parts = partKeysOf(held).map(read)
+  const before = parts.map((part) => part?.included ?? [])
+  // A segment without parts has the users itself.
+  const lists = withUsers(before, { ...change, add: [...own, ...change.add] })
+  const bodies = new Map<string, SegmentBody>()
+  for (const [index, included] of lists.entries()) {
+    const name = partKeyOf(key, index)
+    if (included !== before[index] || !parts[index]) bodies.set(name, { key: name, included })
+  }
+  if (lists.length > parts.length || own.length > 0) bodies.set(key, withParts(withoutProvenance(held), lists.length))
+  return bodies
+}

@@ -1,0 +1,77 @@
+/** Characters of the user list in one part, at most three bytes each. */
+export const partCharactersMax = 250_000
+/** Characters of a part that receives single users: 410 UUIDs. The audit log stores the part with each of them. */
+const partCharactersMin = 16_000
+/** Parts into which many new users are divided, so that the removal of one writes a small part too. */
+const partsAtOnce = 16
+/**
+ * Parts up to which single users get small ones. An evaluation looks into each part, and nodes of earlier releases
+ * need one of Unleash's 100 strategies for each.
+ */
+const smallPartsMax = 96
+
+type Users = readonly string[]
+
+export interface UsersChange {
+  readonly add: Users
+  /** Takes precedence over `add`. */
+  readonly remove: Users
+}
+
+/** Returns the characters of users in a list, with quotes and commas. */
+export function charactersOf(users: Users = []): number {
+  return users.reduce((sum, user) => sum + user.length + 3, 0)
+}
+
+/** Returns an upper limit of the lists that `withUsers` appends for these users. */
+export function newListsMax(users: Users): number {
+  // Two neighbours together exceed the capacity of one.
+  return (
+    2 *
+      Math.max(
+        Math.min(partsAtOnce, Math.ceil(charactersOf(users) / partCharactersMin)),
+        Math.ceil(charactersOf(users) / partCharactersMax),
+      ) +
+    2
+  )
+}
+
+function capacityFor(users: Users): number {
+  return Math.min(partCharactersMax, Math.max(partCharactersMin, charactersOf(users) / partsAtOnce))
+}
+
+/**
+ * Returns the lists of the parts of a segment after a change. Unchanged lists stay the same arrays. New users go to the
+ * end, or with many parts to the shortest one.
+ */
+export function withUsers(lists: readonly Users[], { add, remove }: UsersChange): readonly Users[] {
+  const removed = new Set(remove)
+  const added = new Set(add).difference(removed)
+  const next = lists.map((users) => {
+    let hasRemoved = false
+    for (const user of users) {
+      if (added.size > 0) added.delete(user)
+      hasRemoved ||= removed.size > 0 && removed.has(user)
+    }
+    return hasRemoved ? users.filter((user) => !removed.has(user)) : users
+  })
+  if (added.size === 0) return next
+  const hasMany = next.length >= smallPartsMax
+  const capacity = hasMany ? partCharactersMax : capacityFor([...added])
+  const lengths = next.map(({ length }) => length)
+  let index = hasMany ? lengths.indexOf(Math.min(...lengths)) : Math.max(0, next.length - 1)
+  let list = [...(next[index] ?? [])]
+  let characters = charactersOf(list)
+  for (const user of added) {
+    const more = charactersOf([user])
+    if (characters > 0 && characters + more > capacity) {
+      index = next.length
+      list = []
+      characters = 0
+    }
+    list.push(user)
+    next[index] = list
+    characters += more
+  }
+  return next
+}
