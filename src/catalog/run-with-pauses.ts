@@ -22,3 +22,16 @@ export async function runWithPauses(work: Iterable<unknown>, pause: Pause): Prom
   let steps = 0
   for (const _ of work) if (++steps % stepsAtOnce === 0) await pause()
 }
+
+/** Does the same for work whose single steps can take a millisecond, and returns its result. */
+export async function resultWithPauses<T>(work: Generator<unknown, T>, pause: Pause): Promise<T> {
+  for (let step = work.next(); ; step = work.next()) {
+    if (step.done) return step.value
+    await pause()
+  }
+}
+
+/** Returns the result of such work without a pause. */
+export function resultOf<T>(work: Generator<unknown, T>): T {
+  for (let step = work.next(); ; step = work.next()) if (step.done) return step.value
+}

@@ -1,5 +1,6 @@
 import { wallMsOf } from '../../base/register.ts'
 import { parseLogKey } from '../../base/register-keys.ts'
+import { packedBytesMax } from '../../crdt/delta.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { writtenAtMs } from './log-entry.ts'
 import { byTime, type Place, Timeline, type TimelineQuery } from './timeline.ts'
@@ -9,13 +10,16 @@ export const stampAheadMsMax = 3_600_000
 
 /** The entries of one resource. */
 interface About {
-  readonly registerKeys: Set<string>
+  /** The bytes of each register, by its key. */
+  readonly registers: Map<string, number>
   /** The greatest stamp of the entries, or ''. */
   newest: string
 }
 
 /** An index of the log entries by resource and by time. */
 export class LogIndex {
+  /** Counted as for the limits of the log. */
+  readonly size = { entries: 0, bytes: 0 }
   readonly #resources = new Map<string, About>()
   /** By resource. */
   readonly #environments = new Map<string, { readonly namespace: string; readonly key: string }>()
@@ -33,7 +37,7 @@ export class LogIndex {
   }
 
   about(resource: string): Readonly<About> {
-    return this.#resources.get(resource) ?? { registerKeys: new Set(), newest: '' }
+    return this.#resources.get(resource) ?? { registers: new Map(), newest: '' }
   }
 
   /** Returns the environments with entries. */
@@ -60,11 +64,14 @@ export class LogIndex {
   add(record: RegisterRecord): void {
     const { key: registerKey, stamp } = record
     const { resource, id, kind, namespace, key } = parseLogKey(registerKey)
-    const about = this.#resources.get(resource) ?? { registerKeys: new Set(), newest: '' }
-    if (about.registerKeys.has(registerKey)) return
+    const about = this.#resources.get(resource) ?? { registers: new Map(), newest: '' }
+    if (about.registers.has(registerKey)) return
     this.#resources.set(resource, about)
     if (kind === 'environment') this.#environments.set(resource, { namespace, key })
-    about.registerKeys.add(registerKey)
+    const bytes = packedBytesMax(record)
+    about.registers.set(registerKey, bytes)
+    this.size.entries++
+    this.size.bytes += bytes
     if (stamp > about.newest) about.newest = stamp
     const place = { atMs: writtenAtMs(record), stamp, id, registerKey }
     this.#timeline.add(place)
@@ -74,8 +81,13 @@ export class LogIndex {
   remove(registerKey: string): void {
     const { resource } = parseLogKey(registerKey)
     const about = this.#resources.get(resource)
-    if (about?.registerKeys.delete(registerKey)) this.#timeline.remove(registerKey)
-    if (about?.registerKeys.size !== 0) return
+    const bytes = about?.registers.get(registerKey)
+    if (!about || bytes === undefined) return
+    about.registers.delete(registerKey)
+    this.#timeline.remove(registerKey)
+    this.size.entries--
+    this.size.bytes -= bytes
+    if (about.registers.size > 0) return
     this.#resources.delete(resource)
     this.#environments.delete(resource)
   }

@@ -1,74 +1,85 @@
 import { FlagsError } from '../../base/errors.ts'
-import { pageEntriesMax } from '../../base/limits.ts'
-import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { ResourceModel, Stored } from '../model/resource-model.ts'
+import type { Flag, Segment } from '../../evaluation/model/model.ts'
+import { createRuleset, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
-import type { LogEntry } from './log-entry.ts'
 import { environmentsAt, type PastDeps, registersAt } from './past-ruleset.ts'
 
-export interface PastDocumentDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>
-  extends PastDeps<F, S> {
-  readonly log: PastDeps<F, S>['log'] & Pick<ChangeLog, 'query'>
+export interface PastDocumentDeps extends PastDeps<Flag, Segment> {
+  readonly log: PastDeps<Flag, Segment>['log'] & Pick<ChangeLog, 'changedSince'>
+  readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff' | 'flags' | 'segments'>
 }
 
+/** Sorted by namespace and key. */
+export interface Resources {
+  readonly flags: readonly Flag[]
+  readonly segments: readonly Segment[]
+}
+
+/** The keys of the flags and segments of a namespace that have changed, also deleted ones. */
+type Changed = Record<'flag' | 'segment', Set<string>>
+
 /**
- * Returns all flags and segments at a given time (wall clock ms). Throws NOT_FOUND if the audit log does not reach back
- * far enough.
+ * Returns the flags and segments of the namespaces, by default of all, at a given time (wall clock ms). Reads the
+ * history only of those that have changed since. Throws NOT_FOUND if the audit log does not reach back far enough.
  */
-export async function wholeRulesetAt<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>(
-  deps: PastDocumentDeps<F, S>,
+export async function resourcesAt(
+  deps: PastDocumentDeps,
   atMs: number,
-): Promise<Ruleset> {
-  const { flags, segments, log, pause } = deps
-  const sinceMs = log.completeSinceMs()
+  namespaces?: readonly string[],
+): Promise<Resources> {
+  const sinceMs = deps.log.completeSinceMs()
   if (sinceMs > atMs) {
     const message = `The audit log begins on ${new Date(sinceMs).toISOString()}, so it does not have the flags of an earlier time.`
     throw new FlagsError('NOT_FOUND', message)
   }
-  const changed = await changedSince(deps, atMs)
-  const registers = [...unchanged(flags, deps, changed), ...unchanged(segments, deps, changed)]
-  for (const { kind, namespace, key } of changed.values()) {
-    const question = { namespace, key, atMs }
-    registers.push(...(kind === 'flag' ? registersAt(flags, deps, question) : registersAt(segments, deps, question)))
-    await pause()
+  return resultWithPauses(allAt(deps, atMs, namespaces), deps.pause)
+}
+
+function* allAt(deps: PastDocumentDeps, atMs: number, asked?: readonly string[]): Generator<undefined, Resources> {
+  const { log, ruleset } = deps
+  // Before the log is read, which then has every change that these lists contain.
+  const current = new Map(
+    (asked ?? ruleset.namespaces()).map((namespace) => {
+      const resources = { flags: ruleset.flags(namespace), segments: ruleset.segments(namespace) }
+      return [namespace, { ...resources, startingOff: ruleset.startingOff(namespace) }] as const
+    }),
+  )
+  const changes = new Map<string, Changed>()
+  const changedIn = (namespace: string) =>
+    changes.getOrInsertComputed(namespace, () => ({ flag: new Set(), segment: new Set() }))
+  for (const { namespace, kind, key } of log.changedSince(atMs + 1)) {
+    if (kind === 'flag' || kind === 'segment') changedIn(namespace)[kind].add(key)
+    yield
   }
-  const past = createRuleset()
-  past.apply(registers)
-  past.apply(past.namespaces().flatMap((namespace) => environmentsAt(deps, namespace, atMs)))
-  return past
+  const all: Resources[] = []
+  for (const namespace of asked ?? [...new Set([...current.keys(), ...changes.keys()])].sort()) {
+    const { flags = [], segments = [], startingOff = [] } = current.get(namespace) ?? {}
+    const changed = changedIn(namespace)
+    const past = createRuleset()
+    past.apply(environmentsAt(deps, namespace, atMs))
+    // Created environments add settings to all flags.
+    if (past.startingOff(namespace).join('|') !== startingOff.join('|'))
+      for (const { key } of flags) changed.flag.add(key)
+    for (const key of changed.flag) {
+      past.apply(yield* registersAt(deps.flags, deps, { namespace, key, atMs }))
+      // Validates the flag in this step.
+      past.flag(namespace, key)
+      yield
+    }
+    for (const key of changed.segment) past.apply(yield* registersAt(deps.segments, deps, { namespace, key, atMs }))
+    all.push({
+      flags: merged(flags, changed.flag, past.flags(namespace)),
+      segments: merged(segments, changed.segment, past.segments(namespace)),
+    })
+  }
+  return { flags: all.flatMap(({ flags }) => flags), segments: all.flatMap(({ segments }) => segments) }
 }
 
-type Changed = ReadonlyMap<string, Pick<LogEntry, 'kind' | 'namespace' | 'key'>>
-
-function nameOf({ kind, namespace, key }: { readonly kind: string; readonly namespace: string; readonly key: string }) {
-  return `${kind} ${namespace} ${key}`
-}
-
-/** Returns the flags and segments that have changed since then, also deleted ones. */
-async function changedSince(
-  { log, pause }: Pick<PastDocumentDeps<never, never>, 'log' | 'pause'>,
-  atMs: number,
-): Promise<Changed> {
-  const changed = new Map<string, LogEntry>()
-  let cursor: string | undefined
-  do {
-    const page = log.query({ fromMs: atMs + 1, limit: pageEntriesMax, ...(cursor !== undefined && { cursor }) })
-    for (const entry of page.entries)
-      if (entry.kind === 'flag' || entry.kind === 'segment') changed.set(nameOf(entry), entry)
-    cursor = page.nextCursor
-    await pause()
-  } while (cursor !== undefined)
-  return changed
-}
-
-/** Returns the registers of all flags or segments without later changes. */
-function unchanged<D extends { readonly namespace: string }, T extends D & Stored>(
-  model: ResourceModel<D, T>,
-  { ruleset, collection }: Pick<PastDocumentDeps<never, never>, 'ruleset' | 'collection'>,
-  changed: Changed,
-): readonly RegisterValue[] {
-  const all = ruleset.namespaces().flatMap((namespace) => model.all(namespace))
-  const staying = all.filter(({ namespace, key }) => !changed.has(nameOf({ kind: model.kind, namespace, key })))
-  return staying.flatMap((one) => model.registerKeys(one)).flatMap((registerKey) => collection.get(registerKey) ?? [])
+function merged<T extends Flag | Segment>(
+  current: readonly T[],
+  changed: ReadonlySet<string>,
+  past: readonly T[],
+): T[] {
+  return [...current.filter(({ key }) => !changed.has(key)), ...past].sort((a, b) => (a.key < b.key ? -1 : 1))
 }

@@ -10,13 +10,14 @@ import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
+import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
 
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'completeSinceMs' | 'environments'>
+  readonly log: Pick<ChangeLog, 'history' | 'entriesOf' | 'completeSinceMs' | 'environments'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
@@ -52,7 +53,8 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
   // The iteration includes entries that it adds to the map.
   for (const { kind, name } of reached.values()) {
     const question = { namespace, key: name, atMs }
-    past.apply(kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question))
+    const steps = kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question)
+    past.apply(await resultWithPauses(steps, deps.pause))
     for (const references of kind === 'flag'
       ? namedByFlag(past.flag(namespace, name))
       : namedBySegment(past.segment(namespace, name))) {
@@ -94,18 +96,24 @@ function namedBySegment(segment: SegmentDefinition | undefined): References[] {
 /**
  * Returns the earlier registers of one flag or segment. Registers without later changes keep their value. For the
  * others, the log has the last write before the given time. If that entry has expired, the first remaining entry has
- * the value. Throws NOT_FOUND if the state is uncertain.
+ * the value. Yields after each entry. Throws NOT_FOUND if the state is uncertain.
  */
-export function registersAt<D, T extends D & Stored>(
+export function* registersAt<D, T extends D & Stored>(
   model: ResourceModel<D, T>,
   { log, collection }: Pick<PastDeps<never, never>, 'log' | 'collection'>,
   { namespace, key, atMs }: PastQuestion,
-): Iterable<RegisterValue> {
+): Generator<undefined, Iterable<RegisterValue>> {
   const prefix = resourceKey(model.kind, namespace, key)
-  const history = log.history(namespace, model.kind, key).toReversed()
+  // Before the first pause, because the history lacks the writes that arrive later.
+  const held = model.get(namespace, key)
+  const current = new Map((held ? model.registerKeys(held) : []).map((name) => [name, collection.get(name)]))
+  const history: LogEntry[] = []
+  for (const entry of log.entriesOf(namespace, model.kind, key)) {
+    history.push(entry)
+    yield
+  }
   const isLater = ({ at }: LogEntry) => Date.parse(at) > atMs
   const [then, since] = [history.filter((entry) => !isLater(entry)), history.filter(isLater)]
-  const held = model.get(namespace, key)
   const isComplete = log.completeSinceMs() <= atMs
   const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))
   if (then.length === 0 && !isUnchanged) {
@@ -114,15 +122,19 @@ export function registersAt<D, T extends D & Stored>(
   }
 
   const registers = new Map<string, RegisterValue>()
-  for (const [index, entry] of then.entries()) {
+  // The newest entry of each register decides.
+  for (const entry of then.toReversed()) {
     const named = entry.registers.map((name) => (name === model.kind ? prefix : `${prefix}|${name}`))
+    const isFirst = entry === then[0]
+    if (!isFirst && named.every((name) => registers.has(name))) continue
     const written = writtenBy(model, { entry, named, history })
-    for (const name of index === 0 ? new Set([...named, ...written.keys()]) : named)
-      registers.set(name, { key: name, stamp: entry.version, value: written.get(name) ?? null })
+    for (const name of isFirst ? [...named, ...written.keys()] : named)
+      registers.getOrInsert(name, { key: name, stamp: entry.version, value: written.get(name) ?? null })
+    yield
   }
   const changed = new Set(since.flatMap((entry) => entry.registers))
-  for (const name of new Set([...registers.keys(), ...(held ? model.registerKeys(held) : [])])) {
-    const record = collection.get(name)
+  for (const name of new Set([...registers.keys(), ...current.keys()])) {
+    const record = current.get(name) ?? collection.get(name)
     if (record && !changed.has(name.slice(prefix.length + 1) || model.kind)) registers.set(name, record)
   }
   return registers.values()

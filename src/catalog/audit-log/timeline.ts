@@ -12,7 +12,7 @@ export interface Place {
 /** Removed entries are cleared when they reach this share. A full log loses an entry with every write. */
 const gonePart = 1 / 8
 
-/** The log entries in chronological order. They arrive almost sorted, so sorting is cheap. */
+/** The log entries in chronological order. Most arrive in this order, and need no sorting. */
 export class Timeline {
   /** Oldest first after sorting. Can contain removed entries. */
   #places: Place[] = []
@@ -22,8 +22,9 @@ export class Timeline {
   /** Adds an entry that is not in the timeline. */
   add(place: Place): void {
     if (this.#gone.has(place.registerKey)) this.#clearAway()
+    const last = this.#places.at(-1)
+    if (last && byTime(last, place) > 0) this.#sorted = false
     this.#places.push(place)
-    this.#sorted = false
   }
 
   /** Removes an entry that is in the timeline. */
@@ -45,7 +46,7 @@ export class Timeline {
   *newestFirst({ cursor, fromMs = 0, toMs = Number.POSITIVE_INFINITY }: TimelineQuery): Iterable<Place> {
     this.#sort()
     const places = this.#places
-    const below = cursor === undefined ? places.length : places.findLastIndex((place) => cursorOf(place) < cursor) + 1
+    const below = cursor === undefined ? places.length : countBelow(places, cursor)
     for (let i = below - 1; i >= 0; i--) {
       const place = places[i] as Place
       if (place.atMs < fromMs) return
@@ -53,8 +54,9 @@ export class Timeline {
     }
   }
 
+  /** Replaces the array, because a search can be pausing in it. */
   #sort(): void {
-    if (!this.#sorted) this.#places.sort(byTime)
+    if (!this.#sorted) this.#places = this.#places.toSorted(byTime)
     this.#sorted = true
   }
 
@@ -62,6 +64,17 @@ export class Timeline {
     this.#places = this.#places.filter(({ registerKey }) => !this.#gone.has(registerKey))
     this.#gone.clear()
   }
+}
+
+/** Returns the number of sorted entries before a cursor. */
+function countBelow(places: readonly Place[], cursor: string): number {
+  let [low, high] = [0, places.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (cursorOf(places[middle] as Place) < cursor) low = middle + 1
+    else high = middle
+  }
+  return low
 }
 
 export interface TimelineQuery {

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
 import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
-import type { ChangedDefinitions, LogReader } from '../audit-log/change-log.ts'
+import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
 import { wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
 
@@ -110,6 +110,16 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
     return entry.kind === 'segment' ? wholeDefinition(before, entry.key) : before
   }
 
+  function ofWhole({ select, ...query }: LogQuery): LogQuery {
+    const isShown = (entry: LogEntry) => {
+      const one = whole(entry)
+      return one !== undefined && (query.key ?? one.key) === one.key && (select?.(one) ?? true)
+    }
+    return { ...query, select: isShown }
+  }
+
+  const wholePage = (page: LogPage) => ({ ...page, entries: page.entries.map((entry) => whole(entry) ?? entry) })
+
   return {
     ...log,
     definitionBefore,
@@ -121,14 +131,8 @@ export function withWholeEntries(log: LogReader, stored: StoredSegments): LogRea
       const isExpired = entries.some((one) => one.before !== null && log.definitionBefore(one) === null)
       return joinChanges(entry.key, entries.map(log.definitionsOf), isExpired)
     },
-    query({ select, ...query }) {
-      const isShown = (entry: LogEntry) => {
-        const one = whole(entry)
-        return one !== undefined && (query.key ?? one.key) === one.key && (select?.(one) ?? true)
-      }
-      const page = log.query({ ...query, select: isShown })
-      return { ...page, entries: page.entries.map((entry) => whole(entry) ?? entry) }
-    },
+    query: (query) => wholePage(log.query(ofWhole(query))),
+    search: async (query) => wholePage(await log.search(ofWhole(query))),
     entry(registerKey) {
       const entry = log.entry(registerKey)
       return entry && whole(entry)

@@ -89,7 +89,8 @@ test('the error names the oldest known change, and flags created later do not ex
 function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
-  const log = { history, completeSinceMs: () => Number.NEGATIVE_INFINITY, environments: () => [] }
+  const entriesOf = () => history().toReversed()
+  const log = { history, entriesOf, completeSinceMs: () => Number.NEGATIVE_INFINITY, environments: () => [] }
   const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
   return { ...models, log, ruleset, collection: rules, pause: async () => undefined }
 }

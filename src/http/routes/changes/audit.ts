@@ -57,7 +57,7 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       // The filter would confirm the name of an author.
       if (query.actor !== undefined && !view.authors) return { entries: [] }
       const namespaces = view.namespacesAsked(namespace)
-      const { entries, nextCursor } = log.query({ ...query, view, namespaces, fromMs: from, toMs: to })
+      const { entries, nextCursor } = await log.search({ ...query, view, namespaces, fromMs: from, toMs: to })
       const isAsked = (one: Flag | Segment) =>
         (namespaces?.includes(one.namespace) ?? true) && (query.key === undefined || query.key === one.key)
       const shown = conflict

@@ -83,7 +83,7 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
     schema: { querystring: changesQuery },
     async handler(request) {
       const { since, namespace } = request.query
-      const entries = entriesSince(log, request.view, { namespace, fromMs: since })
+      const entries = await entriesSince(log, request.view, { namespace, fromMs: since })
       const byResource = Object.groupBy(entries.shown, ({ namespace, kind, key }) => `${namespace}|${kind}|${key}`)
       const resources = Object.values(byResource).map((history) => latest(history as [LogEntry, ...LogEntry[]]))
       return {
@@ -130,13 +130,13 @@ function differ(values: readonly unknown[]): boolean {
 }
 
 /** Returns the newest entries first, at most `reportedChangesMax`, because people read the report. */
-function entriesSince(
+async function entriesSince(
   log: Catalog['log'],
   view: Permissions,
   { namespace, fromMs }: { readonly namespace: string | undefined; readonly fromMs: number },
 ) {
   const namespaces = view.namespacesAsked(namespace)
-  const { entries, nextCursor } = log.query({ view, namespaces, fromMs, limit: reportedChangesMax })
+  const { entries, nextCursor } = await log.search({ view, namespaces, fromMs, limit: reportedChangesMax })
   return { shown: entries.map((entry) => view.entry(entry)), truncated: nextCursor !== undefined }
 }
 
