@@ -41,6 +41,8 @@ tests:
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="flags", instance="a"}', values: 0.01x5 0.4x2 0.01x12 }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="another-program", instance="c"}', values: 0.4x20 }
       - { series: 'flags_ruleset_faults{job="flags", instance="a"}', values: 0x20 }
+      - { series: 'flags_audit_log_entries{job="flags", instance="a"}', values: 79x20 }
+      - { series: 'flags_audit_log_limit_entries{job="flags", instance="a"}', values: 100x20 }
       - { series: 'flags_ruleset_bytes{job="flags", instance="a"}', values: 79x20 }
       - { series: 'flags_ruleset_limit_bytes{job="flags", instance="a"}', values: 100x20 }
     promql_expr_test:
@@ -125,6 +127,8 @@ tests:
       - { series: 'flags_tls_certificate_end_timestamp_seconds{job="flags", instance="a"}', values: 518400x20 }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="flags", instance="a"}', values: 0.4x20 }
       - { series: 'flags_ruleset_faults{job="flags", instance="a"}', values: 2x20 }
+      - { series: 'flags_audit_log_entries{job="flags", instance="a"}', values: 85x20 }
+      - { series: 'flags_audit_log_limit_entries{job="flags", instance="a"}', values: 100x20 }
       - { series: 'flags_ruleset_bytes{job="flags", instance="a"}', values: 85x20 }
       - { series: 'flags_ruleset_limit_bytes{job="flags", instance="a"}', values: 100x20 }
     promql_expr_test:
@@ -151,6 +155,7 @@ tests:
           - { labels: '{alertname="FlagsNodeBusy"}', value: 1 }
           - { labels: '{alertname="FlagsConnectionsNearlyFull"}', value: 1 }
           - { labels: '{alertname="FlagsRulesetFaults"}', value: 1 }
+          - { labels: '{alertname="FlagsAuditLogNearlyFull"}', value: 1 }
           - { labels: '{alertname="FlagsAuditLogFull"}', value: 1 }
           - { labels: '{alertname="FlagsRulesetNearlyFull"}', value: 1 }
           - { labels: '{alertname="FlagsCertificateExpires"}', value: 1 }

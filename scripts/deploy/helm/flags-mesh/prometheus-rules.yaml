@@ -108,12 +108,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has {{ $value }} invalid flags or segments'
           description: Concurrent writes merged into an invalid definition. See GET /mesh and the history of the flag.
+      - alert: FlagsAuditLogNearlyFull
+        expr: |
+          flags_audit_log_entries > 0.8 * flags_audit_log_limit_entries
+          or flags_audit_log_bytes > 0.8 * flags_audit_log_limit_bytes
+        labels: { severity: warning }
+        annotations:
+          summary: The audit log of {{ $labels.instance }} needs more than 80 % of its limit
+          description: A full log loses its oldest entries. Save it with flags-mesh audit export, or increase --log-entries-max and --log-mb-max on all nodes.
       - alert: FlagsAuditLogFull
         expr: increase(flags_replica_records_displaced_total[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: The audit log of {{ $labels.instance }} is full and loses its oldest entries
-          description: It keeps them for less than --log-days. Save it with flags-mesh audit export, or increase --log-entries-max and --log-mb-max on all nodes.
+          description: It keeps them for less than --log-days. Save the remaining ones with flags-mesh audit export, or increase --log-entries-max and --log-mb-max on all nodes.
       - alert: FlagsRulesetNearlyFull
         expr: flags_ruleset_bytes > 0.8 * flags_ruleset_limit_bytes
         labels: { severity: warning }

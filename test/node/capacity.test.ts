@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { watchRulesetSize } from '../../src/node/telemetry/ruleset-size.ts'
+import { auditLogHints, watchCapacity } from '../../src/node/telemetry/capacity.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 
 test('the log warns once before the ruleset is full, and again after it was smaller', async () => {
@@ -10,7 +10,7 @@ test('the log warns once before the ruleset is full, and again after it was smal
   await add('first')
   const bytesMax = catalog.ruleset.bytes() * 3
   const logger = { warn: (details: object, message: string) => warnings.push([message, details]) }
-  watchRulesetSize({ ...catalog, rulesetBytesMax: bytesMax }, logger as never)
+  watchCapacity({ ...catalog, rulesetBytesMax: bytesMax }, logger as never)
   await add('second')
   expect(warnings).toEqual([])
   await add('third')
@@ -20,4 +20,19 @@ test('the log warns once before the ruleset is full, and again after it was smal
   await catalog.flags.remove('default', 'fourth', { actor })
   await add('fifth')
   expect(warnings).toHaveLength(2)
+})
+
+test.each([
+  ['--log-entries-max', { entriesMax: 10, bytesMax: 1e8 }],
+  ['--log-mb-max', { entriesMax: 1e5, bytesMax: 5_000 }],
+])('the log and a hint warn before the audit log reaches %s', async (option, logLimits) => {
+  const { catalog } = createMemoryCatalog({ logLimits })
+  const warnings: string[] = []
+  watchCapacity(catalog, { warn: (_: object, message: string) => warnings.push(message) } as never)
+  for (let i = 0; warnings.length === 0 && i < 100; i++) {
+    expect(auditLogHints(catalog.log.size())).toEqual([])
+    await catalog.flags.create('default', { key: `f${i}` }, { actor: { id: 'anonymous', name: 'test', from: '' } })
+  }
+  expect(warnings).toEqual(['audit log is nearly full'])
+  expect(auditLogHints(catalog.log.size())).toEqual([expect.stringMatching(`is [89]\\d % full.*${option}`)])
 })

@@ -1,0 +1,52 @@
+import type { Logger } from 'pino'
+import type { LogSize } from '../../catalog/audit-log/change-log.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+
+/** Share of a limit above which the node warns. From nine tenths of the ruleset on, it rejects new flags. */
+const warnedShare = 0.8
+
+/** Returns the used share of the limit that the audit log reaches first. */
+function logShare({ entries, entriesMax, bytes, bytesMax }: LogSize): number {
+  return Math.max(entries / entriesMax, bytes / bytesMax)
+}
+
+/** Returns a hint before the audit log loses entries. */
+export function auditLogHints(size: LogSize): readonly string[] {
+  const share = logShare(size)
+  if (share <= warnedShare) return []
+  const option = share === size.entries / size.entriesMax ? '--log-entries-max' : '--log-mb-max'
+  const state = share < 1 ? `${Math.floor(100 * share)} % full, and will lose` : 'full, and loses'
+  return [
+    `the audit log is ${state} its oldest entries before --log-days: save it with flags-mesh audit export, or increase ${option} on all nodes`,
+  ]
+}
+
+/** Logs a warning before the ruleset or the audit log is full, once until it is smaller again. */
+export function watchCapacity(
+  catalog: Pick<Catalog, 'log' | 'ruleset' | 'rulesetBytesMax' | 'onChange'>,
+  logger: Pick<Logger, 'warn'>,
+): void {
+  const { log, ruleset, rulesetBytesMax: bytesMax } = catalog
+  const watch = (shareOf: () => number, warn: () => void) => {
+    let isWarned = false
+    const check = () => {
+      const isLarge = shareOf() > warnedShare
+      if (isLarge && !isWarned) warn()
+      isWarned = isLarge
+    }
+    check()
+    catalog.onChange(check)
+  }
+  watch(
+    () => ruleset.bytes() / bytesMax,
+    () => {
+      const bytes = ruleset.bytes()
+      if (bytes > bytesMax) logger.warn({ bytes, bytesMax }, 'ruleset exceeds its limit')
+      else logger.warn({ bytes, bytesMax }, 'ruleset is nearly full')
+    },
+  )
+  watch(
+    () => logShare(log.size()),
+    () => logger.warn(log.size(), 'audit log is nearly full'),
+  )
+}
