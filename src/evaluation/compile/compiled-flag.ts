@@ -59,6 +59,8 @@ export interface CompiledFlag {
   readonly isForPages: boolean
   /** The issue of a merged flag, or ''. */
   readonly fault: string
+  /** Returns a copy for an environment with the same settings, which shares the compiled rules. */
+  withEnvironment(environment: string): CompiledFlag
 }
 
 /** The evaluation of a flag for another one. */
@@ -104,6 +106,10 @@ function undecidable(broken: string): Decision {
 
 const noFlags: readonly ReferencedEvaluation[] = []
 
+const noRollouts: Compilation['exposing'] = []
+
+type Findings = Pick<Compilation, 'changesOnSchedule' | 'changesAnytime' | 'asks' | 'asksFlags' | 'exposing'>
+
 class DecidedFlag implements CompiledFlag {
   readonly key: string
   readonly namespace: string
@@ -120,6 +126,7 @@ class DecidedFlag implements CompiledFlag {
   readonly metadata: FlagDefinition['metadata']
   readonly isForPages: boolean
   readonly fault: string
+  readonly #source: FlagSource
   readonly #decision: Decision
   readonly exposing: Compilation['exposing']
   /** True if it refers to other flags or segments. */
@@ -129,12 +136,14 @@ class DecidedFlag implements CompiledFlag {
   #askedIn = 0
 
   constructor(
-    { definition, version }: FlagSource,
+    source: FlagSource,
     environment: string,
     decision: Decision,
-    { changesOnSchedule, changesAnytime, asks, asksFlags, exposing }: Compilation,
+    { changesOnSchedule, changesAnytime, asks, asksFlags, exposing }: Findings,
     { steps, fault }: { readonly steps: number; readonly fault: string },
   ) {
+    const { definition, version } = source
+    this.#source = source
     this.key = definition.key
     this.namespace = definition.namespace
     this.environment = environment
@@ -144,7 +153,7 @@ class DecidedFlag implements CompiledFlag {
     this.changesOnSchedule = changesOnSchedule
     this.changesAnytime = changesAnytime
     this.recordsExposure = exposing.length > 0
-    this.exposing = exposing
+    this.exposing = this.recordsExposure ? exposing : noRollouts
     this.asksFlags = asksFlags
     this.decisionTable = decision.decisionTable
     this.steps = Math.min(steps, evaluationStepsMax)
@@ -188,6 +197,12 @@ class DecidedFlag implements CompiledFlag {
     return JSON.stringify(
       this.exposing.map(({ subject, changesAnytime }) => (changesAnytime ? null : subject(context, nowMs))),
     )
+  }
+
+  withEnvironment(environment: string): CompiledFlag {
+    const { changesOnSchedule, changesAnytime, asksFlags, exposing } = this
+    const findings = { changesOnSchedule, changesAnytime, asks: this.#asks, asksFlags, exposing }
+    return new DecidedFlag(this.#source, environment, this.#decision, findings, this)
   }
 
   isOn(nowMs: number): boolean {

@@ -8,7 +8,7 @@ import type { definitionRegisterSchema, switchRegisterSchema } from '../model/sc
 import { isDefaultPart, type PartStamps, settingsPart, versionOf } from './flag-version.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, overridden, type StoredStop, withEffect } from './stops.ts'
-import type { StoredRegister } from './stored-register.ts'
+import { type StoredRegister, sharedIfCommon } from './stored-register.ts'
 
 export type DefinitionData = z.infer<typeof definitionRegisterSchema>
 export type SwitchData = z.infer<typeof switchRegisterSchema>
@@ -112,6 +112,19 @@ export class AssembledFlag implements FlagSource {
     return { switch: stampOf(this.#registers.switches), targeting: stampOf(this.#registers.targetings) }
   }
 
+  /** The environments in which the flag differs from `default` in more than `enabled`. */
+  get environmentsWithRules(): readonly string[] {
+    return this.environments.filter((name) => this.hasRulesIn(name))
+  }
+
+  hasRulesIn(environment: string): boolean {
+    if (environment === defaultEnvironment) return false
+    const onOff = this.#held(this.#registers.switches.get(environment))
+    const targeting = this.#held(this.#registers.targetings.get(environment))
+    if (onOff?.broken || targeting?.broken || onOff?.data?.switchSchedule) return true
+    return Object.keys(targeting?.data ?? {}).length > 0
+  }
+
   /** Returns why an environment is unusable, or ''. */
   brokenIn(environment: string): string {
     const { definition, switches, targetings } = this.#registers
@@ -162,7 +175,7 @@ export class AssembledFlag implements FlagSource {
     const names = [...new Set([...this.environments, ...this.#startingOff])].sort()
     const environments = names.map((name): [string, EnvironmentSettings] => {
       const targeting = pickTargeting(this.#held(targetings.get(name))?.data ?? {})
-      return [name, { ...switchIn(name), ...targeting }]
+      return [name, sharedIfCommon({ ...switchIn(name), ...targeting })]
     })
     const [, author] = this.#parts().find(([, { stamp }]) => stamp === this.#newest) ?? []
     return {

@@ -17,6 +17,13 @@ export interface NamespaceSource {
   segmentsBehind(keys: Iterable<string>): ReadonlySet<string>
 }
 
+/** Compiled flags that several environments share. */
+export interface SharedForms {
+  /** Returns the equal flag of another environment, or the result of `compile`. */
+  find(key: string, environment: string, compile: () => CompiledFlag): CompiledFlag
+  drop(key: string): void
+}
+
 /**
  * The flags of a namespace, compiled for one environment. Compiles a flag on first use and keeps it until it or one of
  * its references changes. Records references before it compiles, including missing ones, so that a change finds its
@@ -29,13 +36,15 @@ export class EnvironmentRules {
   /** Maps flags and segments to the flags that must be recompiled when they change. */
   readonly #flagDependents: Map<string, Set<string>>
   readonly #segmentDependents: Map<string, Set<string>>
+  readonly #shared: SharedForms | undefined
   #all: readonly CompiledFlag[] | undefined
 
   /**
    * Copies the compiled flags of `from`, which must have the same source. Each copy may record dependents of the other;
    * invalidating too much only costs time.
    */
-  constructor(environment: string, source: NamespaceSource, from?: EnvironmentRules) {
+  constructor(environment: string, source: NamespaceSource, shared?: SharedForms, from?: EnvironmentRules) {
+    this.#shared = shared
     this.#environment = environment
     this.#source = source
     this.#compiled = new Map(from ? from.#compiled : [])
@@ -55,14 +64,19 @@ export class EnvironmentRules {
     return this.#all
   }
 
+  /** The number of flags that are compiled. */
+  get size(): number {
+    return this.#compiled.size
+  }
+
   draft(definition: FlagDefinition): CompiledFlag {
-    return this.#compiledFrom({ definition, version: '', brokenIn: () => '', notice: '' })
+    return this.compileAlone({ definition, version: '', brokenIn: () => '', notice: '' })
   }
 
   /** Invalidates and returns the compiled flags that depend on the flag. */
   flagChanged(key: string): Iterable<string> {
     this.#chains.clear()
-    this.#compiled.delete(key)
+    this.#drop(key)
     return this.#dropDependents(this.#flagDependents, key)
   }
 
@@ -84,12 +98,19 @@ export class EnvironmentRules {
     const source = this.#source.flag(key)
     if (!source) return undefined
     this.#noteUses(key)
-    const flag = this.#compiledFrom(source)
+    const compile = () => this.compileAlone(source)
+    const flag = this.#shared?.find(key, this.#environment, compile) ?? compile()
     this.#compiled.set(key, flag)
     return flag
   }
 
-  #compiledFrom(source: FlagSource): CompiledFlag {
+  #drop(key: string): void {
+    this.#compiled.delete(key)
+    this.#shared?.drop(key)
+  }
+
+  /** Compiles a flag without keeping it. Keeps the flags that it refers to. */
+  compileAlone(source: FlagSource): CompiledFlag {
     const { targeting } = settingsIn(source.definition, this.#environment)
     return compileFlag(source, this.#environment, this.#resolver, stepsWithReferences(targeting, this.#referenceSource))
   }
@@ -129,7 +150,7 @@ export class EnvironmentRules {
   #dropDependents(dependents: Map<string, Set<string>>, key: string): Iterable<string> {
     this.#all = undefined
     const dropped = dependents.get(key) ?? []
-    for (const dependent of dropped) this.#compiled.delete(dependent)
+    for (const dependent of dropped) this.#drop(dependent)
     dependents.delete(key)
     return dropped
   }

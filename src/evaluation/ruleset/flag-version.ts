@@ -59,6 +59,30 @@ export function digestOf(stamps: Iterable<readonly [name: string, stamp: string]
   return high === 0 && low === 0 ? '' : joinFlat(hex(high), hex(low))
 }
 
+/** Identifies a set of names with their versions, regardless of the order of their changes. */
+export class VersionDigest {
+  #high: number
+  #low: number
+
+  constructor(from?: VersionDigest) {
+    this.#high = from ? from.#high : 0
+    this.#low = from ? from.#low : 0
+  }
+
+  /** Undefined is the version of a name that is not in the set. */
+  replace(name: string, before: string | undefined, after: string | undefined): void {
+    for (const version of [before, after]) {
+      if (version === undefined) continue
+      this.#high ^= murmur32Joined(version, name, 1)
+      this.#low ^= murmur32Joined(version, name, 2)
+    }
+  }
+
+  get text(): string {
+    return hex(this.#high) + hex(this.#low)
+  }
+}
+
 function hex(hash: number): string {
   return (hash >>> 0).toString(16).padStart(8, '0')
 }

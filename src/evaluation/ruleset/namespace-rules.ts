@@ -11,8 +11,10 @@ import { segmentRegisterSchema } from '../model/schema.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
 import type { Others } from '../model/warnings/warnings.ts'
 import type { AssembledFlag, LastWrites } from './assemble-flag.ts'
-import { EnvironmentRules, type NamespaceSource } from './environment-rules.ts'
-import { versionOf } from './flag-version.ts'
+import { EnvironmentRules } from './environment-rules.ts'
+import { VersionDigest, versionOf } from './flag-version.ts'
+import { InheritedForms } from './inherited-forms.ts'
+import { InvalidFlags, type StoredSource } from './invalid-flags.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, readStop } from './stops.ts'
 import { StoredFlag } from './stored-flag.ts'
@@ -20,8 +22,8 @@ import { StoredRegister } from './stored-register.ts'
 import type { ChangedVersions, RegisterValue } from './versions.ts'
 
 /**
- * `faults` is the number of invalid flags (in any environment) and segments. The first read after a change compiles
- * what changed.
+ * `faults` is the number of invalid flags (in any environment) and segments. The first read after a change checks
+ * what changed, unless `findInvalid` has done that.
  */
 export interface RulesetSize {
   readonly flags: number
@@ -49,6 +51,9 @@ export class NamespaceRules implements Others {
   /** True if `#startingOff` changed, which changes the content of flags without changing their versions. */
   #hasNewStart = false
   readonly #tests: SegmentTests
+  readonly #inherited: InheritedForms
+  readonly #invalid: InvalidFlags
+  readonly #digest: VersionDigest
   /** The changed flags with their previous state. */
   readonly #touchedFlags = new Map<string, AssembledFlag | undefined>()
   readonly #touchedSegments = new Set<string>()
@@ -57,7 +62,6 @@ export class NamespaceRules implements Others {
   #flagKeys: readonly string[] | undefined
   #flagList: readonly Flag[] | undefined
   #segmentList: readonly Segment[] | undefined
-  #issues: number | undefined
 
   /** Starts empty, or as a copy of another one including its compiled flags. Later changes are independent. */
   constructor(namespace: string, from?: NamespaceRules) {
@@ -68,9 +72,15 @@ export class NamespaceRules implements Others {
     this.#environments = new Map(from ? from.#environments : [])
     this.#startingOff = from ? from.#startingOff : []
     this.#tests = new SegmentTests((key) => this.#segments.get(key), from ? from.#tests : undefined)
+    this.#inherited = new InheritedForms(this.#source.flag, from ? from.#inherited : undefined)
+    this.#invalid = new InvalidFlags(this.#source, from ? from.#invalid : undefined)
+    this.#digest = new VersionDigest(from ? from.#digest : undefined)
     const compiled = from ? [...from.#byEnvironment] : []
     this.#byEnvironment = new Map(
-      compiled.map(([environment, rules]) => [environment, new EnvironmentRules(environment, this.#source, rules)]),
+      compiled.map(([environment, rules]) => [
+        environment,
+        new EnvironmentRules(environment, this.#source, this.#inherited, rules),
+      ]),
     )
   }
 
@@ -90,7 +100,7 @@ export class NamespaceRules implements Others {
     this.#hasNewStart = true
     const others = this.#startingOff.filter((name) => name !== environment)
     this.#startingOff = startsOff ? [...others, environment].sort() : others
-    if (!startsOff && !this.#environments.has(environment)) this.#byEnvironment.delete(environment)
+    if (!startsOff && !this.#environments.has(environment)) this.#forget(environment)
     for (const [key, flag] of this.#flags) {
       if (!this.#touchedFlags.has(key)) this.#touchedFlags.set(key, flag.assembled)
       this.#flags.set(key, flag.startingOff(this.#startingOff))
@@ -101,6 +111,11 @@ export class NamespaceRules implements Others {
     const before = this.#segments.get(key)?.register
     const register = new StoredRegister(value, segmentRegisterSchema, before)
     this.#bytes += register.bytes - (before?.bytes ?? 0)
+    this.#digest.replace(
+      `segment ${key}`,
+      before?.live ? before.stamp : undefined,
+      register.live ? register.stamp : undefined,
+    )
     if (value.stamp === '') this.#segments.delete(key)
     else this.#segments.set(key, { register, segment: assembleSegment(this.#namespace, key, register) })
     this.#touchedSegments.add(key)
@@ -124,6 +139,8 @@ export class NamespaceRules implements Others {
       const after = flag?.assembled
       if (before || after) flags.set(key, after ? after.version + start : null)
       if (!before !== !after) this.#flagKeys = undefined
+      this.#digest.replace(key, before?.version, after?.version)
+      this.#invalid.changed('flag', key)
       this.#count(before, -1)
       this.#count(after, 1)
       if (flag?.isEmpty()) this.#flags.delete(key)
@@ -134,6 +151,7 @@ export class NamespaceRules implements Others {
       const register = this.#segments.get(key)?.register
       segments.set(key, register?.live ? register.stamp : null)
       this.#tests.changed(key)
+      this.#invalid.changed('segment', key)
       for (const rules of this.#byEnvironment.values()) rules.segmentChanged(key)
     }
     this.#settle()
@@ -161,6 +179,29 @@ export class NamespaceRules implements Others {
       this.flag(key)
       yield
     }
+  }
+
+  /** Checks the flags and segments that have changed, one per step. */
+  *findInvalid(): Generator<undefined, void> {
+    for (const [key, { register }] of this.#segments) {
+      if (register.live) this.#tests.faultOf(key)
+      yield
+    }
+    yield* this.#invalid.check()
+  }
+
+  /** Returns the number of flags that an environment has not compiled yet. */
+  uncompiledIn(environment: string): number {
+    return this.#keys().length - this.rules(environment).size
+  }
+
+  invalidFlags(): ReadonlySet<string> {
+    return this.#invalid.keys()
+  }
+
+  /** See `Ruleset.version`. */
+  get version(): string {
+    return [this.#digest.text, ...this.#startingOff].join(';')
   }
 
   /** The stored size of the flags and segments. */
@@ -199,7 +240,7 @@ export class NamespaceRules implements Others {
     const name = this.environment(environment)
     let rules = this.#byEnvironment.get(name)
     if (!rules) {
-      rules = new EnvironmentRules(name, this.#source)
+      rules = new EnvironmentRules(name, this.#source, this.#inherited)
       this.#byEnvironment.set(name, rules)
     }
     return rules
@@ -263,10 +304,7 @@ export class NamespaceRules implements Others {
   }
 
   size(): RulesetSize {
-    const countIssues = () => {
-      this.#issues ??= this.#countIssues()
-      return this.#issues
-    }
+    const countIssues = () => this.#countIssues()
     return {
       flags: this.#keys().length,
       segments: this.segments().length,
@@ -276,7 +314,7 @@ export class NamespaceRules implements Others {
     }
   }
 
-  readonly #source: NamespaceSource = {
+  readonly #source: StoredSource = {
     flag: (key) => this.#flags.get(key)?.assembled,
     keys: () => this.#keys(),
     segment: (key) => this.segment(key),
@@ -297,29 +335,28 @@ export class NamespaceRules implements Others {
     }
   }
 
+  #forget(environment: string): void {
+    if (this.#byEnvironment.delete(environment)) this.#inherited.clear()
+  }
+
   #settle(): void {
     for (const [environment, flags] of this.#environments) {
       if (flags > 0) continue
       this.#environments.delete(environment)
-      this.#byEnvironment.delete(environment)
+      this.#forget(environment)
     }
     if (this.#touchedFlags.size > 0) this.#flagList = undefined
     if (this.#touchedSegments.size > 0) this.#segmentList = undefined
     this.#touchedFlags.clear()
     this.#hasNewStart = false
     this.#touchedSegments.clear()
-    this.#issues = undefined
   }
 
   #countIssues(): number {
-    const faulty = new Set<string>()
-    for (const environment of [defaultEnvironment, ...this.environments.keys()]) {
-      for (const flag of this.rules(environment).all()) if (flag.fault !== '') faulty.add(flag.key)
-    }
     const segments = [...this.#segments].filter(
       ([key, { register }]) => register.live && this.#tests.faultOf(key) !== '',
     )
-    return faulty.size + segments.length
+    return this.invalidFlags().size + segments.length
   }
 }
 

@@ -20,6 +20,14 @@ export interface Ruleset {
   prepare(): Preparation
   /** Compiles flags that changed and were not used since, one per step. */
   compile(): Generator<undefined, void>
+  /** Compiles the flags of one environment, one per step. Returns undefined if `all` needs little time anyway. */
+  compileIn(namespace: string, environment: string): Generator<undefined, void> | undefined
+  /** Searches the changed flags and segments for errors, one per step, so that `size` and `invalidFlags` are quick. */
+  findInvalid(): Generator<undefined, void>
+  /** Returns the keys of the flags with an error in any environment. */
+  invalidFlags(namespace: string): ReadonlySet<string>
+  /** Identifies the flags, segments and created environments of a namespace. Equal on all nodes. */
+  version(namespace: string): string
   find(namespace: string, environment: string, key: string): CompiledFlag | undefined
   /** Returns all flags of a namespace in one environment, sorted by key. The array is stable until the next change. */
   all(namespace: string, environment: string): readonly CompiledFlag[]
@@ -61,6 +69,9 @@ export interface Ruleset {
   bytes(): number
 }
 
+/** Flags that take about 10 ms to compile. */
+const compiledAtOnceMax = 400
+
 export function createRuleset(): Ruleset {
   provideAllLibraries()
   const rules = new Map<string, NamespaceRules>()
@@ -98,6 +109,20 @@ export function createRuleset(): Ruleset {
     *compile() {
       for (const home of [...rules.values()]) yield* home.compile()
     },
+    compileIn(namespace, environment) {
+      if (rulesOf(namespace).uncompiledIn(environment) <= compiledAtOnceMax) return undefined
+      return (function* () {
+        for (const { key } of rulesOf(namespace).flags()) {
+          rulesOf(namespace).rules(environment).find(key)
+          yield
+        }
+      })()
+    },
+    *findInvalid() {
+      for (const home of rules.values()) yield* home.findInvalid()
+    },
+    invalidFlags: (namespace) => rulesOf(namespace).invalidFlags(),
+    version: (namespace) => rulesOf(namespace).version,
     find: (namespace, environment, key) => rules.get(namespace)?.rules(environment).find(key),
     all: (namespace, environment) => rulesOf(namespace).rules(environment).all(),
     environment: (namespace, asked) => rulesOf(namespace).environment(asked),

@@ -1,4 +1,6 @@
 import type { z } from 'zod'
+import { memoize } from '../../base/cache/memoize.ts'
+import { environmentsMax } from '../../base/limits.ts'
 import type { FlagPart } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Targeting } from '../model/model.ts'
@@ -125,6 +127,9 @@ export class StoredFlag {
   }
 }
 
+/** Each key of a register has its own copy of the name of its environment. */
+const sharedName = memoize(environmentsMax, (name) => name)
+
 function changed<Data>(
   registers: ReadonlyMap<string, StoredRegister<Data>>,
   environment: string,
@@ -133,7 +138,7 @@ function changed<Data>(
 ): ReadonlyMap<string, StoredRegister<Data>> {
   const after = new Map(registers)
   if (register.stamp === '') after.delete(environment)
-  else after.set(environment, new StoredRegister(register, schema, registers.get(environment)))
+  else after.set(sharedName(environment), new StoredRegister(register, schema, registers.get(environment)))
   return after
 }
 

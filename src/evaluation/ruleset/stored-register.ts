@@ -1,17 +1,24 @@
 import type { z } from 'zod'
+import { memoize } from '../../base/cache/memoize.ts'
+import { isObject } from '../../base/is-object.ts'
 import { shapeIssues } from '../model/values/shape-issues.ts'
 import { openEnvelope, takeSealed } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
 import type { RegisterValue } from './versions.ts'
 
-/** The data of a register after validation. Undefined if `broken` contains a reason. */
-interface Reading<Data> {
-  readonly data: Data | undefined
-  readonly broken: string
-}
-
 /** Shared by most switches, which saves memory. */
 const none: readonly string[] = []
+const [empty, on, off] = [Object.freeze({}), Object.freeze({ enabled: true }), Object.freeze({ enabled: false })]
+/** The registers of one write follow each other, and their envelopes have equal texts. */
+const sharedText = memoize(64, (text) => text)
+
+/** Returns one object for all settings that are empty or only a switch, as those of most environments are. */
+export function sharedIfCommon<Data>(data: Data): Data {
+  if (!isObject(data)) return data
+  const { length } = Object.keys(data)
+  if (length === 0) return empty as Data
+  return length === 1 && typeof data.enabled === 'boolean' ? ((data.enabled ? on : off) as Data) : data
+}
 
 /**
  * A register as far as this node can read it. Never throws, because peers can store anything. Validates the data on
@@ -36,9 +43,9 @@ export class StoredRegister<Data> {
   readonly ends: readonly string[] | undefined
   /** Set if the data is the last readable one, not the current one. */
   readonly notice: string
-  readonly #schema: z.ZodType<Data>
-  #unchecked: unknown
-  #reading: Reading<Data> | undefined
+  #data: unknown
+  /** The reason why the data is invalid, or ''. Until the first use, the schema that decides this. */
+  #broken: string | z.ZodType<Data>
 
   constructor(
     { stamp, value, seen = '' }: Omit<RegisterValue, 'key'>,
@@ -56,43 +63,34 @@ export class StoredRegister<Data> {
     this.stamp = stamp
     this.live = value !== null
     this.bytes = value?.length ?? 0
-    this.birth = opened?.birth || stamp
+    this.birth = opened?.birth ? sharedText(opened.birth) : stamp
     this.ended = opened?.ended ?? ''
-    this.by = opened?.by
-    this.others = opened?.others
+    this.by = opened?.by && sharedText(opened.by)
+    this.others = opened?.others && sharedText(opened.others)
     this.seen = opened?.written === undefined ? seen : ''
     this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
     this.notice = kept === undefined ? '' : newer
-    this.#schema = schema
-    this.#unchecked = opened?.data
-    if (value === null) this.#reading = { data: undefined, broken: '' }
-    else if (typeof envelope === 'string') this.#reading = { data: undefined, broken: envelope }
-    else if (newer !== '') this.#reading = { data: kept, broken: kept === undefined ? newer : '' }
-    else if (own) this.#reading = { data: own.data as Data, broken: '' }
+    this.#data = newer === '' ? sharedIfCommon(opened?.data) : kept
+    if (typeof envelope === 'string') this.#broken = envelope
+    else if (newer !== '') this.#broken = kept === undefined ? newer : ''
+    else this.#broken = value === null || own ? '' : schema
   }
 
   /** Undefined for a tombstone, or if `broken` contains a reason. */
   get data(): Data | undefined {
-    return this.#read().data
+    // The schemas do not transform values, so the parsed data equals the stored data.
+    return this.broken === '' ? (this.#data as Data | undefined) : undefined
   }
 
   get broken(): string {
-    return this.#read().broken
-  }
-
-  #read(): Reading<Data> {
-    if (!this.#reading) {
-      this.#reading = check(this.#unchecked, this.#schema)
-      this.#unchecked = undefined
-    }
-    return this.#reading
+    if (typeof this.#broken !== 'string') this.#broken = issueOf(this.#data, this.#broken)
+    return this.#broken
   }
 }
 
-function check<Data>(data: unknown, schema: z.ZodType<Data>): Reading<Data> {
+function issueOf(data: unknown, schema: z.ZodType): string {
   const parsed = schema.safeParse(data)
-  // The schemas do not transform values, so the parsed data equals the stored data.
-  if (parsed.success) return { data: data as Data, broken: '' }
+  if (parsed.success) return ''
   const [issue] = shapeIssues(parsed.error)
-  return { data: undefined, broken: `has the wrong shape: ${issue?.path} ${issue?.message}` }
+  return `has the wrong shape: ${issue?.path} ${issue?.message}`
 }

@@ -6,7 +6,7 @@ import { namedFlags } from '../../evaluation/model/dependents.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { yieldEvery } from '../../http/transport/yield-every.ts'
+import { forEachYielding, yieldEvery } from '../../http/transport/yield-every.ts'
 import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
 import { clientsOf } from './model/clients.ts'
 import { staleReasons } from './model/stale-flags.ts'
@@ -34,16 +34,19 @@ export async function staleReport(
   const now = nodeTime.now()
   const wants = ({ namespace }: { readonly namespace: string }) => namespaces.includes(namespace)
   const used = await yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - days * dayMs, hours: 0, wants }))
+  const flags: StaleFlag[] = []
+  for (const namespace of namespaces) {
+    // Their protocol has no reports, so the flags that they evaluate look unused.
+    const hasFlagd = keyUses && keyUses.startingWith(sdkUse('flagd', namespace)).length > 0
+    const uncounted = hasFlagd ? ['providers of flagd (not counted)'] : []
+    const judge = staleIn(catalog, namespace, { used, uncounted, days, nowMs: now.wallMs })
+    await forEachYielding(catalog.ruleset.flags(namespace), (flag) => flags.push(...judge(flag)))
+  }
   return {
     days,
     partial: used.isPartial || undefined,
     countedSince: new Date(used.countedSinceMs).toISOString(),
-    flags: namespaces.flatMap((namespace) => {
-      // Their protocol has no reports, so the flags that they evaluate look unused.
-      const hasFlagd = keyUses && keyUses.startingWith(sdkUse('flagd', namespace)).length > 0
-      const uncounted = hasFlagd ? ['providers of flagd (not counted)'] : []
-      return staleIn(catalog, namespace, { used, uncounted, days, nowMs: now.wallMs })
-    }),
+    flags,
   }
 }
 
@@ -54,34 +57,40 @@ interface Judgement {
   readonly nowMs: number
 }
 
+type StaleFlag = ReturnType<ReturnType<typeof staleIn>>[number]
+
+/** Returns a function that returns the entry of a stale flag, and none for others. */
 function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, days, nowMs }: Judgement) {
-  const namedBy = namedFlags(ruleset, namespace)
-  return ruleset.flags(namespace).flatMap((flag) => {
+  let namedBy: ReturnType<typeof namedFlags> | undefined
+  return (flag: Flag) => {
     const reasons = staleReasons(agingOf(flag), used, days * dayMs, nowMs).filter(
       (reason) => reason !== 'oneSided' || !willChange(ruleset, flag, nowMs),
     )
     if (reasons.length === 0) return []
     const { key, owner, lifecycle, expectedUntil } = flag
     const totals = used.flags.get(flagName(namespace, key))
+    namedBy ??= namedFlags(ruleset, namespace)
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
     const { clients, services } = clientsOf(totals?.clients ?? [])
-    return {
-      namespace,
-      key,
-      reasons,
-      ...(reasons.includes('oneSided') && { variation: [...(totals?.variations ?? [])][0] }),
-      lastEvaluatedAt: totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null,
-      owner,
-      lifecycle,
-      expectedUntil,
-      blockedBy: {
-        flags,
-        segments,
-        clients: [...clients, ...uncounted],
-        ...(services.length > 0 && { services: [...services, ...uncounted] }),
+    return [
+      {
+        namespace,
+        key,
+        reasons,
+        ...(reasons.includes('oneSided') && { variation: [...(totals?.variations ?? [])][0] }),
+        lastEvaluatedAt: totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null,
+        owner,
+        lifecycle,
+        expectedUntil,
+        blockedBy: {
+          flags,
+          segments,
+          clients: [...clients, ...uncounted],
+          ...(services.length > 0 && { services: [...services, ...uncounted] }),
+        },
       },
-    }
-  })
+    ]
+  }
 }
 
 /** True if time alone will change the flag or anything that it refers to. The flag will then return other values. */

@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { scopeOfRequest } from '../access/scope.ts'
-import { type BulkFormat, bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import { type BulkFormat, bulkEvaluation, whenCompiled } from '../evaluation/bulk-evaluation.ts'
 import { sendForApps } from '../evaluation/compress-for-apps.ts'
 import { requesterOf } from '../evaluation/flag-responses.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
@@ -42,6 +42,7 @@ export async function evaluateAll(
   anonymous.note(scope, context, nowMs)
   const work = new WorkBudget(request)
   const texts: string[] = []
+  await whenCompiled(ruleset, scope)
   for (const flag of ruleset.all(scope.namespace, scope.environment)) {
     work.spendSteps(flag.steps)
     const evaluation = flag.evaluate(context, nowMs)
@@ -82,6 +83,7 @@ export async function sendEvaluated(
 ): Promise<FastifyReply> {
   const requester = requesterOf(request, scopeOfRequest(request))
   const { catalog } = deps
+  await whenCompiled(catalog.ruleset, requester.scope)
   const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, requester, { context, stale: false })
   reply.header('etag', etag).header('cache-control', revalidated)
   if (knows(request, etag)) return reply.code(304).send()

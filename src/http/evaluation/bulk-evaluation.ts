@@ -5,6 +5,7 @@ import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { ResultCounts } from '../metering/buffered-counts.ts'
 import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
+import { yieldEvery } from '../transport/yield-every.ts'
 import { type Selection, selects } from '../views/selection.ts'
 import { ItemTexts } from './item-texts.ts'
 
@@ -35,6 +36,15 @@ interface Cached {
 
 /** Keyed by the array of compiled flags, which every ruleset change replaces. */
 const cache = new WeakMap<readonly CompiledFlag[], Cached>()
+
+/**
+ * Compiles the flags of a scope with pauses, because the first request for all of them would block all others. Returns
+ * undefined if few are missing.
+ */
+export function whenCompiled(ruleset: Ruleset, { namespace, environment }: Scope): Promise<void> | undefined {
+  const steps = ruleset.compileIn(namespace, environment)
+  return steps && yieldEvery(steps)
+}
 
 /** Returns the evaluation of the selected flags, or of all flags without a selection. */
 export function bulkEvaluation(ruleset: Ruleset, scope: Scope, selection?: Selection): BulkEvaluation {

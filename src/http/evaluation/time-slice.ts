@@ -39,7 +39,10 @@ export function timeSlice(ruleset: Ruleset, namespace: string, environment: stri
   const flags = ruleset.all(namespace, environment)
   let motion = known.get(flags)
   if (!motion) {
-    const courses = ruleset.flags(namespace).flatMap((flag) => coursesOf(flag, environment))
+    const scheduled = flags
+      .filter((flag) => flag.changesOnSchedule)
+      .flatMap(({ key }) => ruleset.flag(namespace, key) ?? [])
+    const courses = scheduled.flatMap((flag) => coursesOf(flag, environment))
     motion = { courses, changesAnytime: flags.some((flag) => flag.changesAnytime) }
     known.set(flags, motion)
   }

@@ -1,6 +1,6 @@
 import type { Caller } from '../access/callers.ts'
 import { rulesetFor } from '../access/ruleset-for.ts'
-import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import { bulkEvaluation, whenCompiled } from '../evaluation/bulk-evaluation.ts'
 import { compressForApps } from '../evaluation/compress-for-apps.ts'
 import {
   evaluationHeaders,
@@ -69,6 +69,8 @@ export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
     const flagConfigEtag = single(query, 'flagConfigEtag')
     const [root, question] = eventIn(flagConfigEtag)
     if (root !== '' && root !== catalog.root()) return undefined
+    // The route waits until the flags are compiled. A worker compiles its own copy meanwhile.
+    if (whenCompiled(catalog.ruleset, scope)) return undefined
     const selection = selectionOf(query)
     const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, selection)
     // The route warns of a selection without flags.

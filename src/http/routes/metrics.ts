@@ -1,10 +1,14 @@
 import { readingAll } from '../access/access.ts'
 import { refreshCounters } from '../metrics.ts'
 import type { RouteServices } from '../services.ts'
+import { yieldEvery } from '../transport/yield-every.ts'
 import type { App } from '../types.ts'
 
 /** Adds `GET /metrics` for Prometheus. */
-export function metricsRoutes(app: App, { registry, node }: Pick<RouteServices, 'node' | 'registry'>): void {
+export function metricsRoutes(
+  app: App,
+  { catalog, registry, node }: Pick<RouteServices, 'catalog' | 'node' | 'registry'>,
+): void {
   app.route({
     method: 'GET',
     url: '/metrics',
@@ -17,6 +21,7 @@ export function metricsRoutes(app: App, { registry, node }: Pick<RouteServices, 
       },
     },
     async handler(_request, reply) {
+      await yieldEvery(catalog.ruleset.findInvalid())
       refreshCounters(registry, node.counters())
       return reply.header('content-type', registry.contentType).send(await registry.metrics())
     },

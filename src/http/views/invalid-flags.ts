@@ -18,11 +18,13 @@ export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boo
     const environments = new Set([defaultEnvironment, ...ruleset.others(namespace).environments.keys()])
     const seen = [...environments].filter((environment) => isSeen({ namespace, environment }))
     if (seen.length === 0) return []
-    const invalid = (hasIssues ? seen : [])
-      .flatMap((environment) => ruleset.all(namespace, environment))
-      .filter(({ fault }) => fault !== '')
-    // Most errors are the same in all environments.
-    const issues = new Map(invalid.reverse().map(({ key, fault }) => [`flag "${key}"`, fault]))
+    const issues = new Map<string, string>()
+    for (const key of ruleset.invalidFlags(namespace)) {
+      // Most errors are the same in all environments.
+      const faults = seen.values().map((environment) => ruleset.find(namespace, environment, key)?.fault)
+      const fault = faults.find(Boolean)
+      if (fault) issues.set(`flag "${key}"`, fault)
+    }
     for (const [key, missing] of hasIssues ? missingSegments(ruleset, namespace) : [])
       issues.set(`segment "${key}"`, `refers to the segment "${missing}", which does not exist`)
     for (const [key, hidden] of brokenForPages(ruleset, namespace, seen)) {

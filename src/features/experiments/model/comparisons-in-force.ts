@@ -1,5 +1,5 @@
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import type { Flag } from '../../../evaluation/model/model.ts'
+import type { Flag, Serve } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { banditIn, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
 
@@ -31,6 +31,8 @@ interface Found {
 export class ComparisonsInForce {
   readonly #ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites'>
   readonly #sha256: Sha256
+  /** By the list of a namespace, which stays the same while its flags do. */
+  readonly #compared = new WeakMap<readonly Flag[], readonly Flag[]>()
   #root: string | undefined
   #found: InForce = { compared: [], ids: new Set(), guarded: [], bandits: [] }
 
@@ -52,7 +54,7 @@ export class ComparisonsInForce {
 
   #look(flags: readonly Flag[], { compared: all, ids, guarded, bandits }: Found): void {
     // Most flags have no comparisons, and there can be 10,000 flags.
-    const compared = flags.filter(mayCompare)
+    const compared = this.#compared.getOrInsertComputed(flags, () => flags.filter(mayCompare))
     if (compared.length === 0) return
     // If one flag of a namespace names an environment, it exists for all flags of the namespace.
     const environments = new Set([defaultEnvironment, ...flags.flatMap((flag) => Object.keys(flag.environments ?? {}))])
@@ -71,11 +73,11 @@ export class ComparisonsInForce {
 }
 
 function mayCompare({ experiment, fallthrough, environments = {} }: Flag): boolean {
-  const serves = [fallthrough, ...Object.values(environments).map((settings) => settings.fallthrough)]
-  return (
-    experiment !== undefined ||
-    serves.some((serve) => {
-      return serve && 'rollout' in serve && (serve.rollout.guards ?? serve.rollout.bandit)
-    })
-  )
+  if (experiment !== undefined || hasComparison(fallthrough)) return true
+  for (const name in environments) if (hasComparison(environments[name]?.fallthrough)) return true
+  return false
+}
+
+function hasComparison(serve: Serve | undefined): boolean {
+  return serve !== undefined && 'rollout' in serve && Boolean(serve.rollout.guards ?? serve.rollout.bandit)
 }

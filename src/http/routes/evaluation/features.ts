@@ -4,6 +4,7 @@ import type { Catalog } from '../../../catalog/ports.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
+import { whenCompiled } from '../../evaluation/bulk-evaluation.ts'
 import { warnOfScope } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import type { EvaluationMeter } from '../../metering/evaluation-meter.ts'
@@ -39,6 +40,7 @@ export function featureRoutes(app: App, { catalog, meter }: { catalog: Catalog; 
     schema: { querystring: featuresQuery },
     async handler(request, reply) {
       const { namespace, environment, user, keys, prefix, tag, ...attributes } = request.query
+      await whenCompiled(catalog.ruleset, { namespace, environment })
       const ruleset = rulesetFor(catalog.ruleset, request.caller)
       warnOfScope(reply, meter, { namespace, environment }, catalog.ruleset)
       const context: EvaluationContext = user === undefined ? attributes : { ...attributes, targetingKey: user }

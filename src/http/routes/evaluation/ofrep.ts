@@ -4,7 +4,7 @@ import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { scopeOfRequest } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
-import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import { bulkEvaluation, whenCompiled } from '../../evaluation/bulk-evaluation.ts'
 import { sendForApps } from '../../evaluation/compress-for-apps.ts'
 import { handleOfrep, ofrepWarnings, requesterOf, sendResponse } from '../../evaluation/flag-responses.ts'
 import { bulkResponse, bulkResponseWithPauses, eventIn, openBulk } from '../../evaluation/ofrep-bulk.ts'
@@ -130,6 +130,7 @@ function allFlagsRoutes(app: App, deps: OfrepDeps): void {
     const { flagConfigEtag } = request.query
     const [root, question] = eventIn(flagConfigEtag)
     if (root !== '') await freshness.awaitRoot(root)
+    await whenCompiled(catalog.ruleset, scope)
     const ruleset = rulesetFor(catalog.ruleset, request.caller)
     const selection = selectionOf(request.query)
     const flags = bulkEvaluation(ruleset, scope, selection)
