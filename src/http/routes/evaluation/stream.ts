@@ -7,6 +7,7 @@ import { privately, scopeFields, scopeQuery, trueOrFalse } from '../../schemas.t
 import type { RouteServices } from '../../services.ts'
 import type { ClientKind } from '../../stream/client.ts'
 import type { Reader } from '../../stream/frames.ts'
+import { quickHeartbeatMs, startQuickHeartbeat, wantsQuickHeartbeat } from '../../stream/quick-heartbeat.ts'
 import { startEventStream } from '../../stream/start-event-stream.ts'
 import { networkOf } from '../../transport/network-of.ts'
 import type { App } from '../../types.ts'
@@ -143,6 +144,7 @@ function follow(
   })
   const first = typeof lastSeen === 'string' ? catchUp() : frames.greeting(reader.dialect)
   if (first) stream.push(first)
+  if (wantsQuickHeartbeat(request)) startQuickHeartbeat(stream, reply.raw)
   const kind = kindOf(request, reader)
   const client = kind && clients.follow(request, reply.raw, { kind, canAnswer: true })
   let knowsIsolation = kind !== 'FlagsClient' || reply.hasHeader('flags-stale')
@@ -169,5 +171,6 @@ function kindOf({ headers }: FastifyRequest, { dialect }: Reader): ClientKind | 
 function writeHead(reply: FastifyReply, root: string, nodes: string | undefined): void {
   reply.header('flags-version', root)
   if (nodes !== undefined) reply.header('flags-nodes', nodes)
+  if (wantsQuickHeartbeat(reply.request)) reply.header('flags-heartbeat', quickHeartbeatMs)
   startEventStream(reply)
 }
