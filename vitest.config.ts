@@ -15,6 +15,7 @@ import { whyNoVirtualNetwork } from './test/support/cluster/virtual-network.ts'
  * - `packages`: installs the output of `npm run pack`. Needs a registry.
  * - `upgrades`: upgrades a mesh of each earlier release node by node.
  * - `sdks`: experiments and guards with 2,000 users of each client, see scripts/ci/sdks.sh.
+ * - `clients`: services with the clients for Python and Go, see scripts/ci/clients.sh.
  * - `rehearsal`: a company behind a real proxy, see scripts/ci/rehearsal.sh.
  * - `emulated`: a node for arm64, see scripts/ci/arm64.sh.
  */
@@ -35,6 +36,8 @@ const properties = [
 
 /** The model-based test of the whole product. The project `fuzz` runs it for FLAGS_PRODUCT_MINUTES, by default 120. */
 const product = 'test/product/product.test.ts'
+
+const clients = 'test/clients/services.test.ts'
 
 const attacks = 'test/attacks/*.test.ts'
 
@@ -105,7 +108,15 @@ export default defineConfig({
       project('unit', {
         ...shared,
         include: ['test/**/*.test.ts'],
-        exclude: [...nodes, 'test/e2e/**', 'test/packages/**', 'test/promises/upgrades/**', attacks, experiments],
+        exclude: [
+          ...nodes,
+          'test/e2e/**',
+          'test/packages/**',
+          'test/promises/upgrades/**',
+          attacks,
+          experiments,
+          clients,
+        ],
         setupFiles: [...shared.setupFiles, 'test/processor-time.ts'],
       }),
       project('nodes', { ...shared, include: nodes }),
@@ -122,6 +133,7 @@ export default defineConfig({
         testTimeout: 24 * 60 * minute,
       }),
       project('sdks', { ...shared, include: [experiments] }),
+      project('clients', { ...shared, include: [clients] }),
       project('sim', { include: ['test/simulator/*.sim.ts'], testTimeout: 30 * minute }),
       project('packages', { ...shared, include: ['test/packages/*.test.ts'], testTimeout: 20 * minute }),
       project('browser', { ...shared, include: ['test/e2e/browser/**/*.test.ts'], maxWorkers: 2 }),

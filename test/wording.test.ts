@@ -17,10 +17,11 @@ const sources = [
   '{src,test,bench,scripts}/**/*.{ts,tsx,mjs,js,css,sh,yaml,toml,py,go,java}',
   'scripts/deploy/{flags-mesh,debian/*}',
   'docs/examples/*.{js,sh,py,go,java}',
+  'clients/**/*.{py,go,toml}',
   '*.{ts,sh,yml,arm64}',
   '.{ci,github}/**/{run,*.yml}',
 ]
-const pages = ['*.md', '{docs,src,test,bench,scripts,.github}/**/*.md']
+const pages = ['*.md', '{clients,docs,src,test,bench,scripts,.github}/**/*.md']
 
 const withSlashes = /\.(ts|tsx|mjs|js|css|go|java)$/
 

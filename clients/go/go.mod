@@ -1,0 +1,3 @@
+module flagsmesh
+
+go 1.23

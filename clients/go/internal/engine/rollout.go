@@ -1,0 +1,105 @@
+package engine
+
+import "math"
+
+const coverageSeed = 1
+
+// timeline is the list of the instants of a schedule in milliseconds, in ascending order.
+type timeline []int64
+
+// with relies on the node, which stores only valid schedules.
+func (t timeline) with(at string) timeline {
+	ms, _ := parseInstant(at)
+	return append(t, ms)
+}
+
+// passed returns the number of instants up to nowMs.
+func (t timeline) passed(nowMs int64) (count int) {
+	for count < len(t) && t[count] <= nowMs {
+		count++
+	}
+	return count
+}
+
+// share is the range of buckets of one variation.
+type share struct {
+	end     float64 // The first bucket after the range.
+	split   *Outcome
+	unsplit *Outcome // For contexts without a subject.
+}
+
+// schedule has the shares of a rollout before its first step, and after each step.
+type schedule struct {
+	stages   [][]share
+	starts   timeline
+	isLinear bool
+	clock    Clock
+}
+
+func (s *schedule) shareOf(bucket float64) *share {
+	stage, progress := 0, 0.0
+	if len(s.starts) > 0 {
+		nowMs := s.clock()
+		if stage = s.starts.passed(nowMs); s.isLinear && stage > 0 && stage < len(s.starts) {
+			progress = float64(nowMs-s.starts[stage-1]) / float64(s.starts[stage]-s.starts[stage-1])
+		}
+	}
+	shares := s.stages[stage]
+	for index := range len(shares) - 1 {
+		end := shares[index].end
+		if progress > 0 {
+			// The conversion prevents a fused multiplication, which would round differently than a node.
+			end += float64((s.stages[stage+1][index].end - end) * progress)
+		}
+		if bucket < end {
+			return &shares[index]
+		}
+	}
+	return &shares[len(shares)-1]
+}
+
+func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
+	b := compileBuckets(r.bucketing, fc.Key, fc.builder.clock)
+	if b == nil {
+		return fc.leaveToNode()
+	}
+	sharesOf := func(weights []weight) (shares []share) {
+		end := 0.0
+		for _, w := range weights {
+			end = math.Round((end+w.Weight)*10) / 10
+			split := fc.fixed(w.Variation, "SPLIT", ruleID)
+			if split.ErrorCode == "" && (fc.Experiment != nil || r.Guards != nil || r.Bandit != nil) {
+				split.Exposed = b.subject
+			}
+			shares = append(shares, share{end, split, fc.fixed(w.Variation, "DEFAULT", ruleID)})
+		}
+		return shares
+	}
+	s := &schedule{stages: [][]share{sharesOf(r.Weights)}, isLinear: r.Curve == "linear", clock: fc.builder.clock}
+	for _, planned := range r.Schedule {
+		s.stages, s.starts = append(s.stages, sharesOf(planned.Weights)), s.starts.with(planned.At)
+	}
+	return func(c Context, _ *memo) *Outcome {
+		switch subject, ok := b.subject(c); {
+		case ok:
+			return s.shareOf(b.bucket(subject)).split
+		case b.withoutSubject == firstWeight:
+			return s.shareOf(0).unsplit
+		case b.withoutSubject == lastWeight:
+			return s.shareOf(math.Inf(1)).unsplit
+		}
+		return nil
+	}
+}
+
+// coverage returns whether a subject takes part in a rollout, which can be nil. Contexts without a subject do.
+func coverage(r *rollout, flagKey string) func(Context) bool {
+	if r == nil || r.Coverage == nil {
+		return func(Context) bool { return true }
+	}
+	b, covered := ownBuckets(r.bucketing, flagKey, coverageSeed), *r.Coverage
+	return func(c Context) bool {
+		subject, ok := b.subject(c)
+		return !ok || b.bucket(subject) < covered
+	}
+}

@@ -1,0 +1,68 @@
+import json
+import time
+from collections import OrderedDict
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from ._engine.flags import Flag
+from ._engine.values import to_json
+from ._evaluation import Context, Evaluation, failure
+from ._store import log
+from ._transport import NodeError, Request, Transport
+
+_RESULTS_MAX: Final = 10_000
+_FRESH_SECONDS: Final = 5
+"""Time for which a result of an unchanged flag needs no request. Results can depend on the clock."""
+_PAUSE_SECONDS: Final = 2
+"""Time without requests to a node that has failed, so that few evaluations wait for the timeout."""
+
+
+class _Result(NamedTuple):
+    evaluation: Evaluation
+    flag: Flag
+    fresh_until: float
+
+
+class RemoteEvaluator:
+    """Asks a node for the results that the client cannot compute. Serves the last results while no node responds."""
+
+    def __init__(self, transport: Transport, node: Callable[[], str], timeout: float) -> None:
+        self._transport = transport
+        self._node = node
+        self._timeout = timeout
+        self._results: OrderedDict[str, _Result] = OrderedDict()
+        self._paused = ("", 0.0)
+        self.error: NodeError | None = None
+
+    def evaluate(self, flag: Flag, context: Context) -> Evaluation:
+        attributes = {name: value for name, value in to_json(context).items() if value is not None}
+        body = json.dumps({"flagKey": flag.key, "context": attributes}, sort_keys=True)
+        last, node, now = self._results.get(body), self._node(), time.monotonic()
+        is_fresh = last is not None and last.flag is flag and now < last.fresh_until
+        is_paused = node == self._paused[0] and now < self._paused[1]
+        if not is_fresh and not is_paused:
+            try:
+                return self._ask(node, flag, body)
+            except NodeError as error:
+                if error.status in (400, 413, 422):
+                    return failure("INVALID_CONTEXT", str(error))
+                if self.error is None:
+                    log.warning("cannot evaluate a flag at a node: %s", error)
+                self.error, self._paused = error, (node, time.monotonic() + _PAUSE_SECONDS)
+        evaluation = last.evaluation if last else failure("GENERAL", f"The flag needs a node. {self.error}")
+        # The node counts only the evaluations that it answers.
+        flag.tallies.of(flag.key, evaluation).count += 1
+        return evaluation
+
+    def _ask(self, node: str, flag: Flag, body: str) -> Evaluation:
+        _, response = self._transport.send(node, Request("/evaluate", self._timeout, body))
+        names = ("value", "variation", "reason", "ruleId", "errorCode", "errorDetails")
+        evaluation = Evaluation(*map(response.get, names))
+        self.error = None
+        self._results.pop(body, None)
+        self._results[body] = _Result(evaluation, flag, time.monotonic() + _FRESH_SECONDS)
+        if len(self._results) > _RESULTS_MAX:
+            with suppress(KeyError):
+                self._results.popitem(last=False)
+        return evaluation

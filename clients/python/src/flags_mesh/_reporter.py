@@ -1,0 +1,127 @@
+import json
+import os
+import random
+from collections import deque
+from collections.abc import Callable
+from contextlib import suppress
+from threading import Event, Lock
+from typing import Any, Final
+
+from ._engine.outcomes import Tallies
+from ._engine.values import to_json
+from ._evaluation import Context
+from ._store import log
+from ._transport import NodeError, Request, Transport
+
+_COUNTS_PER_REPORT: Final = 1000
+_EVENTS_PER_REPORT: Final = 500
+_REPORT_CHARACTERS_MAX: Final = 100_000
+_WAITING_EVENTS_MAX: Final = 200_000
+"""About 40 MB. Beyond it, the client drops the oldest events."""
+_REMEMBERED_EXPOSURES_MAX: Final = 50_000
+"""Beyond it, the client reports exposures again. Nodes count each once."""
+_TIMEOUT_SECONDS: Final = 2
+_RETRY_SECONDS: Final = 2
+
+
+class Reporter:
+    """Sends the counts and events of one process. Repeats a report until a node accepts it, and nodes count it once."""
+
+    def __init__(self, transport: Transport, tallies: Tallies, node: Callable[[], str], interval: float) -> None:
+        self._transport = transport
+        self._tallies = tallies
+        self._node = node
+        self._interval = interval
+        self._name = os.urandom(8).hex()
+        self._sequence = 0
+        self._events: deque[str] = deque(maxlen=_WAITING_EVENTS_MAX)
+        self._exposures: set[tuple[str, str | None, str | None]] = set()
+        self._is_overflowing = False
+        self._unconfirmed: Request | None = None
+        self._sending = Lock()
+        self._due, self._stopped = Event(), Event()
+
+    def expose(self, flag: str, variation: str | None, subject: str | None, context: Context) -> None:
+        name = (flag, variation, subject)
+        if name in self._exposures:
+            return
+        if len(self._exposures) >= _REMEMBERED_EXPOSURES_MAX:
+            self._exposures.clear()
+        self._exposures.add(name)
+        self.add({"event": "flags.exposure", "exposure": {"flag": flag, "variation": variation}, "context": context})
+
+    def add(self, event: dict[str, Any]) -> None:
+        try:
+            text = json.dumps(to_json(event), separators=(",", ":"))
+        except Exception as error:
+            log.warning("dropped an event with an unreadable context: %r", error)
+            return
+        if len(self._events) == _WAITING_EVENTS_MAX and not self._is_overflowing:
+            self._is_overflowing = True
+            log.warning("dropping the oldest events, because no node accepts them")
+        self._events.append(text)
+        if len(self._events) >= _EVENTS_PER_REPORT and not self._due.is_set():
+            self._due.set()
+
+    def run(self) -> None:
+        while not self._stopped.is_set():
+            self._due.wait(self._interval * random.uniform(0.5, 1))
+            self._due.clear()
+            if self._stopped.is_set():
+                return
+            try:
+                self.flush()
+            except NodeError as error:
+                log.debug("cannot send reports: %s", error)
+                self._stopped.wait(min(error.retry_after, 60) or _RETRY_SECONDS)
+                if error.status not in (401, 403, 404):
+                    self._due.set()
+
+    def stop(self) -> None:
+        self._stopped.set()
+        self._due.set()
+
+    def flush(self) -> None:
+        """Sends everything that exists at its start. Raises NodeError."""
+        with self._sending:
+            self._send_unconfirmed()
+            tallies = [(name, tally) for name, tally in self._tallies.copy().items() if tally.count > tally.reported]
+            for start in range(0, len(tallies), _COUNTS_PER_REPORT):
+                counts = []
+                for (flag, variation, reason), tally in tallies[start : start + _COUNTS_PER_REPORT]:
+                    count = tally.count - tally.reported
+                    tally.reported += count
+                    counts.append({"flag": flag, "variation": variation, "reason": reason, "count": count})
+                self._send("/usage", json.dumps({"client": self._name, "sequence": self._sequence, "counts": counts}))
+            remaining = len(self._events)
+            while remaining > 0 and (events := self._take_events()):
+                remaining -= len(events)
+                self._send("/track", f'{{"batch":"{self._name}-{self._sequence}","events":[{",".join(events)}]}}')
+            self._is_overflowing = False
+
+    def _take_events(self) -> list[str]:
+        events: list[str] = []
+        characters = 0
+        with suppress(IndexError):
+            while len(events) < _EVENTS_PER_REPORT and characters < _REPORT_CHARACTERS_MAX:
+                events.append(self._events.popleft())
+                characters += len(events[-1])
+        return events
+
+    def _send(self, path: str, body: str) -> None:
+        self._sequence += 1
+        self._unconfirmed = Request(path, _TIMEOUT_SECONDS, body)
+        self._send_unconfirmed()
+
+    def _send_unconfirmed(self) -> None:
+        if self._unconfirmed is None:
+            return
+        try:
+            _, response = self._transport.send(self._node(), self._unconfirmed)
+            if isinstance(response, dict) and response.get("malformed"):
+                log.warning("the node rejected invalid events: %s", response.get("errors"))
+        except NodeError as error:
+            if error.status not in (400, 413, 422):
+                raise
+            log.warning("dropped a report that the node rejects: %s", error)
+        self._unconfirmed = None

@@ -1,0 +1,66 @@
+// A service for tests. client_service.py is the same in Python, and client-service.ts starts both.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"flagsmesh"
+)
+
+type body struct {
+	Flag, Event string
+	Context     flagsmesh.Context
+	Value       float64
+}
+
+func route(path string, handle func(context.Context, body) any) {
+	http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
+		var sent body
+		if err := json.NewDecoder(r.Body).Decode(&sent); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		_ = json.NewEncoder(w).Encode(handle(r.Context(), sent))
+	})
+}
+
+func main() {
+	var options struct {
+		flagsmesh.Options
+		Discover        *bool
+		RemoteTimeoutMs time.Duration
+	}
+	if err := json.Unmarshal([]byte(os.Getenv("CLIENT_OPTIONS")), &options); err != nil {
+		log.Fatal(err)
+	}
+	options.DisableDiscovery = options.Discover != nil && !*options.Discover
+	options.RemoteTimeout, options.ReportInterval = options.RemoteTimeoutMs*time.Millisecond, time.Second
+	flags, err := flagsmesh.Connect(context.Background(), options.Options)
+	if err != nil {
+		log.Fatal(err)
+	}
+	flags.OnChange(func(keys []string) {
+		for _, key := range keys {
+			if strings.HasSuffix(key, "-export") {
+				fmt.Println(os.Getpid(), key, flags.IsEnabled(key, nil))
+			}
+		}
+	})
+	route("/evaluate", func(ctx context.Context, b body) any { return flags.Evaluate(ctx, b.Flag, b.Context) })
+	route("/track", func(_ context.Context, b body) any {
+		flags.TrackValue(b.Event, b.Context, b.Value)
+		return nil
+	})
+	route("/status", func(context.Context, body) any {
+		now := flags.Status()
+		return map[string]any{"state": now.State, "node": now.Node, "error": fmt.Sprint(now.Err), "remoteFlags": now.RemoteFlags}
+	})
+	log.Fatal(http.ListenAndServe(os.Args[1], nil))
+}
