@@ -2,8 +2,9 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { writeClientPackage } from './client-package.ts'
 import { run } from './run.ts'
+import { writeSourceArchives } from './source-archives.ts'
 
-// Writes the client package as FOLDER/client.tgz, which each node serves for `npm install`.
+// Writes the packages that each node serves: FOLDER/client.tgz for `npm install`, and those for Python and Go.
 const root = join(import.meta.dirname, '../..')
 const folder = resolve(process.argv[2] as string)
 const compiled = join(folder, 'compiled')
@@ -17,3 +18,4 @@ const [{ filename }] = JSON.parse(
 )
 renameSync(join(folder, filename), join(folder, 'client.tgz'))
 for (const path of [packed, compiled]) rmSync(path, { recursive: true })
+writeSourceArchives(root, folder)

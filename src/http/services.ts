@@ -92,8 +92,8 @@ export interface NodeApi {
   readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped'> | undefined
   /** Asks another node. Resolves with undefined if it does not answer. */
   readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
-  /** Returns the package of the TypeScript client. By default, a checkout packs it and others read the packed file. */
-  readonly readClientPackage?: (() => Promise<Buffer>) | undefined
+  /** Returns the package of a client. By default, a checkout packs it and others read the packed file. */
+  readonly readClientPackage?: ((file: string) => Promise<Buffer>) | undefined
   /**
    * Processes a frame from a peer. Returns false if the frame does not come from this mesh. Such frames are counted and
    * dropped.

@@ -41,6 +41,8 @@ test('only the listed routes are open, and only evaluations and their reports ac
   const named = (isMeant: (row: Row) => boolean) => rows.filter(isMeant).map(({ name }) => name)
   expect(named(({ access }) => access.role === 'open').sort()).toEqual(
     [
+      'GET /client-go.tar.gz',
+      'GET /client-python.tar.gz',
       'GET /client.tgz',
       'GET /docs',
       'GET /docs/:asset',

@@ -108,6 +108,8 @@ export const rights: readonly Right[] = [
       'GET /': none,
       'GET /ui/*': none,
       'GET /client.tgz': none,
+      'GET /client-go.tar.gz': none,
+      'GET /client-python.tar.gz': none,
       'GET /docs': none,
       'GET /docs/:asset': none,
       'GET /health': none,

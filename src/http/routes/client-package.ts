@@ -12,35 +12,40 @@ import type { App } from '../types.ts'
 /** The folder of package.json, in a checkout, a package and the container. */
 const home = dirname(findPackageJSON('.', import.meta.url) ?? '')
 
-/** Adds `GET /client.tgz`, the TypeScript client of this version, for `npm install http://NODE/client.tgz`. */
-export function clientPackageRoute(
-  app: App,
-  { readClientPackage: read = () => readClientPackage(home) }: Pick<RouteServices, 'readClientPackage'>,
-): void {
-  /** Shared by all responses, because the route requires no key. */
-  let content: Promise<Buffer> | undefined
+/** The files in `dist/client`, with the programs that install them. */
+const packages = { 'client.tgz': 'npm', 'client-python.tar.gz': 'pip', 'client-go.tar.gz': 'Go' }
 
-  app.route({
-    method: 'GET',
-    url: '/client.tgz',
-    config: { access: open, undocumented: 'for npm' },
-    async handler(_request, reply) {
-      content ??= read()
-      const headers = { 'cache-control': 'no-cache', 'content-type': 'application/gzip' }
-      return reply.headers(headers).send(await content)
-    },
-  })
+/** Adds the packages of the clients of this version, as for `npm install http://NODE/client.tgz`. */
+export function clientPackageRoutes(
+  app: App,
+  { readClientPackage: read = (file) => readClientPackage(home, file) }: Pick<RouteServices, 'readClientPackage'>,
+): void {
+  for (const [file, installer] of Object.entries(packages)) {
+    /** Shared by all responses, because the route requires no key. */
+    let content: Promise<Buffer> | undefined
+
+    app.route({
+      method: 'GET',
+      url: `/${file}`,
+      config: { access: open, undocumented: `for ${installer}` },
+      async handler(_request, reply) {
+        content ??= read(file)
+        const headers = { 'cache-control': 'no-cache', 'content-type': 'application/gzip' }
+        return reply.headers(headers).send(await content)
+      },
+    })
+  }
 }
 
 /**
- * Returns the client package of a folder. Only a checkout has the script, which packs the client in about 15 s if its
+ * Returns a client package of a folder. Only a checkout has the script, which packs the clients in about 15 s if their
  * sources have changed. Throws NOT_FOUND.
  */
-export async function readClientPackage(folder: string): Promise<Buffer> {
+export async function readClientPackage(folder: string, file = 'client.tgz'): Promise<Buffer> {
   const script = join(folder, 'scripts/build.mjs')
   try {
     if (existsSync(script)) await promisify(execFile)(process.execPath, [script, 'client'])
-    return await readFile(join(folder, 'dist/client/client.tgz'))
+    return await readFile(join(folder, 'dist/client', file))
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string }
     const advice = 'To see the reason again, run in the checkout of the node: node scripts/build.mjs client'
