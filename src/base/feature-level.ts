@@ -2,7 +2,7 @@
  * The level that this build reports to its peers. Raise it with each feature that only works if all nodes have it.
  * Versions cannot serve this purpose, because all builds between two releases report the same one.
  */
-export const featureLevel = 3
+export const featureLevel = 4
 
 /**
  * Features that nodes below `level` ignore or misread, with the effect at such a node. A write that uses one calls
@@ -18,6 +18,7 @@ export const leveledFeatures = {
   givenSecrets: { level: 2, effect: 'keys with a given secret are rejected' },
   stops: { level: 3, effect: 'an import or a rollback turns on a flag that is held off' },
   webhookFormats: { level: 3, effect: 'the host of a webhook decides its format' },
+  defaultAlgorithms: { level: 4, effect: 'percentages that name no algorithm use the algorithm flags' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

@@ -2,6 +2,7 @@ import type { AddCommands } from '../cli/connection/session.ts'
 import type { ImportSource } from '../cli/connection/vendor-server.ts'
 import { addProposalCommands, addProtectCommand } from './approvals/cli.ts'
 import { addTypesCommand } from './codegen/cli/types.ts'
+import { addDefaultAlgorithmCommand } from './default-algorithms/cli.ts'
 import { addExperimentCommands } from './experiments/cli.ts'
 import { addFloodCommand } from './flood/cli/flood.ts'
 import { addFreezeCommand } from './freezes/cli.ts'
@@ -24,6 +25,7 @@ export const featureCommands: readonly AddCommands[] = [
   addProtectCommand,
   addFreezeCommand,
   addKeyPatternCommand,
+  addDefaultAlgorithmCommand,
   addPeopleCommands,
   addUserCommand,
   addWebhookCommands,

@@ -2,6 +2,7 @@ import type { Feature, NodeServices } from '../node/feature.ts'
 import { alerts } from './alerts/index.ts'
 import { approvalsFeature } from './approvals/index.ts'
 import { codegen } from './codegen/index.ts'
+import { defaultAlgorithms } from './default-algorithms/index.ts'
 import { experiments } from './experiments/index.ts'
 import { flagd } from './flagd/index.ts'
 import { freezes } from './freezes/index.ts'
@@ -25,6 +26,7 @@ export function createFeatures(node: NodeServices) {
     approvals,
     freezes: freezes(node),
     keyPatterns: keyPatterns(node),
+    defaultAlgorithms: defaultAlgorithms(node),
     usage,
     experiments: experiments(node, usage.counts),
     webhooks: webhooks(node, {

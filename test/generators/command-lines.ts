@@ -21,6 +21,7 @@ import {
   addKey,
   administrative,
   age,
+  algorithm,
   type Common,
   common,
   decider,
@@ -249,6 +250,9 @@ const policyCommands: Generators = {
       ),
     },
     (drawn) => write(drawn, ['freeze', drawn.environment, ...drawn.more]),
+  ),
+  'default-algorithm': steps({ ...administrative, algorithm }, (drawn) =>
+    write(drawn, ['default-algorithm', drawn.algorithm]),
   ),
   'key-pattern': steps({ ...administrative, argument: fc.oneof(pattern, fc.constant('--remove')) }, (drawn) =>
     write(drawn, ['key-pattern', drawn.argument]),

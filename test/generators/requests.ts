@@ -29,6 +29,7 @@ export type Common = { readonly caller: Caller; readonly namespace: string; read
 
 /** Selects one of the last versions, proposals or keys. 0 is the newest. */
 export const age = fc.nat({ max: 3 })
+export const algorithm = fc.constantFrom('launchdarkly', 'unleash', 'flags')
 export const pattern = fc.constantFrom(keyPattern, keyPattern, `^a\u001b\\[2J\n${forgedLine}$`)
 /** Nothing listens on the discard port of this machine. */
 export const hookUrl = 'http://127.0.0.1:9/hook'
@@ -299,6 +300,9 @@ const policyRequests: Generators = {
   ),
   'DELETE /freezes/{environment}': steps(inEnvironment, (drawn) =>
     write(drawn, `DELETE /freezes/${drawn.environment}`),
+  ),
+  'PUT /default-algorithms/{namespace}': steps({ ...administrative, algorithm }, ({ caller, namespace, algorithm }) =>
+    send(caller, `PUT /default-algorithms/${namespace}`, { body: { algorithm } }),
   ),
   'PUT /key-patterns/{namespace}': steps({ ...administrative, pattern }, ({ caller, namespace, pattern }) =>
     send(caller, `PUT /key-patterns/${namespace}`, { body: { pattern } }),

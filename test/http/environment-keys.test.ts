@@ -15,6 +15,7 @@ test('a key for one environment lists its freezes and the patterns for keys, and
   for (const path of [
     'freezes',
     'key-patterns',
+    'default-algorithms',
     'protections',
     'keys',
     'segments',

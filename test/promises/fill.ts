@@ -62,6 +62,7 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillCreatedEnvironments(send)
   await fillFreezes(send)
   await fillKeyPatterns(send)
+  await fillDefaultAlgorithms(send)
   const alerts = await fillAlerts(send)
   await fillRenames(send, { FLAGS_URL: url, FLAGS_API_KEY: admin })
   return { keys, at, alerts }
@@ -203,6 +204,13 @@ async function fillFreezes(send: Send): Promise<void> {
   await send('DELETE', '/freezes/staging?namespace=frozen')
   const emergency = '/flags/sale?namespace=frozen&environment=production&emergency=true&reason=overload'
   await send('PATCH', emergency, { rolloutPercentage: 50 })
+}
+
+/** Creates a percentage before the setting, and another after it. */
+async function fillDefaultAlgorithms(send: Send): Promise<void> {
+  await send('POST', '/flags?namespace=hashed', { key: 'before', rolloutPercentage: 25 })
+  await send('PUT', '/default-algorithms/hashed', { algorithm: 'launchdarkly' })
+  await send('POST', '/flags?namespace=hashed', { key: 'after', rolloutPercentage: 25 })
 }
 
 /** Creates a pattern that an earlier key does not match, and a pattern that is removed. */

@@ -75,6 +75,7 @@ export async function askAll(url: string, recording: Recording): Promise<Respons
     await questioner.askStoredRules()
     await questioner.askWrites(recording.alerts)
   }
+  await questioner.askDefaultAlgorithms()
   return questioner.answers
 }
 
@@ -250,6 +251,11 @@ class Questioner {
       const body = { percentage: 10, environment }
       await this.#post(`a change of ${environment}`, '/flags/same-key/rollout?namespace=shop', body)
     }
+  }
+
+  async askDefaultAlgorithms(): Promise<void> {
+    await this.#get('/default-algorithms')
+    await this.#get('/export?namespace=hashed')
   }
 
   /** Requests created environments, freezes, key patterns, alerts and renamed flags. */

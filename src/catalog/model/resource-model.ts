@@ -36,9 +36,11 @@ export interface ResourceModel<D, T extends D & Stored> {
   readonly kind: 'flag' | 'segment'
   /** Checks a body. Throws MALFORMED or INVALID. Ignores issues that `held`, the replaced resource, already has. */
   parse(namespace: string, body: unknown, held?: D): D
+  /** Parses the result of a patch, and adds the defaults of features. Earlier versions use `parse`, to stay exact. */
+  parseEdit(namespace: string, body: unknown, held?: D): D
   /**
-   * Parses a complete definition from a client, and adds the defaults of the namespace for what it omits. Patches and
-   * earlier versions use `parse`, because they omit only what is removed.
+   * Parses a complete definition from a client, and also adds the defaults of the namespace for what it omits. A patch
+   * omits only what it removes.
    */
   parseInput(namespace: string, body: unknown, held?: D): D
   /**
@@ -75,12 +77,15 @@ export interface ResourceModel<D, T extends D & Stored> {
 export function flagModelOf(
   ruleset: Ruleset,
   serverNamespaces: readonly string[] = [],
+  withDefaults = (flag: FlagDefinition) => flag,
 ): ResourceModel<FlagDefinition, Flag> {
+  const parseEdit: typeof parseFlag = (...input) => withDefaults(parseFlag(...input))
   return {
     kind: 'flag',
     parse: parseFlag,
+    parseEdit,
     parseInput(namespace, body, held) {
-      const flag = parseFlag(namespace, body, held)
+      const flag = parseEdit(namespace, body, held)
       if (flag.availableTo || !serverNamespaces.includes(namespace)) return flag
       // An existing flag keeps its readers, so that a repeated import does not publish it.
       const stored = ruleset.flag(namespace, flag.key)
@@ -114,6 +119,7 @@ export function segmentModelOf(ruleset: Ruleset): ResourceModel<SegmentDefinitio
   return {
     kind: 'segment',
     parse: parseSegment,
+    parseEdit: parseSegment,
     parseInput: parseSegment,
     settle: (segment) => segment,
     patch: replaceCondition,

@@ -1,4 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { Pause } from '../run-with-pauses.ts'
@@ -22,6 +23,12 @@ export interface DefinitionPolicy {
   validate(change: ResourceChange): void
 }
 
+/** A source of defaults for the flags that clients send or patch. Rollbacks and renames get none. */
+export interface DefaultsPolicy {
+  /** Receives a valid flag, and must return a valid one. */
+  withDefaults(flag: FlagDefinition): FlagDefinition
+}
+
 /** A rule for changes of certain environments. */
 export interface EnvironmentPolicy<Own extends Restriction = Restriction> {
   /** Returns those in force. The same restriction is the same object in each call. */
@@ -37,7 +44,7 @@ export interface EnvironmentPolicy<Own extends Restriction = Restriction> {
   reject(restriction: Own): never
 }
 
-export type WritePolicy = DefinitionPolicy | EnvironmentPolicy
+export type WritePolicy = DefinitionPolicy | DefaultsPolicy | EnvironmentPolicy
 
 type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
 
@@ -52,6 +59,7 @@ export class WritePolicies {
    */
   readonly counts = { approved: 0, emergency: 0, reviewed: 0, automatic: 0, concurrent: 0 }
   readonly #ofDefinitions: DefinitionPolicy[] = []
+  readonly #ofDefaults: DefaultsPolicy[] = []
   readonly #ofEnvironments: EnvironmentPolicy[] = []
   readonly #definitions: Definitions
   readonly #pause: Pause
@@ -63,7 +71,12 @@ export class WritePolicies {
 
   add(policy: WritePolicy): void {
     if ('validate' in policy) this.#ofDefinitions.push(policy)
+    else if ('withDefaults' in policy) this.#ofDefaults.push(policy)
     else this.#ofEnvironments.push(policy)
+  }
+
+  withDefaults(flag: FlagDefinition): FlagDefinition {
+    return this.#ofDefaults.reduce((completed, policy) => policy.withDefaults(completed), flag)
   }
 
   restrictions(namespace: string): readonly Restriction[] {

@@ -99,7 +99,7 @@ export function createResourceStore<D extends { key: string; namespace: string }
 
     async patch(namespace, key, body, options) {
       const asked = { intentOf: () => intentOfPatch(body), ...options }
-      return revise(namespace, key, (held) => patched(model, held, body), model.parse, asked)
+      return revise(namespace, key, (held) => patched(model, held, body), model.parseEdit, asked)
     },
 
     draft: (namespace, change, view) => draftOf(model, namespace, change, view),
@@ -161,7 +161,7 @@ function draftOf<D extends object, T extends D & Stored>(
   view: Permissions | undefined,
 ): Draft<D> {
   const drafted = (body: unknown, held: D | undefined): Draft<D> => {
-    const parse = 'patch' in change ? model.parse : model.parseInput
+    const parse = 'patch' in change ? model.parseEdit : model.parseInput
     const definition = parse(namespace, body, held)
     return { definition, ignored: model.ignored(body, definition, held) }
   }

@@ -66,12 +66,17 @@ function warningOf(flag: FlagDefinition, environment: string, connected: readonl
   const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
   const advice =
     algorithm !== undefined
-      ? `To fix this, use the algorithm "${algorithm}", which assigns users again.`
+      ? `To fix this, use the algorithm "${algorithm}", which assigns users again. ${settingAdvice(flag, first)}`
       : isConflict
         ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
         : `The reason: ${first.reasonAgainst(isOn)}.`
   const message = `Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
   return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
+}
+
+function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {
+  const place = namespace === 'default' ? '' : ` -n ${namespace}`
+  return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
 }
 
 function serversOf(sdks: readonly Sdks[]): string {

@@ -1,0 +1,34 @@
+import { Argument, type Command } from 'commander'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { formatTable } from '../../cli/output/table.ts'
+import { defaultAlgorithms } from './model/with-default-algorithm.ts'
+import type { AlgorithmList } from './routes.ts'
+
+/** `default-algorithm`. */
+export function addDefaultAlgorithmCommand(program: Command, start: Start): void {
+  const command = program
+    .command('default-algorithm')
+    .description('select the hash of new percentages, for the SDKs of another server; without one, list the settings')
+    .addArgument(new Argument('[algorithm]', 'the server whose SDKs you use').choices(defaultAlgorithms))
+    .addOption(reasonOption())
+  talking(command, 'namespace').action(
+    start(async ({ api, print, namespace }, algorithm: string | undefined, { reason }: { reason?: string }) => {
+      if (algorithm === undefined) {
+        const response = await api.request({ method: 'GET', path: '/default-algorithms', query: { namespace } })
+        return print(response, () => tableOf(response as AlgorithmList))
+      }
+      const path = pathOf('default-algorithms', namespace ?? 'default')
+      const setting = await api.request({ method: 'PUT', path, query: { reason }, body: JSON.stringify({ algorithm }) })
+      await print(setting, () => `New percentages use the algorithm ${algorithm}. Existing ones keep their users.\n`)
+    }),
+  )
+}
+
+function tableOf({ algorithms }: AlgorithmList): string {
+  if (algorithms.length === 0) return 'New percentages use the algorithm flags.\n'
+  return formatTable([
+    ['NAMESPACE', 'ALGORITHM', 'BY'],
+    ...algorithms.map(({ namespace, algorithm, createdBy }) => [namespace, algorithm, createdBy]),
+  ])
+}
