@@ -68,7 +68,10 @@ test('a result sheet contains the results of the single evaluations', () => {
         const sheet = new BulkTable(flags)
         for (const asked of contexts) {
           for (const [i, number] of sheet.find(asked, nowMs, new Decisions()).entries()) {
-            if (number === unknownResult) continue
+            if (number === unknownResult) {
+              expect(flags[i]?.evaluate(asked, nowMs).errorCode).toBeDefined()
+              continue
+            }
             found++
             expect(sheet.answers[number]).toEqual({ flag: flags[i], evaluation: flags[i]?.evaluate(asked, nowMs) })
           }

@@ -1,6 +1,7 @@
 import { HashedSuffixes } from '../../base/hash.ts'
-import type { Evaluation, EvaluationContext } from '../model/model.ts'
+import type { Evaluation, EvaluationContext, Prerequisite } from '../model/model.ts'
 import { bucketsCount } from '../model/names.ts'
+import type { DecisionTable } from './compile.ts'
 import type { CompiledFlag } from './compiled-flag.ts'
 import { compileAttribute, subjectText } from './conditions/attribute.ts'
 import { ConditionTable, failedPlace } from './conditions/condition-table.ts'
@@ -10,6 +11,15 @@ import type { Decisions } from './deciding.ts'
 export interface PossibleResult {
   readonly flag: CompiledFlag
   readonly evaluation: Evaluation
+}
+
+/** A flag with prerequisites, whose result follows from those of other flags in the table. */
+interface Dependent {
+  readonly index: number
+  /** The prerequisites with the indexes of their flags. */
+  readonly parents: readonly (Prerequisite & { readonly index: number })[]
+  /** The number of the result if a prerequisite is not satisfied. */
+  readonly off: number
 }
 
 /** Marks flags that return an error, which is a new object each time. */
@@ -42,15 +52,20 @@ export class BulkTable {
   /** Per result: the bucket at which its range ends. */
   readonly #ends: Int32Array
   readonly #found: Int32Array
+  /** Each comes after the flags that it depends on. */
+  readonly #dependents: Dependent[] = []
 
   constructor(flags: readonly CompiledFlag[]) {
     const results = this.#results
     const suffixes: string[] = []
     const [conditionsOf, serveOf, resultOf, ends]: [number[], number[], number[], number[]] = [[], [], [], []]
-    for (const flag of flags) {
-      conditionsOf.push(flag.decisionTable ? this.#conditions.add(flag.decisionTable.rules) : unknownResult)
+    const indexOf = new Map(flags.map(({ key }, index) => [key, index]))
+    const tables = flags.map((flag) => tableOf(flag, indexOf))
+    for (const [index, flag] of flags.entries()) {
+      const table = tables[index]
+      conditionsOf.push(table ? this.#conditions.add(table.rules) : unknownResult)
       serveOf.push(resultOf.length)
-      for (const served of flag.decisionTable?.serves ?? []) {
+      for (const served of table?.serves ?? []) {
         resultOf.push(results.length)
         suffixes.push(served.salt === undefined ? '' : `:${served.salt}`)
         results.push(...served.evaluations.map((evaluation) => ({ flag, evaluation })))
@@ -58,6 +73,7 @@ export class BulkTable {
       }
     }
     this.#flags = flags
+    this.#addDependents(tables, indexOf)
     this.#evaluated = flags.map(() => undefined)
     this.#isSplit = Uint8Array.from(suffixes, (suffix) => (suffix === '' ? 0 : 1))
     this.#suffixes = new HashedSuffixes(suffixes)
@@ -86,7 +102,36 @@ export class BulkTable {
       const number = place < 0 ? unknownResult : this.#served((serveOf[i] as number) + place, subject)
       found[i] = number < 0 ? this.#evaluate(i, context, nowMs, decisions) : number
     }
+    for (const dependent of this.#dependents) {
+      const number = this.#afterPrerequisites(dependent, nowMs)
+      found[dependent.index] = number < 0 ? this.#evaluate(dependent.index, context, nowMs, decisions) : number
+    }
     return found
+  }
+
+  #addDependents(tables: readonly (DecisionTable | undefined)[], indexOf: ReadonlyMap<string, number>): void {
+    const added = new Set<number>()
+    const add = (index: number): void => {
+      const { prerequisites, off } = tables[index] ?? {}
+      if (!prerequisites || !off || added.has(index)) return
+      added.add(index)
+      const parents = prerequisites.map((one) => ({ ...one, index: indexOf.get(one.flag) as number }))
+      for (const parent of parents) add(parent.index)
+      const result = { flag: this.#flags[index] as CompiledFlag, evaluation: off.evaluations[0] as Evaluation }
+      this.#dependents.push({ index, parents, off: this.#results.push(result) - 1 })
+    }
+    for (const index of tables.keys()) add(index)
+  }
+
+  #afterPrerequisites({ index, parents, off }: Dependent, nowMs: number): number {
+    for (const { index: parent, variations, enabled } of parents) {
+      const number = this.#found[parent] as number
+      if (number < 0) return unknownResult
+      const { flag, evaluation } = this.#results[number] as PossibleResult
+      const isWanted = evaluation.variation !== undefined && variations.includes(evaluation.variation)
+      if (!isWanted || (enabled && !flag.isOn(nowMs))) return off
+    }
+    return this.#found[index] as number
   }
 
   #evaluate(index: number, context: EvaluationContext, nowMs: number, decisions: Decisions): number {
@@ -108,4 +153,13 @@ export class BulkTable {
     while (bucket >= (this.#ends[result] as number)) result++
     return result
   }
+}
+
+/** Returns undefined if the flag must be evaluated: it has no table, is invalid, or depends on a flag outside of the list. */
+function tableOf(
+  { decisionTable, fault }: CompiledFlag,
+  indexOf: ReadonlyMap<string, number>,
+): DecisionTable | undefined {
+  const hasParents = decisionTable?.prerequisites?.every(({ flag }) => indexOf.has(flag)) ?? true
+  return fault === '' && hasParents ? decisionTable : undefined
 }

@@ -28,6 +28,9 @@ export interface DecisionTable {
    */
   readonly rules: readonly CompiledRule[]
   readonly serves: readonly ServeTable[]
+  /** The flags that are checked before the rules, and the result if one is not satisfied. */
+  readonly prerequisites?: readonly Prerequisite[]
+  readonly off?: ServeTable
 }
 
 /** The compiled form of a flag in one environment. */
@@ -101,8 +104,10 @@ export function compileDecision(definition: FlagDefinition, environment: string,
     const decisionTable = recordsExposure ? undefined : decisionTableOf([], off)
     return { isOn: alwaysOff, answer: off.serve, constant: true, decisionTable }
   }
-  const hasMore = recordsExposure || unmets.length > 0 || overrides !== undefined || find !== undefined
-  const decisionTable = hasMore ? undefined : decisionTableOf(rules, fallthrough)
+  const hasMore = recordsExposure || overrides !== undefined || find !== undefined
+  let decisionTable = hasMore ? undefined : decisionTableOf(rules, fallthrough)
+  if (unmets.length > 0)
+    decisionTable &&= off.data && { ...decisionTable, prerequisites: targeting.prerequisites, off: off.data }
   return { isOn: alwaysOn, answer: on, constant: isAlways, decisionTable }
 }
 

@@ -1,185 +1,117 @@
 import type { Condition, EvaluationContext } from '../../model/model.ts'
 import type { Test } from '../compilation.ts'
 import { beginEvaluation, type Decisions, endEvaluation } from '../deciding.ts'
-import { compileAttribute, type Read } from './attribute.ts'
-import { type Gate, gateOf } from './rule-index.ts'
+import { ComparisonIndex, fails, holds, undecided } from './comparison-index.ts'
 
-/** The condition of a rule. */
+/** The valid condition of a rule. */
 interface Tested {
   readonly shared: Test
   /** Undefined if the test checks more than the condition. */
   readonly condition: Condition | undefined
-  /** Undefined for invalid conditions. */
-  readonly gate: Gate | undefined
 }
 
-/** Marks lists of conditions of which one fails. */
+/** Marks lists of conditions that their flag must test: one fails, or counts towards its limit for list items. */
 export const failedPlace = -1
 
-/** Maximum values of all gates together, which take 50 bytes each. */
-const entriesMax = 20_000
-
-/** The result of a test in the current request. `unsure` tests fail, or count towards the limit of a flag for lists. */
-const [untested, matches, matchesNot, unsure] = [0, 1, 2, 3]
-
-const noTest = -1
+/** The result of a test before it has run for the current request. */
+const untested = 3
 
 /**
- * The conditions of many flags. Most compare attributes with texts, such as a country or a plan. One lookup per
- * attribute finds the result of all these comparisons, instead of a call for each.
+ * The conditions of many flags of one namespace. A rule begins with comparisons that an index decides, or consists of
+ * them. Each other test runs at most once for a request.
  */
 export class ConditionTable {
-  readonly #lists: (readonly Tested[])[] = []
-  readonly #listOf = new Map<string, number>()
-  readonly #numberOf = new Map<Test, number>()
+  readonly #comparisons = new ComparisonIndex()
+  /** Keyed by the test, or by the key of a segment. */
+  readonly #numberOf = new Map<Test | string, number>()
   readonly #tests: Test[] = []
-  readonly #gates = new Gates()
-  /**
-   * Each rule matches if its gates are open, and then a test, or `noTest`. Plain arrays of numbers, because loading
-   * hundreds of objects from memory takes longer than the comparisons. The rules of a list begin at `#rulesAt`, and the
-   * gates of a rule at `#gatesAt`.
+  /*
+   * Plain arrays of numbers, because loading hundreds of objects from memory takes longer than the comparisons. The
+   * rules of a list begin at `#rulesAt`, and the comparisons of a rule at `#comparisonsAt`.
    */
   readonly #rulesAt: number[] = [0]
-  readonly #gatesAt: number[] = [0]
-  readonly #gatesOf: number[] = []
+  readonly #comparisonsAt: number[] = [0]
+  readonly #comparisonsOf: number[] = []
   readonly #testOf: number[] = []
+  /** Per rule: true if it consists of its comparisons. */
+  readonly #isWhole: boolean[] = []
   #outcomes = new Uint8Array()
+  #places = new Int32Array()
 
-  /** Returns the number of a list of conditions. Equal conditions are the same object: see `shared-conditions.ts`. */
+  /** Returns the number of a list of conditions. */
   add(rules: readonly Tested[]): number {
-    const name = rules.map(({ shared }) => this.#number(shared)).join()
-    const known = this.#listOf.get(name)
-    if (known !== undefined) return known
-    for (const rule of rules) this.#addRule(rule)
-    this.#rulesAt.push(this.#testOf.length)
-    const list = this.#lists.push(rules) - 1
-    this.#listOf.set(name, list)
-    return list
+    for (const { shared, condition } of rules) {
+      this.#isWhole.push(condition !== undefined && this.#addComparisons(condition))
+      this.#comparisonsAt.push(this.#comparisonsOf.length)
+      // Equal conditions without references are the same object: see `shared-conditions.ts`.
+      const name = condition && 'segment' in condition ? condition.segment : shared
+      const number = this.#numberOf.get(name) ?? this.#tests.push(shared) - 1
+      this.#numberOf.set(name, number)
+      this.#testOf.push(number)
+    }
+    return this.#rulesAt.push(this.#testOf.length) - 2
   }
 
   /**
    * Returns for each list the index of the first condition that matches, the number of its conditions if none does, or
-   * `failedPlace`.
+   * `failedPlace`. The array is valid until the next call.
    */
   find(context: EvaluationContext, nowMs: number, decisions: Decisions): Int32Array {
-    const places = new Int32Array(this.#lists.length)
-    this.#outcomes = new Uint8Array(this.#tests.length)
-    const isDecided = this.#gates.open(context)
-    for (let i = 0; i < places.length; i++) {
-      const place = isDecided ? this.#placeIn(i, context, nowMs, decisions) : undefined
-      places[i] = place ?? testEach(this.#lists[i] as readonly Tested[], context, nowMs, decisions)
+    const rulesAt = this.#rulesAt
+    if (this.#places.length < rulesAt.length - 1) {
+      this.#places = new Int32Array(rulesAt.length - 1)
+      this.#outcomes = new Uint8Array(this.#tests.length)
+    }
+    const [places, outcomes] = [this.#places, this.#outcomes.fill(untested)]
+    const compared = this.#comparisons.decide(context, nowMs)
+    for (let list = 0; list < places.length; list++) {
+      const first = rulesAt[list] as number
+      const end = rulesAt[list + 1] as number
+      let rule = first
+      let outcome = fails
+      for (; rule < end; rule++) {
+        outcome = this.#compare(rule, compared)
+        if (outcome === undecided) {
+          const test = this.#testOf[rule] as number
+          if (outcomes[test] === untested) outcomes[test] = run(this.#tests[test] as Test, context, nowMs, decisions)
+          outcome = outcomes[test] as number
+        }
+        if (outcome !== fails) break
+      }
+      places[list] = outcome === undecided ? failedPlace : rule - first
     }
     return places
   }
 
-  /** Returns undefined if the tests must run for each flag. */
-  #placeIn(list: number, context: EvaluationContext, nowMs: number, decisions: Decisions): number | undefined {
-    const [first, end] = [this.#rulesAt[list] as number, this.#rulesAt[list + 1] as number]
-    for (let rule = first; rule < end; rule++) {
-      if (!this.#gates.areOpen(this.#gatesOf, this.#gatesAt[rule] as number, this.#gatesAt[rule + 1] as number))
-        continue
-      const test = this.#testOf[rule] as number
-      const outcome = test === noTest ? matches : this.#outcome(test, context, nowMs, decisions)
-      if (outcome === unsure) return undefined
-      if (outcome === matches) return rule - first
+  /** Returns the result of a rule as far as its comparisons decide it. */
+  #compare(rule: number, compared: Uint8Array): number {
+    const end = this.#comparisonsAt[rule + 1] as number
+    for (let i = this.#comparisonsAt[rule] as number; i < end; i++) {
+      const result = compared[this.#comparisonsOf[i] as number] as number
+      if (result !== holds) return result
     }
-    return end - first
+    return this.#isWhole[rule] ? holds : undecided
   }
 
-  #outcome(test: number, context: EvaluationContext, nowMs: number, decisions: Decisions): number {
-    const known = this.#outcomes[test] as number
-    if (known !== untested) return known
-    const outer = beginEvaluation(decisions)
-    let outcome: number = unsure
-    try {
-      outcome = (this.#tests[test] as Test)(context, nowMs, undefined) ? matches : matchesNot
-    } catch {
-      // The flags fail in the same way.
-    }
-    endEvaluation(outer, decisions)
-    // The test has read the items of a list.
-    if (decisions.madeIn === 0) outcome = unsure
-    this.#outcomes[test] = outcome
-    return outcome
-  }
-
-  #number(test: Test): number {
-    const number = this.#numberOf.get(test) ?? this.#tests.push(test) - 1
-    this.#numberOf.set(test, number)
-    return number
-  }
-
-  #addRule({ shared, condition, gate }: Tested): void {
-    const isWhole = gate !== undefined && condition !== undefined && this.#addGates(condition)
-    this.#gatesAt.push(this.#gatesOf.length)
-    this.#testOf.push(isWhole ? noTest : this.#number(shared))
-  }
-
-  /** Adds the gates at the beginning of a valid condition. Returns true if it consists of nothing else. */
-  #addGates(condition: Condition): boolean {
-    if ('all' in condition) return condition.all.every((one) => this.#addGates(one))
-    const gate = gateOf(condition)
-    const number = gate && this.#gates.add(gate)
+  /** Adds the comparisons at the beginning of a condition. Returns true if it consists of nothing else. */
+  #addComparisons(condition: Condition): boolean {
+    if ('all' in condition) return condition.all.every((one) => this.#addComparisons(one))
+    const number = 'attribute' in condition ? this.#comparisons.add(condition) : undefined
     if (number === undefined) return false
-    this.#gatesOf.push(number)
+    this.#comparisonsOf.push(number)
     return true
   }
 }
 
-/** Comparisons of attributes with texts. */
-class Gates {
-  readonly #numbers = new Map<string, number>()
-  readonly #attributes = new Map<string, { readonly read: Read; readonly byValue: Map<string, number[]> }>()
-  #entries = 0
-  #isOpen = new Uint8Array()
-
-  /** Returns undefined if the gate needs a test. */
-  add({ attribute, values }: Gate): number | undefined {
-    const name = JSON.stringify([attribute, values])
-    const known = this.#numbers.get(name)
-    if (known !== undefined) return known
-    const texts = values.filter((value) => typeof value === 'string')
-    if (texts.length < values.length || this.#entries + texts.length > entriesMax) return undefined
-    this.#entries += texts.length
-    const number = this.#numbers.size
-    this.#numbers.set(name, number)
-    const { byValue } = this.#attributes.get(attribute) ?? { byValue: new Map<string, number[]>() }
-    this.#attributes.set(attribute, { read: compileAttribute(attribute), byValue })
-    for (const text of new Set(texts)) {
-      const numbers = byValue.get(text)
-      if (numbers) numbers.push(number)
-      else byValue.set(text, [number])
-    }
-    return number
-  }
-
-  /** Opens the gates that match. Returns false if an attribute is no text, and may match in another way. */
-  open(context: EvaluationContext): boolean {
-    this.#isOpen = new Uint8Array(this.#numbers.size)
-    for (const { read, byValue } of this.#attributes.values()) {
-      const actual = read(context)
-      if (actual === undefined || actual === null) continue
-      if (typeof actual !== 'string') return false
-      for (const number of byValue.get(actual) ?? []) this.#isOpen[number] = 1
-    }
-    return true
-  }
-
-  /** Returns whether all of `gates` from `start` to below `end` are open. */
-  areOpen(gates: readonly number[], start: number, end: number): boolean {
-    for (let i = start; i < end; i++) if (this.#isOpen[gates[i] as number] === 0) return false
-    return true
-  }
-}
-
-function testEach(rules: readonly Tested[], context: EvaluationContext, nowMs: number, decisions: Decisions): number {
+/** Returns `undecided` if the test throws, or reads the items of a list. */
+function run(test: Test, context: EvaluationContext, nowMs: number, decisions: Decisions): number {
   const outer = beginEvaluation(decisions)
+  let outcome = undecided
   try {
-    for (let i = 0; i < rules.length; i++) if ((rules[i] as Tested).shared(context, nowMs, undefined)) return i
-    return rules.length
+    outcome = test(context, nowMs, undefined) ? holds : fails
   } catch {
-    return failedPlace
-  } finally {
-    endEvaluation(outer, decisions)
+    // The flags fail in the same way.
   }
+  endEvaluation(outer, decisions)
+  return decisions.madeIn === 0 ? undecided : outcome
 }

@@ -22,9 +22,17 @@ export const operators = {
 
 const lenientVersion = /^[vV]?(\d{1,16})(?:\.(\d{1,16})(?:\.(\d{1,16}))?)?([-+]\S+)?$/
 
+/** The last parsed text, because many conditions read the same attribute. */
+let last: { readonly text: string; readonly version: SemVer | undefined } | undefined
+
 /** Parses a semantic version. Accepts a leading v or V. Missing last numbers count as 0. */
 export function toSemver(value: unknown): SemVer | undefined {
   if (typeof value !== 'string') return undefined
+  if (last?.text !== value) last = { text: value, version: parseLeniently(value) }
+  return last.version
+}
+
+function parseLeniently(value: string): SemVer | undefined {
   const strict = parse(value)
   if (strict) return strict
   const [, major, minor = '0', patch = '0', rest = ''] = lenientVersion.exec(value.trim()) ?? []
