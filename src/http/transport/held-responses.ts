@@ -4,6 +4,7 @@ import { responseStalledMs } from '../../base/limits.ts'
 import { STATUS_CODES } from '../../base/node-http.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
+import { closeWhenSent } from './raw-connections.ts'
 import { forEachYielding } from './yield-every.ts'
 
 export interface RawResponse {
@@ -11,6 +12,8 @@ export interface RawResponse {
   readonly headers: Readonly<Record<string, string | number>>
   /** Text in UTF-8, or one character for each byte if `content-length` equals its length. */
   readonly body: string
+  /** True to close the connection afterwards. */
+  readonly isLast?: true
   /** Set for a large body. Must be called when the client has read it, or the connection has closed. */
   readonly onRead?: (() => void) | undefined
 }
@@ -66,22 +69,21 @@ export function encodingOf({ headers, body }: RawResponse): 'latin1' | 'utf8' {
 }
 
 function write(socket: Socket, response: RawResponse, keepAliveMs: number): void {
-  const { status, headers, body, onRead } = response
+  const { status, headers, body, isLast, onRead } = response
   let text = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n`
   for (const name in headers) text += `${name}: ${headers[name]}\r\n`
-  const idleSeconds = Math.floor(keepAliveMs / 1_000)
-  text += `Date: ${dateNow()}\r\nConnection: keep-alive\r\nKeep-Alive: timeout=${idleSeconds}\r\n\r\n${body}`
+  const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${Math.floor(keepAliveMs / 1_000)}`
+  text += `Date: ${dateNow()}\r\nConnection: ${connection}\r\n\r\n${body}`
   const encoding = encodingOf(response)
-  if (!onRead) {
-    socket.write(text, encoding)
-    return
-  }
-  const idleMs = socket.timeout ?? 0
-  socket.setTimeout(responseStalledMs)
-  socket.write(text, encoding, () => {
-    onRead()
-    socket.setTimeout(idleMs)
-  })
+  if (onRead) {
+    const idleMs = socket.timeout ?? 0
+    socket.setTimeout(responseStalledMs)
+    socket.write(text, encoding, () => {
+      onRead()
+      socket.setTimeout(idleMs)
+    })
+  } else socket.write(text, encoding)
+  if (isLast) closeWhenSent(socket)
 }
 
 let [dateSecond, date] = [0, '']

@@ -46,12 +46,11 @@ export function createHttpServer(
 ): Server {
   const { onRequest, onConnection, take } = takeTurns(dated(handler), () => cuts.pipelined++)
   const server = tls ? createHttpsServer(onRequest, tls) : createServer(limits, onRequest)
-  server.on('connection', onConnection)
   server.maxConnections = connectionsMax
   server.on('drop', () => cuts.tooMany++)
   limitSilence(server, silenceMs)
   if (whole) handleRawRequests(server, whole, take)
-  return server
+  return server.on('connection', onConnection)
 }
 
 /**

@@ -5,6 +5,7 @@ import { DeferredRequests } from './deferred-requests.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
 import { HeldResponses, type RawResponse } from './held-responses.ts'
 import { connectionsCheckedMs } from './limits.ts'
+import { closeWhenSent, RawConnections } from './raw-connections.ts'
 import { type ReadRequest, readRequest } from './read-request.ts'
 import { onInput } from './shared-input.ts'
 import { whileListening } from './while-listening.ts'
@@ -26,7 +27,8 @@ export interface RawRequests {
 /** What the connections of a server share. */
 interface Reading extends RawRequests, Pick<EventLoopBudget, 'take'> {
   readonly server: Server
-  /** Functions that pass the received bytes of a connection to `node:http`, for connections with such bytes. */
+  readonly connections: RawConnections
+  /** Functions that pass a connection to `node:http`, for those with unprocessed bytes or without a first request. */
   readonly holding: Set<() => void>
   readonly answers: HeldResponses
   readonly deferred: DeferredRequests
@@ -44,33 +46,38 @@ type Connection = Socket & {
 
 /**
  * Answers common requests from the bytes of the connection, without the objects that `node:http` creates for each
- * request (docs/decisions/047). `node:http` owns the connection with its timeouts and errors. It receives the first
- * request of each connection, requests that `answer` leaves or that do not wait for the previous response, and all
- * requests while the server has another listener for them.
+ * request (docs/decisions/047). `node:http` receives requests that `answer` leaves or that do not wait for the
+ * previous response, and all requests while the server has another listener for them. From the first of these, it owns
+ * the connection with its timeouts and errors.
  */
 export function handleRawRequests(server: Server, requests: RawRequests, take: EventLoopBudget['take']): void {
   const [holding, answers, deferred] = [new Set<() => void>(), new HeldResponses(server), new DeferredRequests()]
-  const reading: Reading = { ...requests, server, take, holding, answers, deferred }
+  const connections = new RawConnections(server)
+  const reading: Reading = { ...requests, server, take, connections, holding, answers, deferred }
 
   function passAll(): void {
     for (const pass of holding) pass()
   }
 
   server.on(connectionEvent(server), (socket: Connection) => readRequests(socket, reading))
-  // `node:http` limits the time until a body arrives.
+  // `node:http` limits the time until headers and body arrive.
   whileListening(server, connectionsCheckedMs, passAll)
   // `node:http` would close connections whose request or answer it does not know.
-  beforeClosingIdle(server, () => {
+  before(server, 'closeIdleConnections', () => {
     deferred.processAll()
     passAll()
     answers.sendAll()
+    connections.closeIdle()
   })
+  before(server, 'closeAllConnections', () => connections.closeAll())
 }
 
 function readRequests(socket: Connection, reading: Reading): void {
-  const toHttp = takeInput(socket)
-  if (!toHttp) return
-  const { server, holding, answers } = reading
+  const { connections, holding, answers } = reading
+  /** Undefined until `node:http` has received the connection. */
+  let toHttp: ((bytes: Buffer) => void) | undefined
+  /** `closing` follows the response to a request with `Connection: close`. */
+  let state: 'new' | 'open' | 'closing' = 'new'
   /** Received bytes that are not processed yet. */
   let pending: Buffer | null = null
   /** True while a request waits for its turn, and while it waits among the patient ones. */
@@ -86,11 +93,14 @@ function readRequests(socket: Connection, reading: Reading): void {
 
   function pass(request = pending && readRequest(pending)): void {
     answers.send(socket)
-    if (pending === null) return
+    if (socket.destroyed || (pending === null && state !== 'new')) return
     const bytes = pending
     release()
-    missingBytes = request?.missingBytes ?? Number.POSITIVE_INFINITY
-    toHttp?.(bytes)
+    state = 'open'
+    toHttp ??= connections.handOver(socket)
+    if (bytes === null) return
+    missingBytes = request && !request.isLast ? request.missingBytes : Number.POSITIVE_INFINITY
+    toHttp(bytes)
   }
 
   function run(): void {
@@ -100,15 +110,17 @@ function readRequests(socket: Connection, reading: Reading): void {
     if (request?.body.length === 0 && request.missingBytes > 0) return
     const isWhole = request?.missingBytes === 0 && socket.writable
     const answered = isWhole ? reading.answer(request, socket.remoteAddress) : undefined
-    if (answered) {
+    if (request && answered) {
       release()
-      answers.add(socket, answered)
+      state = request.isLast ? 'closing' : 'open'
+      if (!request.isLast) connections.keepAlive(socket)
+      answers.add(socket, request.isLast ? { ...answered, isLast: true } : answered)
     } else pass(request)
   }
 
   function resume(): void {
     if (!isPostponed) return
-    if (isIdle(socket, server)) run()
+    if (isIdle(socket, reading)) run()
     else pass()
     // Writing takes most of the time, so it must count towards the turn of the deferred requests.
     answers.send(socket)
@@ -117,10 +129,11 @@ function readRequests(socket: Connection, reading: Reading): void {
   onInput(socket, (bytes) => {
     resume()
     answers.send(socket)
+    if (state === 'closing') return
     if (missingBytes > 0) {
       missingBytes -= bytes.length
       if (missingBytes < 0) missingBytes = Number.POSITIVE_INFINITY
-      toHttp(bytes)
+      toHttp?.(bytes)
       return
     }
     pending = pending ? Buffer.concat([pending, bytes]) : bytes
@@ -132,7 +145,7 @@ function readRequests(socket: Connection, reading: Reading): void {
       pending = later
       isPostponed = true
       reading.deferred.add(resume)
-    } else if (isEarly || !isIdle(socket, server)) pass()
+    } else if (isEarly || !isIdle(socket, reading)) pass()
     else {
       holding.add(pass)
       isWaiting = true
@@ -140,32 +153,37 @@ function readRequests(socket: Connection, reading: Reading): void {
     }
     if (pending === bytes) pending = Buffer.from(bytes)
   })
-  // `node:http` answers a request that the client leaves incomplete.
-  socket.prependListener('end', pass).prependListener('end', resume)
-  socket.once('close', release)
+  socket.on('end', () => {
+    const isRaw = !toHttp
+    resume()
+    // `node:http` answers a request that the client leaves incomplete.
+    if (pending !== null) pass()
+    answers.send(socket)
+    if (!toHttp) closeWhenSent(socket)
+    // The listener of `node:http` is too new for this event.
+    else if (isRaw) socket.emit('end')
+  })
+  socket.on('close', () => {
+    release()
+    connections.delete(socket)
+  })
+  connections.add(socket)
+  holding.add(pass)
+  // A connection delivers its data without requests for more, which take 5 % of the time of an evaluation.
+  socket._readableState.readingMore = true
 }
 
 /** True if the next request of a connection can skip `node:http`. */
-function isIdle(socket: Connection, server: Server): boolean {
-  // `_httpMessage` is null after the first response, while no other is in progress.
-  return socket._httpMessage === null && socket.writableLength === 0 && server.listenerCount('request') < 2
+function isIdle(socket: Connection, { server, connections }: Reading): boolean {
+  // `_httpMessage` is null after the first response of `node:http`, while no other is in progress.
+  const isFree = socket._httpMessage === null || connections.has(socket)
+  return isFree && socket.writableLength === 0 && server.listenerCount('request') < 2
 }
 
-/** Removes and returns the function that passes received bytes to `node:http`. */
-function takeInput(socket: Connection): ((bytes: Buffer) => void) | undefined {
-  const [toHttp] = socket.listeners('data') as ((bytes: Buffer) => void)[]
-  if (!toHttp) return undefined
-  socket.removeListener('data', toHttp)
-  // A connection delivers its data without requests for more, which take 5 % of the time of an evaluation.
-  socket._readableState.readingMore = true
-  // `node:http` may keep the bytes.
-  return (bytes) => toHttp(Buffer.from(bytes))
-}
-
-function beforeClosingIdle(server: Server, act: () => void): void {
-  const closeIdleConnections = server.closeIdleConnections.bind(server)
-  server.closeIdleConnections = () => {
+function before(server: Server, method: 'closeIdleConnections' | 'closeAllConnections', act: () => void): void {
+  const close = server[method].bind(server)
+  server[method] = () => {
     act()
-    closeIdleConnections()
+    close()
   }
 }

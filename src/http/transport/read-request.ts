@@ -8,9 +8,11 @@ export interface ReadRequest {
   readonly body: Buffer
   /** Bytes that have not arrived. Infinity if the headers are incomplete. */
   readonly missingBytes: number
+  /** True if the connection ends after the response. */
+  readonly isLast?: boolean
 }
 
-const requestLine = /^([A-Z]+) (\/[!-~]*) HTTP\/1\.1\r\n$/
+const requestLine = /^([A-Z]+) (\/[!-~]*) HTTP\/1\.([01])\r\n$/
 /** Names are tokens, and values are printable ASCII without spaces around them (RFC 9110, section 5). */
 const headerLine = /^([!#$%&'*+.^_`|~\w-]+): ?((?:[!-~](?:[ -~\t]*[!-~])?)?)$/
 
@@ -22,14 +24,14 @@ const blocks = new Map<string, Headers | null>()
 const emptyBody = Buffer.alloc(0)
 
 /**
- * Reads a common HTTP/1.1 request, which begins with the first byte. Returns undefined for anything unusual, which a
+ * Reads a common request, which begins with the first byte. Returns undefined for anything unusual, which a
  * complete parser must read: it accepts less than `node:http`, and what it accepts has the same meaning there.
  */
 export function readRequest(bytes: Buffer): ReadRequest | undefined {
   const text = bytes.toString('latin1', 0, headerBytesMax)
   const lineEnd = text.indexOf('\r\n') + 2
   const headEnd = text.indexOf('\r\n\r\n', lineEnd - 2) + 4
-  const [, method, url] = requestLine.exec(text.slice(0, lineEnd)) ?? []
+  const [, method, url, minor] = requestLine.exec(text.slice(0, lineEnd)) ?? []
   if (method === undefined || url === undefined || (headEnd < 4 && bytes.length >= headerBytesMax)) return undefined
   if (headEnd < 4) return { method, url, headers: {}, body: emptyBody, missingBytes: Number.POSITIVE_INFINITY }
   const block = text.slice(lineEnd, headEnd - 2)
@@ -41,15 +43,17 @@ export function readRequest(bytes: Buffer): ReadRequest | undefined {
     if (blocks.size >= blocksMax) blocks.clear()
     if (copy.length <= blockCharactersMax) blocks.set(copy, headers)
   }
-  if (headers === null) return undefined
+  // nginx uses HTTP/1.0 by default, with one request for each connection.
+  if (headers === null || (minor === '0' && !headers.isLast)) return undefined
   const missingBytes = headEnd + headers.bodyBytes - bytes.length
   if (missingBytes < 0) return undefined
-  return { method, url, headers: headers.all, body: bytes.subarray(headEnd), missingBytes }
+  return { method, url, headers: headers.all, body: bytes.subarray(headEnd), missingBytes, isLast: headers.isLast }
 }
 
 interface Headers {
   readonly all: IncomingHttpHeaders
   readonly bodyBytes: number
+  readonly isLast: boolean
 }
 
 function readHeaders(block: string): Headers | null {
@@ -64,9 +68,11 @@ function readHeaders(block: string): Headers | null {
     all[lowerCase] = value
   }
   const { host, connection = 'keep-alive', 'content-length': length = '0' } = all
-  if (host === undefined || connection.toLowerCase() !== 'keep-alive' || !/^\d{1,9}$/.test(length)) return null
+  const isLast = connection.toLowerCase() === 'close'
+  if (host === undefined || !(isLast || connection.toLowerCase() === 'keep-alive') || !/^\d{1,9}$/.test(length))
+    return null
   if (all['transfer-encoding'] !== undefined || all.upgrade !== undefined || all.expect !== undefined) return null
   // Node.js treats it like `Connection`.
   if (all['proxy-connection'] !== undefined) return null
-  return { all, bodyBytes: Number(length) }
+  return { all, bodyBytes: Number(length), isLast }
 }

@@ -76,21 +76,54 @@ async function startServer(echo = (body: string) => body, slowEnds = Promise.res
   return { server, ways, noticed, open }
 }
 
-test('the second request of a connection skips node:http, and its response has the same bytes', async () => {
+test.each([
+  ['HTTP/1.1', 'keep-alive'],
+  ['HTTP/1.1', 'close'],
+  ['HTTP/1.0', 'close'],
+])('the first request of a connection skips node:http, with the same response: %s, %s', async (version, connection) => {
   const { ways, open } = await startServer()
-  const client = open()
-  const dateless = (text: string) => text.replace(/Date: .*/, '')
-  const first = await client.ask(post('hello'))
-  expect(first).toContain('hello')
-  expect(dateless(await client.ask(post('hello')))).toBe(dateless(first))
+  const responses: string[] = []
+  for (const url of ['/slow', '/']) {
+    const client = open()
+    const closed = once(client, 'close')
+    const response = await client.ask(post('hello', url).replace('HTTP/1.1', `${version}\r\nConnection: ${connection}`))
+    responses.push(response.replace(/Date: .*/, ''))
+    if (connection !== 'close') client.end()
+    await closed
+  }
+  expect(responses[0]).toContain('hello')
+  expect(responses[1]).toBe(responses[0])
   expect(ways).toEqual(['http', 'whole'])
+})
+
+test('a connection that node:http has not seen closes when it is idle, and with its server', async () => {
+  for (const close of ['idle', 'close', 'closeAllConnections'] as const) {
+    const { server, open } = await startServer()
+    if (close === 'idle') server.keepAliveTimeout = 1
+    const client = open()
+    const closed = once(client, 'close')
+    await client.ask(post('a'))
+    if (close !== 'idle') server[close]()
+    await closed
+  }
+})
+
+test('node:http soon receives a connection without a request, and can then close it', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const { server, open } = await startServer()
+  open()
+  const [socket] = await once(server, 'connection')
+  expect(socket.parser).toBeUndefined()
+  vi.advanceTimersByTime(connectionsCheckedMs)
+  expect(socket.parser).toBeDefined()
 })
 
 test('a connection returns to the short way after a request that needs the long one', async () => {
   const { ways, open } = await startServer()
   const client = open()
   for (const url of ['/', '/slow', '/', '/slow', '/']) expect(await client.ask(post('a', url))).toMatch(/\r\n\r\na$/)
-  expect(ways).toEqual(['http', 'http', 'whole', 'http', 'whole'])
+  expect(ways).toEqual(['whole', 'http', 'whole', 'http', 'whole'])
   ways.length = 0
   // Proxies send the requests of many clients over one connection.
   for (const method of ['OPTIONS', 'PUT', 'DELETE', 'POST'])
@@ -108,7 +141,7 @@ test('a request whose headers or body arrive in pieces takes the short way', asy
   const client = open()
   for (let i = 0; i < 2; i++) expect(await client.ask(post('abc').slice(0, -3), 'abc')).toMatch(/\r\n\r\nabc$/)
   expect(await client.ask(post('abc').slice(0, 20), post('abc').slice(20))).toMatch(/\r\n\r\nabc$/)
-  expect(ways).toEqual(['http', 'whole', 'whole'])
+  expect(ways).toEqual(['whole', 'whole', 'whole'])
 })
 
 test('a request that waits for its rest keeps its bytes while other connections send', async () => {
@@ -170,9 +203,9 @@ test('node:http soon receives a request without its body, and can then reject it
   const head = post('b').slice(0, -1)
   client.write(head)
   await expect.poll(() => socket.bytesRead).toBe(post('a').length + head.length)
-  expect(socket._httpMessage).toBeNull()
+  expect(socket._httpMessage).toBeFalsy()
   vi.advanceTimersByTime(connectionsCheckedMs)
-  expect(socket._httpMessage).not.toBeNull()
+  expect(socket._httpMessage).toBeTruthy()
 })
 
 /** Stops the clock of the server, so that deferred requests wait until the test starts it again. */
@@ -191,7 +224,7 @@ test('a deferred request is noticed immediately, and answered when no more arriv
   const responses = [first.ask(post('b', '/stream')), second.ask(post('c', '/stream'))]
   await expect.poll(() => noticed.toSorted()).toEqual(['b', 'c'])
   expect(await other.ask(post('d'))).toMatch(/d$/)
-  expect(ways).toEqual(['http', 'http', 'whole'])
+  expect(ways).toEqual(['whole', 'whole', 'whole'])
   startClock()
   expect((await Promise.all(responses)).map((response) => response.slice(-1))).toEqual(['b', 'c'])
 })
@@ -257,7 +290,8 @@ test('a request that waits for its turn ends with its connection', async () => {
     response.end()
   })
   const waiting = Promise.withResolvers<Socket>()
-  handleRawRequests(server, { answer: () => undefined }, waiting.resolve)
+  const take = (socket: Socket, work: () => void) => (urls.length === 0 ? work() : waiting.resolve(socket))
+  handleRawRequests(server, { answer: () => undefined }, take)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   const { port } = server.address() as AddressInfo
