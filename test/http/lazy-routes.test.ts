@@ -7,7 +7,7 @@ const start = () => startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
 test('the first requests of a node for lazy routes arrive together, and each is answered with its body', async () => {
   const node = await start()
   const writes = Array.from({ length: 20 }, (_, i) =>
-    ask(node, 'POST', '/flags', { key: `f-${i}`, owner: 'x'.repeat(60) }),
+    ask(node, 'POST', '/segments', { key: `s-${i}`, included: ['x'.repeat(60)] }),
   )
   const preflight = fetch(`${node.url}/ofrep/v1/evaluate/flags`, {
     method: 'OPTIONS',
@@ -25,6 +25,6 @@ test('a repeated batch of events gets its first response, also if the complete A
   const batch = { batch: 'b-1', events: [{ event: 'purchase', context: { targetingKey: 'ann' } }] }
   const first = await ask(node, 'POST', '/track', batch)
   expect(first?.status).toBe(202)
-  expect((await ask(node, 'GET', '/flags'))?.status).toBe(200)
+  expect((await ask(node, 'GET', '/segments'))?.status).toBe(200)
   expect(await ask(node, 'POST', '/track', batch)).toEqual(first)
 })

@@ -158,7 +158,7 @@ export async function createNewTestbed(
   })
   whenOver(() => app.close())
   // The first request for another than the frequent routes adds them all.
-  await app.inject('/flags')
+  await app.inject('/segments')
   return { app, catalog, replica, usage, node: state, frames, log, routes, send: sender(app) }
 }
 
