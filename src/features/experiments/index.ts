@@ -3,6 +3,7 @@ import type { Feature, NodeServices } from '../../node/feature.ts'
 import type { Usage } from '../usage/model/usage.ts'
 import { createComparisonData, hintOf } from './comparison-data.ts'
 import { guardRollouts } from './guards.ts'
+import { limitWarning } from './limit-warning.ts'
 import { addGuardMetric, addMissingDataMetric } from './metrics.ts'
 import { keepOutcomes } from './outcomes.ts'
 import { restartWarning } from './restart-warning.ts'
@@ -18,6 +19,7 @@ export function experiments(node: NodeServices, usage: Usage): Feature {
   const guards = guardRollouts({ ...node, outcomes, nodeName: config.name })
   const comparisons = createComparisonData({ catalog, usage, outcomes: tracker })
   const batches = new RecentBatches<TrackResponse>()
+  const warnings = [restartWarning(catalog.ruleset, tracker), limitWarning(outcomes.samples)]
   return {
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
@@ -25,7 +27,7 @@ export function experiments(node: NodeServices, usage: Usage): Feature {
       for (const addRoute of [experimentRoute, guardsRoute, allGuardsRoute, eventsRoute])
         addRoute(app, { ...services, tracker, comparisons })
     },
-    warnings: restartWarning(catalog.ruleset, tracker),
+    warnings: (...change) => warnings.flatMap((warn) => warn(...change)),
     hints: async (isInView) => (await comparisons.missing()).filter(isInView).map(hintOf),
     metrics(registry) {
       addGuardMetric(registry, guards.known)

@@ -160,3 +160,18 @@ test('a change that restarts an experiment says how many users no longer count, 
     warnings: [{ code: 'EXPERIMENT_RESTARTED', path: 'flags.checkout.experiment' }],
   })
 })
+
+test('the creation of an experiment warns if the mesh cannot compare its variations', async () => {
+  const { send } = await createNewTestbed()
+  const names = ['off', ...Array.from({ length: 15 }, (_, i) => `v${i}`)]
+  const variations = Object.fromEntries(names.map((name, i) => [name, i]))
+  const rollout = { weights: names.map((variation) => ({ variation, weight: 625 })) }
+  const codes: string[][] = []
+  for (let i = 0; i < 13; i++) {
+    const flag = { key: `f${i}`, enabled: true, variations, offVariation: 'off', fallthrough: { rollout }, experiment }
+    const { warnings = [] } = (await send('POST', '/flags', flag)).json as { warnings?: { code: string }[] }
+    codes.push(warnings.map(({ code }) => code))
+    await send('GET', `/flags/f${i}/evaluate?user_id=ann`)
+  }
+  expect(codes.findIndex((some) => some.includes('COMPARISON_NOT_COUNTED'))).toBe(12)
+})

@@ -78,6 +78,8 @@ export type WarningCode =
   | 'EXPERIMENT_WITHOUT_EVENTS'
   /** A change after which the former users of an experiment no longer count. */
   | 'EXPERIMENT_RESTARTED'
+  /** The mesh already compares the maximum number of variations. */
+  | 'COMPARISON_NOT_COUNTED'
   /** An empty segment. */
   | 'SEGMENT_EMPTY'
   /** All steps of a schedule are in the past. */

@@ -1,5 +1,5 @@
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
-import type { Flag, Serve } from '../../../evaluation/model/model.ts'
+import type { Flag, FlagDefinition, Serve } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { banditIn, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
 
@@ -72,7 +72,8 @@ export class ComparisonsInForce {
   }
 }
 
-function mayCompare({ experiment, fallthrough, environments = {} }: Flag): boolean {
+/** True if the flag has an experiment, a guard or a bandit in any environment. */
+export function mayCompare({ experiment, fallthrough, environments = {} }: FlagDefinition): boolean {
   if (experiment !== undefined || hasComparison(fallthrough)) return true
   for (const name in environments) if (hasComparison(environments[name]?.fallthrough)) return true
   return false

@@ -62,10 +62,11 @@ export class Samples implements CounterSource {
   of(comparison: Comparison): ComparisonSample | undefined {
     const hasData = this.#open.has(comparison.id) || (this.#registers.get(comparison.id)?.size ?? 0) > 0
     if (hasData) return this.#openOf(comparison)
-    return this.#isFull(comparison) ? undefined : new ComparisonSample(comparison)
+    return this.isFull(comparison) ? undefined : new ComparisonSample(comparison)
   }
 
-  #isFull({ variations }: Comparison): boolean {
+  /** True if one more comparison with these variations would get no data. */
+  isFull({ variations }: Pick<Comparison, 'variations'>): boolean {
     let sampled = variations.length
     for (const other of this.#open.values()) sampled += other.variations
     return sampled > sampledVariationsMax
@@ -75,7 +76,7 @@ export class Samples implements CounterSource {
     const { id } = comparison
     const held = this.#open.get(id)
     if (held) return held
-    if (this.#isFull(comparison)) return undefined
+    if (this.isFull(comparison)) return undefined
     const sample = new ComparisonSample(comparison)
     this.#open.set(id, sample)
     for (const key of this.#registers.get(id) ?? []) this.take(key, this.#read(key) ?? null)
