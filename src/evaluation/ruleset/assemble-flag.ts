@@ -117,6 +117,10 @@ export class AssembledFlag implements FlagSource {
     return this.environments.filter((name) => this.hasRulesIn(name))
   }
 
+  hasSwitchIn(environment: string): boolean {
+    return this.#held(this.#registers.switches.get(environment))?.data !== undefined
+  }
+
   hasRulesIn(environment: string): boolean {
     if (environment === defaultEnvironment) return false
     const onOff = this.#held(this.#registers.switches.get(environment))

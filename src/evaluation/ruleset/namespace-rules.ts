@@ -31,6 +31,9 @@ export interface RulesetSize {
   readonly faults: number
 }
 
+/** Changed flags up to which copies of the list are faster than a new one, which visits each flag. */
+const patchedMax = 16
+
 interface StoredSegment {
   readonly register: SegmentRegister
   readonly segment: Segment | undefined
@@ -102,6 +105,8 @@ export class NamespaceRules implements Others {
     this.#startingOff = startsOff ? [...others, environment].sort() : others
     if (!startsOff && !this.#environments.has(environment)) this.#forget(environment)
     for (const [key, flag] of this.#flags) {
+      // Most flags have received a switch before the environment was created.
+      if (flag.hasSwitchIn(environment)) continue
       if (!this.#touchedFlags.has(key)) this.#touchedFlags.set(key, flag.assembled)
       this.#flags.set(key, flag.startingOff(this.#startingOff))
     }
@@ -122,9 +127,9 @@ export class NamespaceRules implements Others {
   }
 
   #changeFlag(key: string, change: (flag: StoredFlag) => StoredFlag): void {
-    const flag = this.#flags.get(key) ?? new StoredFlag(this.#namespace, key).startingOff(this.#startingOff)
+    const flag = this.#flags.get(key) ?? new StoredFlag(this.#namespace, key)
     if (!this.#touchedFlags.has(key)) this.#touchedFlags.set(key, flag.assembled)
-    const after = change(flag)
+    const after = change(flag.startingOff(this.#startingOff))
     this.#bytes += after.bytes - flag.bytes
     this.#flags.set(key, after)
   }
@@ -193,6 +198,11 @@ export class NamespaceRules implements Others {
   /** Returns the number of flags that an environment has not compiled yet. */
   uncompiledIn(environment: string): number {
     return this.#keys().length - this.rules(environment).size
+  }
+
+  faultOf(environment: string, key: string): string {
+    const source = this.#source.flag(key)
+    return source ? this.rules(environment).compileAlone(source).fault : ''
   }
 
   invalidFlags(): ReadonlySet<string> {
@@ -345,11 +355,23 @@ export class NamespaceRules implements Others {
       this.#environments.delete(environment)
       this.#forget(environment)
     }
-    if (this.#touchedFlags.size > 0) this.#flagList = undefined
+    this.#flagList = this.#patchedList()
     if (this.#touchedSegments.size > 0) this.#segmentList = undefined
     this.#touchedFlags.clear()
     this.#hasNewStart = false
     this.#touchedSegments.clear()
+  }
+
+  /** Returns the list of flags after a change, or undefined if it must be built again. */
+  #patchedList(): readonly Flag[] | undefined {
+    if (this.#touchedFlags.size > patchedMax) return undefined
+    let list = this.#flagList
+    for (const [key, before] of this.#touchedFlags) {
+      const index = list && before ? list.indexOf(before.definition) : -1
+      const after = index < 0 ? undefined : this.flag(key)
+      list = after && list?.with(index, after)
+    }
+    return list
   }
 
   #countIssues(): number {

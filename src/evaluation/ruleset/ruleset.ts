@@ -26,6 +26,8 @@ export interface Ruleset {
   findInvalid(): Generator<undefined, void>
   /** Returns the keys of the flags with an error in any environment. */
   invalidFlags(namespace: string): ReadonlySet<string>
+  /** Returns the error of a flag in one environment, or ''. Unlike `find`, it does not keep the compiled flag. */
+  faultOf(namespace: string, environment: string, key: string): string
   /** Identifies the flags, segments and created environments of a namespace. Equal on all nodes. */
   version(namespace: string): string
   find(namespace: string, environment: string, key: string): CompiledFlag | undefined
@@ -122,6 +124,7 @@ export function createRuleset(): Ruleset {
       for (const home of rules.values()) yield* home.findInvalid()
     },
     invalidFlags: (namespace) => rulesOf(namespace).invalidFlags(),
+    faultOf: (namespace, environment, key) => rulesOf(namespace).faultOf(environment, key),
     version: (namespace) => rulesOf(namespace).version,
     find: (namespace, environment, key) => rules.get(namespace)?.rules(environment).find(key),
     all: (namespace, environment) => rulesOf(namespace).rules(environment).all(),

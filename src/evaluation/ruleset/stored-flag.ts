@@ -43,7 +43,13 @@ export class StoredFlag {
 
   /** Returns a copy that is disabled in these environments, unless it has settings there. */
   startingOff(environments: readonly string[]): StoredFlag {
+    if (environments === this.#startingOff) return this
     return new StoredFlag(this.#namespace, this.#key, this.#registers, environments)
+  }
+
+  /** True if the flag is the same whether or not it starts off in the environment. */
+  hasSwitchIn(environment: string): boolean {
+    return this.#registers.switches.has(environment) && this.assembled?.hasSwitchIn(environment) === true
   }
 
   /** Returns a copy with a new register value. A stamp of '' removes the register completely. */

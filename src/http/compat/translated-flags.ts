@@ -11,7 +11,7 @@ import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.t
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 import { changedKeys, findSorted } from './sorted-lists.ts'
 
-export type TranslatedRuleset = Pick<Ruleset, 'environment' | 'find' | 'flags' | 'segments'>
+export type TranslatedRuleset = Pick<Ruleset, 'environment' | 'faultOf' | 'flags' | 'segments'>
 
 /** A flag with an equivalent in the format. */
 export interface Translated<Item> extends FlagSize {
@@ -53,7 +53,7 @@ export class TranslatedFlags<Item> {
   /** The next scheduled change of flags, in wall clock ms. */
   readonly #dueMs = new Map<string, number>()
   #firstDueMs = Number.POSITIVE_INFINITY
-  /** Each update checks them again, because their errors come from the compiled flags, which can be newer. */
+  /** Each update checks them again, because their errors come from the ruleset, which can be newer. */
   readonly #invalid = new Set<string>()
   readonly #withLongLists = new Set<string>()
   /** The own characters of all translations. */
@@ -189,6 +189,6 @@ export class TranslatedFlags<Item> {
       const found = source.segment(key)
       return found ? segmentReferences(found).segments.keys() : []
     })
-    return this.#ruleset.find(namespace, environment, flag.key)?.fault ?? ''
+    return this.#ruleset.faultOf(namespace, environment, flag.key)
   }
 }

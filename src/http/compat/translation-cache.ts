@@ -83,7 +83,7 @@ export class TranslationCache<Item> {
   /** Returns why SDKs do not receive this version of a flag, which need not be stored. `definitions` has the others. */
   reasonAgainst(flag: FlagDefinition, environment: string, definitions: Existing): string | undefined {
     const { namespace, key } = flag
-    const fault = this.#format.omitsInvalid && this.#ruleset.find(namespace, environment, key)?.fault
+    const fault = this.#format.omitsInvalid && this.#ruleset.faultOf(namespace, environment, key)
     if (fault) return `it is invalid: ${fault}`
     const item = this.#format.translate(
       flag as Flag,

@@ -21,7 +21,7 @@ export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boo
     const issues = new Map<string, string>()
     for (const key of ruleset.invalidFlags(namespace)) {
       // Most errors are the same in all environments.
-      const faults = seen.values().map((environment) => ruleset.find(namespace, environment, key)?.fault)
+      const faults = seen.values().map((environment) => ruleset.faultOf(namespace, environment, key))
       const fault = faults.find(Boolean)
       if (fault) issues.set(`flag "${key}"`, fault)
     }

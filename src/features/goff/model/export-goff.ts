@@ -212,8 +212,17 @@ function queryOf(condition: Condition, logic: FlagLogic): string {
   return query !== undefined && isWithinLimits(query) ? query : jsonQuery(logic.condition(condition))
 }
 
-/** GO Feature Flag adds the attributes `key` and `anonymous` to every context. */
+/** By expression. All flags with the same segment then share its text. */
+const queries = new WeakMap<object, string>()
+
 function jsonQuery(expression: Json): string {
+  return isObject(expression)
+    ? queries.getOrInsertComputed(expression, () => newQuery(expression))
+    : newQuery(expression)
+}
+
+/** GO Feature Flag adds the attributes `key` and `anonymous` to every context. */
+function newQuery(expression: Json): string {
   const query = JSON.stringify(isObject(expression) ? splitLogic(expression) : { '!!': [expression] })
   checkDepth(query)
   if (/"(starts_with|ends_with|sem_ver|fractional)"|\$flagd/.test(query))

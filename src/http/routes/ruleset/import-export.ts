@@ -13,7 +13,7 @@ import { requireRole } from '../../access/guard.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { instant, key, trueOrFalse, writeQuery } from '../../schemas.ts'
-import { jsonParts } from '../../server/response-cache.ts'
+import { bytesOf, jsonParts } from '../../server/response-cache.ts'
 import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import { yieldEvery } from '../../transport/yield-every.ts'
@@ -133,7 +133,8 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         if (then.size === 0) then.add(request.query.namespace ?? 'default')
         const { ruleset } = catalog
         warn((namespaces ?? ruleset.namespaces()).filter((name) => !then.has(name) && ruleset.isUsed(name)))
-        return reply.send({ flags: flags.map((flag) => view.flag(flag)), segments })
+        const bytes = await bytesOf(jsonParts({}, { flags: flags.values().map((flag) => view.flag(flag)), segments }))
+        return reply.type('application/json; charset=utf-8').send(bytes)
       }
       warn()
       const parts = () => {
