@@ -31,6 +31,7 @@ import { createBudgets } from './transport/budgets.ts'
 import { ClientAddresses } from './transport/client-addresses.ts'
 import type { ConnectionCuts } from './transport/http-server.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
+import { limitsFor, memoryBytes } from './transport/memory.ts'
 import { createWarningCollector } from './writes/change-warnings.ts'
 
 export interface AppDeps extends NodeApi {
@@ -97,7 +98,7 @@ export function createSharedDeps(
     changes,
     clients: reachParts.clients,
     reachHere: (question) => receiptHere(question, reachParts),
-    documents: createResponseCache(budgets.documents),
+    documents: createResponseCache(budgets.documents, limitsFor(memoryBytes()).documents),
     frames: createFrames(catalog, recent),
     freshness: createFreshness({ catalog, recent, requestSync }),
     logError,

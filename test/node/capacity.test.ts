@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { auditLogHints, watchCapacity } from '../../src/node/telemetry/capacity.ts'
+import { memoryFor, rulesetBytesIn } from '../../src/http/transport/memory.ts'
+import { auditLogHints, memoryHints, watchCapacity } from '../../src/node/telemetry/capacity.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 
 test('the log warns once before the ruleset is full, and again after it was smaller', async () => {
@@ -35,4 +36,16 @@ test.each([
   }
   expect(warnings).toEqual(['audit log is nearly full'])
   expect(auditLogHints(catalog.log.size())).toEqual([expect.stringMatching(`is [89]\\d % full.*${option}`)])
+})
+
+test('a node rejects flags that exceed its memory, and names the memory that a larger ruleset needs', async () => {
+  const { catalog } = createMemoryCatalog({ fittingBytesMax: 1_000 })
+  const flag = { key: 'f', description: 'x'.repeat(1_000) }
+  await expect(
+    catalog.flags.create('default', flag, { actor: { id: 'anonymous', name: 'test', from: '' } }),
+  ).rejects.toMatchObject({ code: 'RULESET_TOO_LARGE', message: expect.stringContaining('give the nodes more memory') })
+  const memory = 512 * 2 ** 20
+  expect(memoryHints(rulesetBytesIn(memory), memory)).toEqual([])
+  expect(memoryHints(1e8, memory)).toEqual([expect.stringContaining('this node has 512 MB')])
+  expect(memoryFor(1e8)).toBeLessThan(2 * 2 ** 30)
 })

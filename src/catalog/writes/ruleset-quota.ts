@@ -16,6 +16,8 @@ export interface QuotaOptions {
   readonly collection: Pick<Collection, 'get'>
   /** Maximum bytes of all stored flags and segments. */
   readonly bytesMax: number
+  /** True if the memory of this node determines `bytesMax`, not the setting. */
+  readonly isLimitedByMemory?: boolean | undefined
 }
 
 export interface LimitedWrites extends DurableWrites {
@@ -41,7 +43,7 @@ export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWri
  * are always merged, because nodes would otherwise diverge. Always accepts switches and writes that reduce the size.
  */
 function quotaError(
-  { ruleset, collection, bytesMax }: QuotaOptions,
+  { ruleset, collection, bytesMax, isLimitedByMemory }: QuotaOptions,
   changes: readonly RegisterChange[],
 ): FlagsError | undefined {
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
@@ -57,6 +59,8 @@ function quotaError(
   const room = hasNew ? shareForNew * bytesMax : bytesMax
   if (more <= 0 || ruleset.bytes() + more <= room) return undefined
   const [has, may] = [ruleset.bytes(), bytesMax].map((bytes) => `${(bytes / 1e6).toFixed(1)} MB`)
-  const message = `The ruleset has ${has}. The limit is ${may}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags (GET /reports/stale), or start the nodes with a larger --ruleset-mb-max.`
+  const remedy = isLimitedByMemory ? 'give the nodes more memory' : 'start the nodes with a larger --ruleset-mb-max'
+  const limit = isLimitedByMemory ? `The memory of this node holds ${may}` : `The limit is ${may}`
+  const message = `The ruleset has ${has}. ${limit}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags (GET /reports/stale), or ${remedy}.`
   return new FlagsError('RULESET_TOO_LARGE', message)
 }

@@ -1,4 +1,6 @@
+import { isProduction } from '../../base/production.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import { limitsFor, memoryBytes } from '../../http/transport/memory.ts'
 import type { App } from '../../http/types.ts'
 import { preparation } from './flagd-export.ts'
 
@@ -47,7 +49,7 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
   /** Returns false if the node is not ready. Ends early after the end, because the API is closed then. */
   async function translateAll(): Promise<boolean> {
     const key = adminKey === undefined ? {} : { 'x-api-key': adminKey }
-    for (const scope of scopesOf(catalog.ruleset).slice(0, scopesMax)) {
+    for (const scope of scopesOf(catalog.ruleset)) {
       for (const userAgent of userAgents) {
         if (isStopped) return true
         const url = `/export?${new URLSearchParams({ format: 'flagd', ...scope })}`
@@ -73,9 +75,19 @@ export function prepareFlagd(app: Pick<App, 'inject'>, { catalog, adminKey }: Pr
   }
 }
 
+/** Returns the scopes to prepare, production first. They take at most half of the cache, because they can be unused. */
 function scopesOf(ruleset: PrepareDeps['catalog']['ruleset']) {
-  return ruleset.namespaces().flatMap((namespace) => {
+  const all = ruleset.namespaces().flatMap((namespace) => {
     const own = ruleset.others(namespace).environments.keys()
     return [...new Set(['default', ...own])].map((environment) => ({ namespace, environment }))
   })
+  const rankOf = (environment: string) => (isProduction(environment) ? 0 : environment === 'default' ? 1 : 2)
+  let flagsLeft = limitsFor(memoryBytes()).translatedFlags / 2
+  return all
+    .sort((a, b) => rankOf(a.environment) - rankOf(b.environment))
+    .slice(0, scopesMax)
+    .filter(({ namespace }, index) => {
+      flagsLeft -= ruleset.flags(namespace).length
+      return flagsLeft >= 0 || index === 0
+    })
 }

@@ -1,6 +1,12 @@
 import { freemem, totalmem } from 'node:os'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
-import { bodiesBytesMax, bulkFrameBytesMax, framesBytesMax, responsesBytesMax } from '../../base/limits.ts'
+import {
+  bodiesBytesMax,
+  bulkFrameBytesMax,
+  documentsKeptBytesMax,
+  framesBytesMax,
+  responsesBytesMax,
+} from '../../base/limits.ts'
 
 const megabyte = 1024 * 1024
 /** Memory from which all limits have their normal sizes. */
@@ -8,10 +14,14 @@ export const normalBytes = 2_048 * megabyte
 
 /** Memory of a node without flags, and of an evaluation worker without flags. */
 const [nodeBytes, workerBytes] = [100 * megabyte, 33 * megabyte]
-/** Memory per byte of the ruleset in the main thread and in a worker, measured with flags of 800 bytes. */
+/** Memory per stored byte of the ruleset in the main thread and in a worker, if all clients evaluate remotely. */
 const [copiesInNode, copiesInWorker] = [10, 6]
+/** The same at the peak, with SDKs of all vendors. `bench/growth.ts` measures it with flags in five environments. */
+const copiesWithClients = 20
 /** Workers leave room for a ruleset of this size: 10,000 flags of 800 bytes. */
 const rulesetBytesMin = 12 * megabyte
+/** Every node accepts a ruleset of this size. */
+const acceptedBytesMin = 2_000_000
 /**
  * Memory per byte of an import of small flags, measured with 10,000 flags of 800 bytes: its text, objects, registers
  * and log entries, and the compiled flags, which stay.
@@ -26,6 +36,8 @@ export interface MemoryLimits {
   readonly answers: number
   /** Bytes of frames from members of the mesh. */
   readonly frames: number
+  /** Bytes of cached rulesets and exports. */
+  readonly documents: number
   /** Flags per format of another server that stay translated for clients that poll. Each takes about 1 KB. */
   readonly translatedFlags: number
 }
@@ -41,7 +53,8 @@ export function limitsFor(bytes: number): MemoryLimits {
     bodies: Math.min(bodiesBytesMax, Math.floor((bodiesBytesMax * bytes) / normalBytes)),
     answers: Math.min(responsesBytesMax, Math.floor(bytes / 8)),
     frames: Math.max(4 * bulkFrameBytesMax, Math.min(framesBytesMax, Math.floor(bytes / 8))),
-    translatedFlags: Math.floor(Math.min(bytes, normalBytes) / 16 / 1024),
+    documents: Math.min(documentsKeptBytesMax, Math.floor(bytes / 32)),
+    translatedFlags: Math.floor(Math.min(bytes, 2 * normalBytes) / 32 / 1024),
   }
 }
 
@@ -49,6 +62,16 @@ export function limitsFor(bytes: number): MemoryLimits {
 export function roomForBodies(): number {
   const { heap_size_limit: heapMax, used_heap_size: heap } = getHeapStatistics()
   return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem(), heapMax - heap) / copiesOfImport
+}
+
+/** Returns the memory that a node without workers needs for a ruleset. */
+export function memoryFor(rulesetBytes: number): number {
+  return nodeBytes + copiesWithClients * rulesetBytes
+}
+
+/** Returns the size of the largest ruleset that fits into this memory. */
+export function rulesetBytesIn(bytes: number): number {
+  return Math.max(acceptedBytesMin, Math.floor((bytes - nodeBytes) / copiesWithClients))
 }
 
 /** Returns how many evaluation workers fit into this memory: at least 1, and at most `wanted`. */

@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import type { LogSize } from '../../catalog/audit-log/change-log.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import { memoryFor, rulesetBytesIn } from '../../http/transport/memory.ts'
 
 /** Share of a limit above which the node warns. From nine tenths of the ruleset on, it rejects new flags. */
 const warnedShare = 0.8
@@ -18,6 +19,15 @@ export function auditLogHints(size: LogSize): readonly string[] {
   const state = share < 1 ? `${Math.floor(100 * share)} % full, and will lose` : 'full, and loses'
   return [
     `the audit log is ${state} its oldest entries before --log-days: save it with flags-mesh audit export, or increase ${option} on all nodes`,
+  ]
+}
+
+/** Returns a hint if the ruleset is too large for this node. Peers with more memory can have accepted it. */
+export function memoryHints(rulesetBytes: number, memoryBytes: number): readonly string[] {
+  if (rulesetBytes <= rulesetBytesIn(memoryBytes)) return []
+  const [needed, present] = [memoryFor(rulesetBytes), memoryBytes].map((bytes) => Math.ceil(bytes / 2 ** 20))
+  return [
+    `the flags can need ${needed} MB of memory, and this node has ${present} MB, so it rejects more of them: give it more memory, or delete unused flags`,
   ]
 }
 

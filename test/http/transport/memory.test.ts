@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bodiesBytesMax, framesBytesMax, responsesBytesMax } from '../../../src/base/limits.ts'
+import { bodiesBytesMax, documentsKeptBytesMax, framesBytesMax, responsesBytesMax } from '../../../src/base/limits.ts'
 import { limitsFor, workersFor } from '../../../src/http/transport/memory.ts'
 import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
 
@@ -10,9 +10,9 @@ test('machines with 2 GB or more have the normal limits, and smaller ones less',
     bodies: bodiesBytesMax,
     answers: responsesBytesMax,
     frames: framesBytesMax,
-    translatedFlags: 131_072,
+    documents: documentsKeptBytesMax,
   }
-  for (const gigabytes of [2, 4, 64]) expect(limitsFor(gigabytes * 1024 * megabyte)).toEqual(normal)
+  for (const gigabytes of [2, 4, 64]) expect(limitsFor(gigabytes * 1024 * megabyte)).toMatchObject(normal)
   for (const megabytes of [256, 512, 1024]) {
     const { bodies, answers, frames } = limitsFor(megabytes * megabyte)
     expect(bodies + answers + frames).toBeLessThan((megabytes / 2) * megabyte)
