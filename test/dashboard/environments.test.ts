@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
-import { environmentsAffected } from '../../src/dashboard/changes/affected.ts'
-import { isProduction, startEnvironment, withScope } from '../../src/dashboard/state/environment-names.ts'
+import { isProduction } from '../../src/base/production.ts'
+import { startEnvironment, withScope } from '../../src/dashboard/state/environment-names.ts'
+import { environmentsAffected } from '../../src/evaluation/model/edits/affected.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 
 test('a new tab starts in the last used environment, but in production only if there is no other', () => {

@@ -1,7 +1,7 @@
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
+import { onOf, rolledOut, servedIn } from '../../evaluation/model/served.ts'
 import { percent } from '../components/format.ts'
-import { onOf, rolledOut, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 
 const t = texts.proposals

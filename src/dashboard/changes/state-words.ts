@@ -1,7 +1,7 @@
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { onOf, rolledOut, type Served, servedIn } from '../../evaluation/model/served.ts'
 import { percent, weekdayTime } from '../components/format.ts'
-import { onOf, rolledOut, type Served, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 import { stepsMs, unsharedWords } from './served-words.ts'
 

@@ -1,11 +1,11 @@
 import { useMemo } from 'preact/hooks'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { percent } from '../components/format.ts'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { NotLoaded } from '../components/states.tsx'
 import { useFeatures } from '../page-feature.ts'
-import { servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 import { Variation } from './variation.tsx'
 

@@ -1,7 +1,7 @@
+import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { unsharedWords } from '../changes/served-words.ts'
 import { now, percent } from '../components/format.ts'
-import { rolledOut, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 import { Division, Variation } from './variation.tsx'
 

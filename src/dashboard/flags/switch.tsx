@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { Button } from '../components/button.tsx'
 import { now } from '../components/format.ts'
@@ -7,7 +8,6 @@ import { protections } from '../state/approvals.ts'
 import { draftIn } from '../state/drafts.ts'
 import { environmentsSwitched, flip, flipping } from '../state/flip.ts'
 import { isProduction, may } from '../state/scope.ts'
-import { servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 import { TurnOnDialog } from './turn-on-dialog.tsx'
 

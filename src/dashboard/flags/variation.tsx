@@ -1,6 +1,6 @@
 import type { FlagDefinition, Weight } from '../api/types.ts'
 import { percent } from '../components/format.ts'
-import { lookOf } from '../state/served.ts'
+import { lookOf } from './look.ts'
 
 type Flag = Pick<FlagDefinition, 'variations' | 'offVariation'>
 

@@ -1,9 +1,9 @@
+import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
 import type { Flag, Segment } from '../api/types.ts'
 import { percent } from '../components/format.ts'
 import type { IconName } from '../components/icon.tsx'
 import { flagPath, segmentPath, userPath } from '../screens/paths.ts'
 import { environment, flags } from '../state/scope.ts'
-import { rolledOut, servedIn } from '../state/served.ts'
 import { texts } from '../texts.ts'
 
 /** A search result. */

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals'
+import { environmentsAffected } from '../../evaluation/model/edits/affected.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../api/types.ts'
-import { environmentsAffected } from '../changes/affected.ts'
 import { texts } from '../texts.ts'
 
 /**

@@ -1,8 +1,4 @@
-/** Recognizes production by its name: `production`, `eu-prod` and `live`, but not `pre-prod`. */
-export function isProduction(environment: string): boolean {
-  return /(^|[^a-z])(prod|prd|live)/i.test(environment) && !/(^|[^a-z])(pre|non|not)[^a-z]?prod/i.test(environment)
-}
-
+import { isProduction } from '../../base/production.ts'
 /**
  * Returns the environment of a new tab: the last choice, otherwise `default`, the first one. Returns production only if
  * the key sees nothing else.

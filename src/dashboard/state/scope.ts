@@ -1,10 +1,11 @@
 import { computed, effect, signal } from '@preact/signals'
+import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
-import { isProduction, startEnvironment } from './environment-names.ts'
+import { startEnvironment } from './environment-names.ts'
 import { stored } from './stored.ts'
 
-export { isProduction } from './environment-names.ts'
+export { isProduction }
 
 /** The identity of the page's key. Undefined before the first response. */
 export const self = signal<Self | undefined>(undefined)

@@ -1,10 +1,10 @@
+import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { stateWords } from '../../changes/state-words.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
 import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
 import { chooseEnvironment, environment, environments, isProduction } from '../../state/scope.ts'
-import { servedIn } from '../../state/served.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.flag

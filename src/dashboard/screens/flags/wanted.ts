@@ -1,9 +1,9 @@
 import { computed, effect, signal } from '@preact/signals'
+import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { clear, createFlagFilter, fits, isSet } from '../../state/flag-filter.ts'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, flags } from '../../state/scope.ts'
-import { servedIn } from '../../state/served.ts'
 import { isMine } from '../../state/writes.ts'
 
 /** The filters of the list. `state` is '', `on` or `off`. */

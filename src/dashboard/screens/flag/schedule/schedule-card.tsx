@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { offOf, onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag, Rollout, ScheduleStep, Weight } from '../../../api/types.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'
 import { TextField } from '../../../components/fields.tsx'
@@ -10,7 +11,6 @@ import { PercentField } from '../../../components/percent-field.tsx'
 import { isNarrow } from '../../../components/use-window.ts'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
-import { offOf, onOf, rolledOut, servedIn } from '../../../state/served.ts'
 import { texts } from '../../../texts.ts'
 
 interface StepListProps<Step> {

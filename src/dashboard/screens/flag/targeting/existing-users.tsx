@@ -6,11 +6,11 @@ import {
   rulesForExisting,
 } from '../../../../evaluation/model/edits/existing-users.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag } from '../../../api/types.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
-import { servedIn } from '../../../state/served.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
 
 const t = taskTexts.existingUsers

@@ -1,4 +1,5 @@
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import { onOf, rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import { percentageServe } from '../../../../evaluation/model/values/percentage.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { percent } from '../../../components/format.ts'
@@ -6,7 +7,6 @@ import { PercentField } from '../../../components/percent-field.tsx'
 import { Variation } from '../../../flags/variation.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
-import { onOf, rolledOut, servedIn } from '../../../state/served.ts'
 import { texts } from '../../../texts.ts'
 import { WhoMoves } from './who-moves.tsx'
 

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
-import { lookOf, rolledOut, servedIn } from '../../src/dashboard/state/served.ts'
-import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
-import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
+import { lookOf } from '../../../src/dashboard/flags/look.ts'
+import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
+import { rolledOut, servedIn } from '../../../src/evaluation/model/served.ts'
+import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 
 const weights = (on: number) => [
   { variation: 'on', weight: on },

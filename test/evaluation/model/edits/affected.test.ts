@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { environmentsAffected } from '../../../src/dashboard/changes/affected.ts'
-import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
+import { environmentsAffected } from '../../../../src/evaluation/model/edits/affected.ts'
+import type { FlagDefinition } from '../../../../src/evaluation/model/model.ts'
 
 const flag: FlagDefinition = {
   key: 'a',

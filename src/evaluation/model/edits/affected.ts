@@ -1,6 +1,6 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { settingsIn } from '../effective-settings.ts'
+import type { FlagDefinition } from '../model.ts'
+import { sameJson } from '../values/same-json.ts'
 
 /** Properties that all environments share and that affect evaluations. */
 const shared = [

@@ -1,5 +1,5 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Rollout, Serve, Weight } from '../../evaluation/model/model.ts'
+import { settingsIn } from './effective-settings.ts'
+import type { FlagDefinition, Rollout, Serve, Weight } from './model.ts'
 
 /** The default result of a flag in an environment, for users without a matching rule. */
 export interface Served {
@@ -70,19 +70,4 @@ export function onOf(flag: FlagDefinition): string {
 export function offOf({ variations, offVariation }: FlagDefinition): string {
   const names = Object.keys(variations)
   return offVariation ?? (names.includes('off') ? 'off' : (names[1] ?? ''))
-}
-
-const looks = 8
-
-/**
- * Returns the look of a variation (color, shape and pattern in `tokens.css`): 1 to 8 in the order of the flag, and 0
- * from the ninth. 2, the gray ring, is reserved for the off variation.
- */
-export function lookOf(flag: Pick<FlagDefinition, 'variations' | 'offVariation'>, variation: string): number {
-  const names = Object.keys(flag.variations)
-  const off = flag.offVariation ?? (names.includes('off') ? 'off' : undefined)
-  if (variation === off) return 2
-  const place = names.filter((name) => name !== off).indexOf(variation)
-  const look = place === 0 ? 1 : place + 2
-  return place < 0 || look > looks ? 0 : look
 }
