@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core'
 import { until } from '../test/support/cluster/until.ts'
 import { whyNoBrowser } from '../test/support/page/browser.ts'
 import { desktop, PageMesh, phone, type Tab } from '../test/support/page/page-mesh.ts'
+import { startReleases } from '../test/support/page/releases.ts'
 
 /**
  * Draws the dashboard screenshots in docs/images, each light and dark, from a mesh of five real nodes: `npm run
@@ -56,6 +57,8 @@ async function main(): Promise<void> {
     await drawDesktop(await openWith(mesh, key, desktop))
     await drawStale(mesh, await openWith(mesh, key, desktop))
     await drawPhone(await openWith(mesh, key, phone))
+    await startReleases(mesh)
+    await drawReleases(await openWith(mesh, key, desktop))
   } finally {
     await mesh.stop()
   }
@@ -125,6 +128,17 @@ async function drawPhone(page: Tab): Promise<void> {
   await page.getByRole('link', { name: 'Recent changes' }).click()
   await page.getByText('“vendor is down”').waitFor()
   await draw(page, 'now')
+}
+
+async function drawReleases(page: Tab): Promise<void> {
+  await page.getByRole('link', { name: 'one-click-reorder' }).click()
+  await page.getByRole('button', { name: 'Release…' }).click()
+  await page.getByRole('list', { name: 'Plan' }).waitFor()
+  await draw(page, 'release', ['light'])
+  await page.keyboard.press('Escape')
+  await page.getByRole('link', { name: 'Rollouts' }).click()
+  await page.getByText(/^error: No regression/).waitFor()
+  await draw(page, 'rollouts', ['light'])
 }
 
 /** Takes a screenshot of the current page without hover effects. */

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { runCli } from '../src/cli/cli.ts'
-import { recordingTerminal } from './cli/recording-terminal.ts'
 import { temporaryFolder } from './cli/temporary-folder.ts'
 import { startTestbed } from './sdk/testbed.ts'
+import { startNode, uniqueCluster } from './support/cluster/node-process.ts'
 
 const root = join(import.meta.dirname, '..')
 
@@ -75,12 +75,17 @@ async function openShell(url: string) {
   const server = createServer(async (request, response) => {
     const [variables = '', ...argv] = String(await buffer(request)).split('\0--\0')
     const env = Object.fromEntries(variables.split('\0').map((pair) => pair.split(/=(.*)/s).slice(0, 2)))
-    const { terminal, output } = recordingTerminal()
+    // A terminal shows both streams in the order of their lines.
+    let output = ''
+    const write = (text: string) => {
+      output += text
+    }
+    const terminal = { out: write, err: write, watched: false }
     const given = (argv[0] ?? '').split('\0').slice(0, -1)
     const args = given.map((arg) => (/^[\w-]+(?:\/[\w.-]*|\.\w+)$/.test(arg) ? join(home, arg) : arg))
     const code = await runCli(args, env, async () => undefined, terminal)
     response.statusCode = code === 0 ? 200 : 400
-    response.end((output.out + output.err).replaceAll(`${home}/`, ''))
+    response.end(output.replaceAll(`${home}/`, ''))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close())
@@ -105,14 +110,9 @@ async function openShell(url: string) {
   }
 }
 
-test('the commands of the pages run in their order, with the output that the pages show', async () => {
-  const { url } = await startTestbed()
-  const run = await openShell(url)
-  // The node of the test does not restart with the admin key of the page.
-  const withoutKeys: Step = { page: '', command: 'unset FLAGS_API_KEY FLAGS_ADMIN_KEY' }
-  const steps = pages.flatMap((page) => [...stepsOf(page), withoutKeys])
-  expect(steps.length).toBeGreaterThan(25)
-  const results = await run(steps)
+/** Runs the steps, and describes those that fail or print something else than their page shows. */
+async function faultsOf(url: string, steps: readonly Step[]): Promise<string> {
+  const results = await (await openShell(url))(steps)
   const faults = steps.flatMap(({ page, command, shown }, index) => {
     const { output = '', code = 1 } = results[index] ?? {}
     const [is, expected] = [comparable(output), comparable(shown ?? '')]
@@ -120,5 +120,21 @@ test('the commands of the pages run in their order, with the output that the pag
     const isRight = shown === undefined ? code === 0 : pattern.test(is)
     return isRight ? [] : [`${page}: ${command}\n${is}${shown === undefined ? '' : `\ninstead of\n${expected}`}`]
   })
-  expect(faults.join('\n\n')).toBe('')
+  return faults.join('\n\n')
+}
+
+test('the commands of the pages run in their order, with the output that the pages show', async () => {
+  const { url } = await startTestbed()
+  // The node of the test does not restart with the admin key of the page.
+  const withoutKeys: Step = { page: '', command: 'unset FLAGS_API_KEY FLAGS_ADMIN_KEY' }
+  const steps = pages.flatMap((page) => [...stepsOf(page), withoutKeys])
+  expect(steps.length).toBeGreaterThan(25)
+  expect(await faultsOf(url, steps)).toBe('')
+})
+
+test('a real node takes a flag through the steps of "Release a feature"', async () => {
+  const { url } = await startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
+  const steps = stepsOf('docs/release-a-feature.md')
+  expect(steps.length).toBeGreaterThan(7)
+  expect(await faultsOf(url, steps)).toBe('')
 })

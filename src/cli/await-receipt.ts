@@ -167,7 +167,8 @@ function describe(reach: Receipt, { enabled, isPartial }: Change, times: Times):
   const { nodes, clients, waitingFor, switch: result } = reach
   const share = (count: number, total: number) => `${counted.format(count)} of ${counted.format(total)}`
   const state = enabled === undefined ? 'changed' : enabled ? 'on' : 'off'
-  const nodesState = `${state}${isPartial ? ' in default' : ''} ${enabled ? 'at' : 'on'}`
+  const place = isPartial ? ' in default' : ''
+  const nodesState = enabled ? `confirmed${place} by` : `${state}${place} on`
   const reached = nodes.reached - nodesAgainst(reach, enabled)
   const { clientsOn } = result ?? {}
   const isKnown = enabled !== undefined && clientsOn !== undefined

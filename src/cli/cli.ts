@@ -6,12 +6,13 @@ import { processTerminal, type Terminal } from './output/terminal.ts'
 
 const serveHelp = `Usage: flags-mesh [serve] [options]
 
-Runs one node until SIGINT or SIGTERM. Each setting is an option and a variable; the option wins.
+Runs one node of a cluster, with its API and its dashboard, until SIGINT or SIGTERM.
+Each setting is an option and a variable; the option wins.
 
 ${describeConfig()}
   --help                    This page.
 
-Other commands: list, get, create, set, on, off, rollout, rule, why, apply, watch, top and more; see flags-mesh help.
+flags-mesh --help lists the other commands.
 `
 
 /**

@@ -22,11 +22,22 @@ export async function addCompletion(
       .description('print the completion script of a shell: source <(flags-mesh completion bash)')
     return
   }
-  if (words[0] === 'bash') console.log(withoutPackage)
+  if (asked === 'completion' && words[0] === 'bash') adaptBashScript(program)
   // Without a node, the shell completes only commands and options.
   if (asked === 'complete') await addNames(program, words, open).catch(() => undefined)
   const { default: complete } = await import('@bomb.sh/tab/commander')
   complete(program, { completionCommandName: 'completion' })
+}
+
+/** Changes the script that the library prints. Its constants would fail in a shell that reads the script again. */
+function adaptBashScript(program: Command): void {
+  const { log } = console
+  program.hook('preAction', () => {
+    console.log = (script: string) => log(withoutPackage + script.replaceAll(/^readonly /gm, ''))
+  })
+  program.hook('postAction', () => {
+    console.log = log
+  })
 }
 
 /** Arguments that are keys of existing flags. Other commands have keys of segments, or new ones. */

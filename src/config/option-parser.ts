@@ -102,7 +102,8 @@ export function describeSettings(settings: Settings): string {
   const paragraphs = Object.entries(settings).map(([name, { value, help, default: preset, otherwise, secret }]) => {
     const option = value === undefined ? optionOf(name) : `${optionOf(name)} ${value}`
     const variables = secret ? `${variableOf(name)}, ${variableOf(name)}_FILE` : variableOf(name)
-    return `  ${option.padEnd(26)}${help}\n${' '.repeat(28)}[${variables}; default: ${preset ?? otherwise ?? 'none'}]`
+    const start = option.length < 25 ? option.padEnd(26) : `${option}\n${' '.repeat(28)}`
+    return `  ${start}${help}\n${' '.repeat(28)}[${variables}; default: ${preset ?? otherwise ?? 'none'}]`
   })
   return paragraphs.join('\n')
 }

@@ -16,6 +16,7 @@ export interface PageFeature {
   readonly flagTabs?: readonly FlagTab[]
   readonly panels?: readonly FeaturePanel[]
   readonly usage?: UsageSource
+  readonly useGuards?: UseGuards
 }
 
 export interface Lazy<Props = object> {
@@ -56,6 +57,14 @@ export interface FlagTab extends Lazy<FlagProps> {
 
 /** The places for panels, with the properties that their components receive. */
 export interface PanelProps {
+  /** Next to the kill switch of a flag. */
+  readonly 'flag actions': FlagProps
+  /** Among the buttons that add settings to the targeting. */
+  readonly offers: FlagProps
+  /** Below the schedules on the tab Targeting. */
+  readonly targeting: FlagProps
+  /** At the end of the line about a stopped rollout. */
+  readonly stop: FlagProps & { readonly environment: string }
   /** Above the tabs of a flag. */
   readonly 'flag header': FlagProps
   /** Below the schedule of a running rollout. */
@@ -96,12 +105,25 @@ export interface UsageSource {
     flag: Flag,
     query: { readonly environment: string; readonly from?: string },
     version?: unknown,
-  ): Loaded<{ readonly evaluations: number; readonly clients: readonly string[] }>
+  ): Loaded<{
+    readonly evaluations: number
+    readonly clients: readonly string[]
+    readonly services?: readonly string[]
+  }>
   /** Returns the stale flags of the namespace, by key. */
   useStaleFlags(): Loaded<ReadonlyMap<string, Staleness>>
   /** The path of the screen that lists the stale flags. */
   readonly stalePath: string
 }
+
+/** What a guard has seen, with the class of its badge. */
+export interface GuardBadge {
+  readonly text: string
+  readonly tone: '' | 'warn' | 'bad'
+}
+
+/** Returns the state of the guards in an environment, by flag key. */
+export type UseGuards = (environment: string) => Loaded<ReadonlyMap<string, readonly GuardBadge[]>>
 
 /** What all features add to the page. */
 export interface Features {
@@ -110,6 +132,7 @@ export interface Features {
   readonly panels: readonly FeaturePanel[]
   /** Constant, so components can call its hooks conditionally. */
   readonly usage?: UsageSource | undefined
+  readonly useGuards?: UseGuards | undefined
 }
 
 /** Features import components of the core, so these receive the features from `App` instead of importing them. */

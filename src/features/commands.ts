@@ -1,9 +1,12 @@
-import type { AddCommands } from '../cli/connection/session.ts'
+import type { AddCommands, CommandGroup } from '../cli/connection/session.ts'
 import type { ImportSource } from '../cli/connection/vendor-server.ts'
 import { addProposalCommands, addProtectCommand } from './approvals/cli.ts'
 import { addTypesCommand } from './codegen/cli/types.ts'
 import { addDefaultAlgorithmCommand } from './default-algorithms/cli.ts'
-import { addExperimentCommands } from './experiments/cli.ts'
+import { addExperimentCommand } from './experiments/cli/experiment.ts'
+import { addGuardCommands } from './experiments/cli/guards.ts'
+import { addReleaseCommand } from './experiments/cli/release.ts'
+import { addRolloutsCommand } from './experiments/cli/rollouts.ts'
 import { addFloodCommand } from './flood/cli/flood.ts'
 import { addFreezeCommand } from './freezes/cli.ts'
 import { addKeyPatternCommand } from './key-patterns/cli.ts'
@@ -16,23 +19,16 @@ import { addUsageCommand } from './usage/cli/usage.ts'
 import { addUserCommand } from './user-removal/cli.ts'
 import { addWebhookCommands } from './webhooks/cli.ts'
 
-/** The commands of features, in the order of `--help`. */
-export const featureCommands: readonly AddCommands[] = [
-  addStaleCommand,
-  addExperimentCommands,
-  addUsageCommand,
-  addProposalCommands,
-  addProtectCommand,
-  addFreezeCommand,
-  addKeyPatternCommand,
-  addDefaultAlgorithmCommand,
-  addPeopleCommands,
-  addUserCommand,
-  addWebhookCommands,
-  addTypesCommand,
-  addFloodCommand,
-  addMcpCommand,
-]
+/** The commands of features by their group, in the order of `--help`. */
+export const featureCommands: Readonly<Record<CommandGroup, readonly AddCommands[]>> = {
+  flags: [],
+  releases: [addReleaseCommand, addRolloutsCommand, addGuardCommands, addExperimentCommand],
+  targeting: [addUserCommand],
+  history: [addUsageCommand, addStaleCommand],
+  integrations: [addDefaultAlgorithmCommand, addTypesCommand, addWebhookCommands, addMcpCommand],
+  access: [addPeopleCommands, addProtectCommand, addProposalCommands, addFreezeCommand, addKeyPatternCommand],
+  nodes: [addFloodCommand],
+}
 
 /** The servers from which `import --from` reads, in the order of `--help`. */
 export const importSources: readonly ImportSource[] = [unleashSource, launchDarklySource]

@@ -169,5 +169,5 @@ test('the history shows which rule was added or changed', async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'f')
   for (const country of ['DE', 'AT']) await run('rule', 'add', 'f', '--if', `country eq ${country}`, '--serve', 'on')
-  expect((await run('history', 'f')).out).toContain('rules: nothing -> 2. if country is "AT", serve on')
+  expect((await run('history', 'f')).out).toContain('Added rule 2: if country is "AT", serve on')
 })

@@ -59,7 +59,10 @@ test.each([
   [['members', '--bogus'], "Unknown option '--bogus'; see --help.\n"],
   [['import'], 'Name a file to import, or a server with --from.\n'],
   [['import', 'f', '--mode', 'x'], /argument 'x' is invalid. Allowed choices are merge, replace; see --help.\n$/],
-  [['eval', 'k', '--context', '[1]'], '--context must be a JSON object like {"targetingKey":"user-1"}, not [1].\n'],
+  [
+    ['eval', 'k', '--context', '[1]'],
+    '--context must be like country=FR, or a JSON object like {"targetingKey":"user-1"}, not [1].\n',
+  ],
   [['keygen', 'toString'], 'keygen makes a key of kind mesh or api, not toString.\n'],
 ])('%j is bad usage: exit code 2, and one sentence', async (argv, complaint) => {
   const { code, out, err, served } = await run(argv)
@@ -68,9 +71,10 @@ test.each([
 })
 
 test.each([
-  [['--help'], '--mesh-port PORT'],
+  [['--help'], 'Releases:'],
   [['serve', '--help'], '--mesh-port PORT'],
-  [['help'], '--mesh-port PORT'],
+  [['help'], 'Releases:'],
+  [['help', 'serve'], '--mesh-port PORT'],
   [['import', '--help'], '--mode <mode>'],
   [['export', '--help'], '--namespace <name>'],
   [['eval', '--help'], '--context <json>'],

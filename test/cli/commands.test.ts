@@ -25,8 +25,8 @@ test('a flag is created, switched, rolled out and deleted from the command line,
   expect(await flag('f')).not.toHaveProperty('owner')
   const [heading, row] = (await run('list')).out.split('\n')
   expect(heading).toMatch(/^KEY +TYPE +DEFAULT +QA +OWNER +TAGS +CHANGED$/)
-  expect(row).toMatch(/^f +boolean +25 % on, 75 % off +disabled: off +a,b .* ago by /)
-  expect((await run('history', 'f')).out).toMatch(/updated +go +enabled: false -> true$/m)
+  expect(row).toMatch(/^f +boolean +On for 25% +Off +a,b .* ago by /)
+  expect((await run('history', 'f')).out).toMatch(/changed +Switch: off → on -- go$/m)
   expect((await run('delete', 'f')).out).toBe('Deleted f.\n')
   expect(await run('on', 'f')).toMatchObject({ code: 1, err: expect.stringContaining('There is no flag "f"') })
 })
@@ -112,7 +112,7 @@ test('rules are added with conditions such as "country in DE,AT", and removed by
     { id: 'dach', if: country },
   ])
   const why = await run('why', 'f', '--context', '{"country":"DE"}')
-  expect(why.out).toMatch(/^rules\[1\]\.if +yes +country "DE" in \["DE","AT"\]$/m)
+  expect(why.out).toMatch(/^Rule 2 +yes +country \(DE\) is one of DE, AT$/m)
   await run('rule', 'remove', 'f', 'pro')
   expect(parse((await run('rule', 'list', 'f')).out)).toMatchObject([{ id: 'dach' }])
   expect(await run('rule', 'remove', 'f', 'pro')).toMatchObject({

@@ -183,7 +183,7 @@ test('a rollout to an unset variable changes nothing', async () => {
   await run('create', 'f', '--on')
   await run('rollout', 'f', '25')
   expect(await run('rollout', 'f', '')).toMatchObject({ code: 2, err: expect.stringContaining('percentages is empty') })
-  expect((await run('rollout', 'f', '7,5')).out).toContain('7.5 %')
+  expect((await run('rollout', 'f', '7,5')).out).toContain('7.5%')
 })
 
 test('an error about an API key does not contain it', async () => {
@@ -211,7 +211,7 @@ test('the last of several values of a property counts, with a warning', async ()
   expect(await run('set', 'f', 'metadata=', 'metadata.a=1')).toMatchObject({ code: 2, err: part })
   await run('set', 'f', 'rolloutPercentage=7,5 %')
   await run('set', 'f', 'enabled=TRUE', 'metadata={"a": 1}', 'metadata.b=2')
-  expect((await run('list')).out).toContain('7.5 % on')
+  expect((await run('list')).out).toContain('On for 7.5%')
   const { enabled, metadata } = JSON.parse((await run('get', 'f', '--json')).out)
   expect({ enabled, metadata }).toEqual({ enabled: true, metadata: { a: 1, b: 2 } })
 })

@@ -14,7 +14,7 @@ test('on, off and rollout name the schedule that they end', async () => {
   expect((await run('on', 'f', 'g', '-e', 'qa')).out).toBe(`f, g are on in qa. ${ended('f', first)}\n`)
   expect((await run('off', 'f', '-e', 'qa')).out).toBe('f is off in qa.\n')
   await run('rollout', 'f', '20', '--at', second)
-  expect((await run('rollout', 'f', '10')).out).toBe(`f serves on to 10 % of users. ${ended('f', second)}\n`)
+  expect((await run('rollout', 'f', '10')).out).toBe(`Set f to 10% of users. ${ended('f', second)}\n`)
   expect(JSON.stringify(await flag('f'))).not.toContain('2999')
 })
 
@@ -60,7 +60,7 @@ test('list shows the next scheduled change', async () => {
   await run('create', 'f', '--on')
   await run('off', 'f', '--at', '2999-03-01T00:00:00Z')
   await run('rollout', 'f', '20', '--at', '2999-02-01T10:00:00+01:00')
-  expect((await run('list')).out).toMatch(/^f +boolean +on, changes at 2999-02-01T09:00Z /m)
+  expect((await run('list')).out).toMatch(/^f +boolean +On for everyone \(20% from 2999-02-01 09:00 UTC\) /m)
 })
 
 test('groups of commands list their content without a further word', async () => {
@@ -106,7 +106,7 @@ test('the error for a misspelled key names a similar one', async () => {
 test('an empty list names its namespace, and a list names an environment that no flag has', async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'f')
-  expect((await run('list', '-n', 'shp')).err).toBe('warning: no flag found in the namespace shp\n')
+  expect((await run('list', '-n', 'shp')).out).toMatch(/^There are no flags in the namespace shp\./)
   expect((await run('list', '-e', 'prodution')).err).toBe('warning: no flag has the environment prodution\n')
   expect((await run('list', '-e', 'default')).err).toBe('')
 })
@@ -117,8 +117,8 @@ test('history shows percentages as text', async () => {
   for (const percentage of ['25', '50']) await run('rollout', 'f', percentage)
   await run('rollout', 'f', '75', '--at', '2999-01-01T00:00:00Z')
   const { out } = await run('history', 'f')
-  expect(out).toContain('fallthrough: 25% on and 75% off -> 50% on and 50% off')
-  expect(out).toContain('-> from 2999-01-01T00:00:00Z: 75% on and 25% off')
+  expect(out).toContain('Everyone: 25% on and 75% off → 50% on and 50% off')
+  expect(out).toContain('Scheduled 75% for 2999-01-01 00:00 UTC')
 })
 
 test('import stores its reason', async () => {
@@ -148,5 +148,7 @@ test('rollout says that its percentage applies to the users within the coverage'
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')
   await run('set', 'f', 'fallthrough.rollout.coverage=2000')
-  expect((await run('rollout', 'f', '50')).out).toBe('f serves on to 50 % of the included 20 % of users.\n')
+  expect((await run('rollout', 'f', '50')).out).toBe(
+    'Set f to 10% of users. The rollout includes only 20% of the users.\n',
+  )
 })

@@ -67,7 +67,7 @@ test('a change of default names the environments that keep settings of their own
   for (const where of [['-e', 'production'], []]) {
     const off = ` The flag is off: turn it on with ${['flags-mesh on checkout', ...where].join(' ')}.`
     const end = where.length > 0 ? ` in production.${off}\n` : `.${off}${unchanged}`
-    expect(await said('target', 'checkout', 'ann', '--serve', 'on', ...where)).toContain(`to ann${end}`)
+    expect(await said('target', 'checkout', 'ann', '--serve', 'on', ...where)).toContain(`for ann${end}`)
   }
   await run('rule', 'add', 'checkout', '--if', 'country in DE', '--serve', 'on', '-e', 'production')
   expect(await said('rule', 'add', 'checkout', '--if', 'country in FR', '--serve', 'on')).toContain(unchanged)
@@ -83,7 +83,7 @@ test('a misspelled environment can be deleted', async () => {
   await run('create', 'f')
   await run('on', 'f', '-e', 'prodction')
   expect((await run('environments', 'delete', 'prodction')).out).toBe(
-    'Deleted the environment prodction. This turned f on or off for its programs, which then get the settings of default.\n',
+    'Deleted the environment prodction. This turned f on or off for its services, which then get the settings of default.\n',
   )
   expect((await run('list')).out).not.toContain('PRODCTION')
   expect(await run('environments', 'delete', 'prodction')).toMatchObject({ code: 1 })
@@ -121,7 +121,7 @@ test('before an environment is deleted, the question names the flags whose perce
   const confirm = async (question: string) => questions.push(question) > 0
   const { terminal, output } = recordingTerminal()
   await runCli(['environments', 'delete', 'production'], env, async () => undefined, { ...terminal, confirm })
-  const rest = 'the rules or percentages of a for its programs, which then get the settings of default.'
+  const rest = 'the rules or percentages of a for its services, which then get the settings of default.'
   expect(questions).toEqual([`Delete the environment production? This changes ${rest}`])
   expect(output.out).toBe(`Deleted the environment production. This changed ${rest}\n`)
 })

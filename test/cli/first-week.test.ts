@@ -64,11 +64,11 @@ test('why has one line for each rule, with the first condition that fails', asyn
   const why = async (...argv: string[]) => (await run('why', 'f', '-u', 'a', '-c', '{"country":"FR"}', ...argv)).out
   const [steps = ''] = (await why()).split('\n\n')
   expect(steps.split('\n').map((line) => line.replaceAll(/ +/g, ' '))).toEqual([
-    'enabled yes switch',
-    'rules[0].if.all[0] no country "FR" in ["DE","AT"]',
-    'rules[1].if no age (missing) gt [18] the attribute is missing',
-    'rules[2].if yes country "FR" in ["FR"]',
-    'rules[2].serve on serve',
+    'Switch on',
+    'Rule 1 no country (FR) is one of DE, AT',
+    'Rule 2 no age is above 18: the attribute is missing',
+    'Rule 3 yes country (FR) is one of FR',
+    'Rule 3 on is the variation that it serves',
   ])
   expect((await why('--all')).split('\n').length).toBeGreaterThan(steps.split('\n').length)
 })
@@ -90,7 +90,7 @@ test('why names the attribute by which a percentage splits, if the context lacks
   await run('create', 'f', '--on')
   await run('rollout', 'f', '10', '--by', 'company')
   const { out } = await run('why', 'f', '--user', 'ann')
-  expect(out).toMatch(/^fallthrough.rollout +missing +company is missing, so the last weight applies$/m)
+  expect(out).toMatch(/^Everyone +missing +company is missing, so the last variation applies$/m)
 })
 
 test('a segment takes the column with the users from an exported table, and says which one', async () => {

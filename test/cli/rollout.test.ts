@@ -6,7 +6,7 @@ test('rollout --keep-existing adds a rule for existing users', async () => {
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')
   const shrunk = await run('rollout', 'f', '10', '--keep-existing')
-  expect(shrunk).toMatchObject({ out: 'f serves on to 10 % of users. Existing users keep their variation.\n', code: 0 })
+  expect(shrunk).toMatchObject({ out: 'Set f to 10% of users. Existing users keep their variation.\n', code: 0 })
   const keep = { id: 'keep-on', if: { attribute: 'assigned', op: 'eq', values: ['f=on'] }, serve: { variation: 'on' } }
   expect(await flag('f')).toMatchObject({
     rules: [keep],
@@ -26,29 +26,27 @@ test('rollout names a flag that is off, unless a schedule turns it on', async ()
   await run('environment', 'production')
   const rolled = await run('rollout', 'f', '25', '-e', 'production')
   expect(rolled.out).toBe(
-    'f serves on to 25 % of users in production. The flag is off: turn it on with flags-mesh on f -e production.\n',
+    'Set f to 25% of users in production. The flag is off: turn it on with flags-mesh on f -e production.\n',
   )
   expect((await run('rollout', 'f', '25')).out).toBe(
-    'f serves on to 25 % of users. Unchanged in production, which has settings of its own.\n',
+    'Set f to 25% of users. Unchanged in production, which has settings of its own.\n',
   )
   await run('on', 'f', '-e', 'production', '--at', '2999-01-01T00:00:00Z')
-  expect((await run('rollout', 'f', '30', '-e', 'production')).out).toBe(
-    'f serves on to 30 % of users in production.\n',
-  )
+  expect((await run('rollout', 'f', '30', '-e', 'production')).out).toBe('Set f to 30% of users in production.\n')
 })
 
 test('rollout takes a percentage for each variation, or for the one with the value true', async () => {
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--variation', 'yes=true', 'no=false', '--on')
-  expect((await run('rollout', 'f', '5')).out).toBe('f serves yes to 5 % of users.\n')
+  expect((await run('rollout', 'f', '5')).out).toBe('Set f to 5% of users.\n')
   await run('create', 'color', '--variation', 'red=#f00', 'green=#0f0', 'blue=#00f', '--on')
   await run('set', 'color', 'offVariation=')
   const rolled = await run('rollout', 'color', 'red=50%', 'green=25', 'blue=25', '-e', 'qa')
-  expect(rolled.out).toBe('color serves red to 50 %, green to 25 %, blue to 25 % of users in qa.\n')
+  expect(rolled.out).toBe('Set color to 50% red, 25% green, 25% blue in qa.\n')
   const shrunk = await run('rollout', 'color', '10', '--variation', 'red', '-e', 'qa', '--keep-existing')
   expect(shrunk).toMatchObject({
     code: 0,
-    out: expect.stringContaining('color serves red to 10 % of users in qa. Existing'),
+    out: expect.stringContaining('Set color to 10% red, 45% green, 45% blue in qa. Existing'),
   })
   const weights = [{ weight: 1_000 }, { weight: 4_500 }, { weight: 4_500 }]
   expect(await flag('color')).toMatchObject({
@@ -64,7 +62,7 @@ test('rollout takes a percentage for each variation, or for the one with the val
   ])
     expect(await run('rollout', 'color', ...parts)).toMatchObject({ code: 2, out: '' })
   expect((await run('rollout', 'color', '7,5', '%', '--variation', 'red', '-e', 'qa')).out).toBe(
-    'color serves red to 7.5 % of users in qa.\n',
+    'Set color to 7.5% red, 46.25% green, 46.25% blue in qa.\n',
   )
 })
 
@@ -72,7 +70,7 @@ test('rollout --by splits by company, and says what users without one get', asyn
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--on')
   expect((await run('rollout', 'f', '10', '--by', 'company')).out).toBe(
-    'f serves on to 10 % of the values of company (users without one get off).\n',
+    'Set f to 10% of companies. Users without company get the variation off.\n',
   )
   expect(await flag('f')).toMatchObject({ fallthrough: { rollout: { bucketBy: 'company' } } })
   const values = new Map<string, Set<string>>()

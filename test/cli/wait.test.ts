@@ -70,7 +70,7 @@ function beforeReceipt(act: () => Promise<unknown>): void {
 
 test.each([
   ['off', true, /^off on 0 of 1 nodes/, /pay is on in default at 1 of 1 nodes\. admin turned it on after .*“sale”/],
-  ['on', false, /^on at 0 of 1 nodes/, /pay is off in default at 1 of 1 nodes\. admin turned it off after/],
+  ['on', false, /^confirmed by 0 of 1 nodes/, /pay is off in default at 1 of 1 nodes\. admin turned it off after/],
 ])('%s --wait fails with the write that has reverted it', async (command, enabled, counts, error) => {
   const { run, beds } = await createMeshWithout(0)
   await run('create', 'pay', ...(enabled ? ['--on'] : []))

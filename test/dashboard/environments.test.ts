@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { isProduction } from '../../src/base/production.ts'
-import { startEnvironment, withScope } from '../../src/dashboard/state/environment-names.ts'
+import { startEnvironment, unusedEnvironments, withScope } from '../../src/dashboard/state/environment-names.ts'
 import { environmentsAffected } from '../../src/evaluation/model/edits/affected.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 
@@ -39,4 +39,18 @@ test('the URL names the environment, and the namespace unless it is the default'
   expect(withScope('/ui/flags', 'default', 'staging')).toBe('/ui/flags?env=staging')
   expect(withScope('/ui/flags?env=staging&a=1', 'web', 'qa')).toBe('/ui/flags?env=qa&a=1&namespace=web')
   expect(withScope('/ui/flags?namespace=web', 'default', undefined)).toBe('/ui/flags')
+})
+
+test.each([
+  ['staging', { default: 0, staging: 40, production: 90_000 }],
+  ['production', { default: 3, staging: 0, production: 90_000 }],
+  ['default', { default: 5_000, staging: 0, production: 90_000 }],
+  ['staging', { default: 0, staging: 0, production: 0 }],
+])('a new tab starts in %s with the evaluations %o', (start, counts) => {
+  const all = Object.entries(counts).map(([name, evaluations]) => ({
+    name,
+    evaluations,
+    startsOff: name !== 'default',
+  }))
+  expect(startEnvironment(Object.keys(counts), '', unusedEnvironments(all))).toBe(start)
 })

@@ -57,6 +57,12 @@ function edit(drawn: InFlag, argv: readonly string[], effect: Effect): CommandLi
   return write(drawn, [...argv, ...place], { flags: [key], environment, ...effect })
 }
 
+/** Returns a command that needs its environment, also if that is `default`. */
+function guarding(drawn: InFlag, argv: readonly string[], effect: Effect): CommandLine {
+  const { key, environment } = drawn
+  return write(drawn, [...argv, '-e', environment], { flags: [key], environment, ...effect })
+}
+
 function switching(name: 'on' | 'off') {
   return steps({ ...inFlag, other: sometimes(flagKey), at: sometimes(laterTime) }, ({ other, at, ...drawn }) => {
     const flags = other === undefined ? [drawn.key] : [drawn.key, other]
@@ -114,6 +120,22 @@ const flagCommands: Generators = {
     },
     (drawn) =>
       edit(drawn, ['rollout', drawn.key, `${drawn.percentage}`, ...drawn.more], { settings: ['fallthrough', 'rules'] }),
+  ),
+  release: steps(
+    { ...inFlag, more: fc.constantFrom<string[]>([], ['--guard', 'error'], ['--steps', '50', '100', '--resume']) },
+    ({ more, ...drawn }) =>
+      guarding(drawn, ['release', drawn.key, '--yes', ...more], {
+        settings: ['enabled', 'fallthrough'],
+        turnsOn: true,
+      }),
+  ),
+  'guards add': steps({ ...inFlag, event: text }, (drawn) =>
+    guarding(drawn, ['guards', 'add', drawn.key, '--event', drawn.event], { settings: ['fallthrough'] }),
+  ),
+  'guards remove': steps(inFlag, (drawn) =>
+    ['add', 'remove'].map((verb) =>
+      guarding(drawn, ['guards', verb, drawn.key, '--event', 'error'], { settings: ['fallthrough'] }),
+    ),
   ),
   'rule add': steps({ ...inFlag, conditions, variation }, (drawn) =>
     edit(drawn, ['rule', 'add', drawn.key, '--if', drawn.conditions, '--serve', drawn.variation], {
@@ -289,7 +311,7 @@ export const readingCommandLine: fc.Arbitrary<readonly Step[]> = fc
       .constantFrom(
         ...[['list'], ['get', key], ['history', key], ['rule', 'list', key], ['why', key, '--user', 'user-1']],
         ...[['audit'], ['segments'], ['environments'], ['freeze'], ['protect'], ['key-pattern'], ['proposals']],
-        ['user', '42'],
+        ...[['user', '42'], ['rollouts'], ['guards', key]],
       )
       .map((argv) => [{ caller, argv: [...argv, '-n', namespace] }]),
   )

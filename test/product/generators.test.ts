@@ -12,7 +12,7 @@ const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream
 const readingCommands = [
   ...['serve', 'members', 'top', 'list', 'get', 'environments list', 'rule list', 'segments list', 'eval', 'why'],
   ...['whatif', 'diff', 'export', 'watch', 'audit export', 'audit verify', 'history', 'login', 'logout', 'profiles'],
-  ...['open', 'keys list', 'keygen', 'stale', 'guards', 'usage', 'proposals list', 'proposals show', 'people list'],
+  ...['open', 'keys list', 'keygen', 'stale', 'rollouts', 'usage', 'proposals list', 'proposals show', 'people list'],
   ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help'],
 ]
 

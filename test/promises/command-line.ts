@@ -34,8 +34,8 @@ function settingsIn(page: string): string[] {
 }
 
 function subcommandsIn(page: string): string[] {
-  const list = page.split(/\nCommands:\n/)[1]?.split(/\n\n/)[0] ?? ''
-  return [...list.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name)
+  const groups = page.split('\n\n').filter((part) => /^(?!Options|Arguments|Settings)[A-Z][\w ]+:\n/.test(part))
+  return [...groups.join('\n').matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name)
 }
 
 /** Returns every command in the order of the help pages. */

@@ -40,8 +40,13 @@ test.each(releases)(
     for (const [command, page] of pages) {
       const now = await helpOf(command)
       // `flags-mesh segments --json` runs the default subcommand, which has these options.
-      const ofList = /^ {2}list /m.test(now) ? await helpOf(`${command} list`) : ''
-      breaks.push(...helpBreaks(command, page, now + ofList))
+      // The list of commands leaves the settings of a node to `serve --help`.
+      const other = page.startsWith('Usage: flags-mesh [options] [command]')
+        ? 'serve'
+        : /^ {2}list\b/m.test(now)
+          ? `${command} list`
+          : undefined
+      breaks.push(...helpBreaks(command, page, other ? `${now}\n${await helpOf(other)}` : now))
     }
     expect(breaks).toEqual([])
   },

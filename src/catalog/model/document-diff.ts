@@ -1,6 +1,7 @@
 import { isObject } from '../../base/is-object.ts'
-import { describeWeights } from '../../evaluation/compile/explain/settings-text.ts'
 import type { Weight } from '../../evaluation/model/model.ts'
+import { bucketsCount } from '../../evaluation/model/names.ts'
+import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 
 /** A difference between two JSON documents. */
@@ -65,4 +66,12 @@ function isWeights(value: unknown): value is readonly Weight[] {
 function shown(value: unknown): unknown {
   const text = JSON.stringify(value)
   return text === undefined || text.length <= shownCharactersMax ? value : `${text.slice(0, shownCharactersMax)}…`
+}
+
+/** Returns `25 % on, 75 % off`. */
+function describeWeights(weights: readonly Weight[]): string {
+  return weights
+    .filter(({ weight }) => weight > 0)
+    .map(({ variation, weight }) => (weight === bucketsCount ? variation : `${toPercent(weight)} % ${variation}`))
+    .join(', ')
 }

@@ -47,7 +47,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
   const remove = environments
     .command('delete')
     .argument('<name>', 'name of the environment')
-    .description('delete an environment with its settings; its programs then get those of default')
+    .description('delete an environment with its settings; its services then get those of default')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
   talking(remove, 'namespace').action(
@@ -60,7 +60,7 @@ export function addEnvironmentCommands(program: Command, start: Start): void {
           ...(switched.length > 0 ? [`${turns} ${countedKeys(switched)} on or off`] : []),
           ...(retargeted.length > 0 ? [`${changes} the rules or percentages of ${countedKeys(retargeted)}`] : []),
         ]
-        const text = ` This ${parts.join(' and ')} for its programs, which then get the settings of default.`
+        const text = ` This ${parts.join(' and ')} for its services, which then get the settings of default.`
         return parts.length > 0 ? text : ''
       }
       await confirmed(`Delete the environment ${name}?${effect('turns', 'changes')}`, terminal, yes)

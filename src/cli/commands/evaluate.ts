@@ -2,11 +2,13 @@ import type { Command } from 'commander'
 import { isObject } from '../../base/is-object.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
+import { stepPlace, stepWords } from '../../evaluation/compile/explain/step-words.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
 import { tellStops } from '../connection/read-stops.ts'
-import { type Session, type Start, talking } from '../connection/session.ts'
+import { absoluteTime, type Session, type Start, talking } from '../connection/session.ts'
+import { splitSetting } from '../input/patch-from.ts'
 import { formatTable } from '../output/table.ts'
 
 interface EvaluateOptions {
@@ -28,8 +30,13 @@ export function addEvaluateCommands(program: Command, start: Start): void {
   const evaluating = (name: string, description: string) =>
     talking(program.command(name).description(description), 'namespace', 'environment')
       .option('-u, --user <key>', 'targeting key of the user')
-      .option('-c, --context <json>', 'attributes of the user, such as {"country":"FR"}', '{}')
-      .option('--at <time>', 'answer as of this time, such as 2027-01-31T10:00:00Z')
+      .option(
+        '-c, --context <json>',
+        'attributes of the user: {"country":"FR"}, or country=FR, which you can repeat',
+        withAttribute,
+        '{}',
+      )
+      .option('--at <time>', 'answer as of this time, such as 2027-01-31T10:00:00Z or -1h', absoluteTime)
 
   evaluating('eval', 'evaluate one flag, several or all for a context')
     .argument('[keys...]', 'keys of the flags (default: all)')
@@ -65,7 +72,7 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         await print(
           response,
           () =>
-            `${formatTable((options.all ? steps : decisiveSteps(steps)).map(stepRow))}\n${formatTable(rowsOf(result))}`,
+            `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(rowsOf(result))}`,
         )
         if (options.at === undefined) await tellStops({ ...session, environment: environment ?? 'default' }, key)
       }),
@@ -105,6 +112,12 @@ async function evaluateBulk(
   if (missing.length > 0) throw new CommandError(`There is no flag ${missing.join(', ')}.`)
 }
 
+/** Adds `name=value` to the JSON of the earlier options. Other texts are JSON, and replace it. */
+function withAttribute(text: string, earlier: string): string {
+  const [name, value] = (!text.trimStart().startsWith('{') && splitSetting(text)) || []
+  return name === undefined ? text : JSON.stringify({ ...contextOf({ context: earlier }), [name]: value })
+}
+
 function contextOf({ context: text, user }: EvaluateOptions): object {
   try {
     const context = parseDigits(text)
@@ -112,38 +125,37 @@ function contextOf({ context: text, user }: EvaluateOptions): object {
   } catch {
     // The error below has a better message.
   }
-  throw new UsageError(`--context must be a JSON object like {"targetingKey":"user-1"}, not ${text}.`)
+  throw new UsageError(
+    `--context must be like country=FR, or a JSON object like {"targetingKey":"user-1"}, not ${text}.`,
+  )
 }
 
 function rowsOf(response: object): string[][] {
   return Object.entries(response).map(([name, value]) => [name, textOf(value)])
 }
 
-/** Formats a step as position, result and comparison: `rules[0].if  no  country "FR" in ["DE","AT"]`. */
-function stepRow({ kind, at, outcome, subject, op, actual, expected, others, details }: Step): string[] {
+/** Formats a step as place, result and comparison: `Rule 1  no  country (FR) is one of DE, AT`. */
+function stepRow(step: Step, all: readonly Step[]): string[] {
+  const { kind, outcome, op, subject, details } = step
+  if (kind === 'switch') return ['Switch', outcome ? 'on' : 'off', '']
+  const place = stepPlace(step, all) || 'Error'
   // The attribute by which a percentage splits: `company is missing, so the last weight applies`.
   const [, effect] = /^the subject is missing, (.*)/.exec(details ?? '') ?? []
-  if (effect !== undefined) return [at || kind, 'missing', `${subject} is missing, ${effect}`]
-  const result =
-    outcome === null
-      ? op === undefined
-        ? 'nothing'
-        : 'no'
-      : typeof outcome === 'string'
-        ? outcome
-        : outcome
-          ? 'yes'
-          : 'no'
-  const compared = [
-    subject,
-    // Weekly hours and expressions have no attribute.
-    subject !== undefined && op !== undefined && (actual === undefined ? '(missing)' : JSON.stringify(actual)),
-    op,
-    expected !== undefined && JSON.stringify(expected),
-    others !== undefined && `and ${others} more`,
-    details,
-  ]
-  return [at || kind, result, compared.filter(Boolean).join(' ') || kind]
+  if (effect !== undefined) return [place, 'missing', `${subject} is missing, ${effect.replace('weight', 'variation')}`]
+  const none = op === undefined ? 'nothing' : 'no'
+  const result = outcome === null ? none : typeof outcome === 'string' ? outcome : outcome ? 'yes' : 'no'
+  return [place, result, kindWords[kind]?.(step) ?? stepWords(step)]
+}
+
+/** Steps that the page labels in a column of its own. */
+const kindWords: Partial<Record<Step['kind'], (step: Step) => string>> = {
+  rule: ({ subject, details }) => details ?? (subject === undefined ? 'the whole rule' : `the rule ${subject}`),
+  serve: (step) => (step.op === undefined ? 'is the variation that it serves' : stepWords(step)),
+  all: () => 'all of these conditions',
+  any: () => 'any of these conditions',
+  not: () => 'the opposite of this condition',
+  segment: ({ subject }) => `in segment ${subject}`,
+  listed: (step) => `${stepWords(step)} is ${step.at.endsWith('excluded') ? 'excluded' : 'included'}`,
 }
 
 function textOf(value: unknown): string {

@@ -1,6 +1,6 @@
 import { stopText } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
-import { RejectedError } from '../command-error.ts'
+import { readOptional } from './read-optional.ts'
 import type { Session } from './session.ts'
 
 /** Returns the emergencies in the namespace and environment of the session, newest first. */
@@ -8,14 +8,8 @@ export async function readHeldStops(
   { api, namespace, environment }: Session,
   key?: string,
 ): Promise<readonly ListedStop[]> {
-  try {
-    const query = { namespace, environment, key, held: 'true' }
-    return ((await api.request({ method: 'GET', path: '/stops', query })) as { readonly stops: ListedStop[] }).stops
-  } catch (error) {
-    // Earlier releases have no stops, and keys that only evaluate cannot read them.
-    if (error instanceof RejectedError) return []
-    throw error
-  }
+  const query = { namespace, environment, key, held: 'true' }
+  return (await readOptional<{ readonly stops: ListedStop[] }>(api, '/stops', query))?.stops ?? []
 }
 
 /** Returns one line for each stop. */

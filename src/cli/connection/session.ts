@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { printable } from '../../base/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
+import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { ChangedEnvironments } from '../output/changed-environments.ts'
@@ -77,10 +78,19 @@ export function parseCount(text: string): number {
   throw new InvalidArgumentError('It must be a whole number.')
 }
 
+/** Converts a relative time, such as `+2h` or `-1d`, to RFC 3339. Returns other texts unchanged. */
+export function absoluteTime(text: string): string {
+  const offsetMs = parseRelativeTime(text)
+  return offsetMs === undefined ? text : new Date(Math.round(Date.now() / 1_000) * 1_000 + offsetMs).toISOString()
+}
+
 /** Parses the time of a later change. Throws InvalidArgumentError without a zone, because the node has its own. */
-export function parseLater(text: string): string {
+export function parseLater(given: string): string {
+  const text = absoluteTime(given)
   if (!z.iso.datetime({ offset: true }).safeParse(text).success)
-    throw new InvalidArgumentError('It must be a date with time and zone, such as 2027-01-31T10:00:00Z.')
+    throw new InvalidArgumentError(
+      'It must be a date with time and zone, such as 2027-01-31T10:00:00Z, or such as +2h.',
+    )
   if (Date.parse(text) > Date.now()) return text
   throw new InvalidArgumentError('It is in the past. Omit the option to change the flag immediately.')
 }
@@ -195,3 +205,6 @@ export type Start = ReturnType<typeof sessionStarter>
 
 /** Adds the commands of a feature. */
 export type AddCommands = (program: Command, start: Start, env: NodeJS.ProcessEnv, terminal: Terminal) => void
+
+/** A heading of `--help`. */
+export type CommandGroup = 'flags' | 'releases' | 'targeting' | 'history' | 'integrations' | 'access' | 'nodes'

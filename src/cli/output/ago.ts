@@ -15,3 +15,20 @@ export function clockOffset(ms: number): string {
   if (text === '0.0 s') return text
   return ms < 0 ? `-${text}` : `+${text}`
 }
+
+/** Formats the last evaluation, of which nodes know only the minute. */
+export function lastEvaluated(at: string): string {
+  const ms = Date.now() - Date.parse(at)
+  return ms < 60_000 ? 'in the last minute' : ago(ms)
+}
+
+/** Formats a time for sentences: `2027-01-31 10:00 UTC`. Has seconds only for times within the next ten minutes. */
+export function utcTime(at: string | number): string {
+  const time = new Date(at)
+  if (Number.isNaN(time.getTime())) return String(at)
+  const isSoon = time.getTime() > Date.now() && time.getTime() < Date.now() + 600_000
+  return `${time
+    .toISOString()
+    .slice(0, isSoon ? 19 : 16)
+    .replace('T', ' ')} UTC`
+}

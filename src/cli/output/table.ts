@@ -14,3 +14,29 @@ export function formatTable(rows: readonly (readonly string[])[]): string {
   )
   return `${lines.join('\n')}\n`
 }
+
+/** Formats a table, or returns the sentence `empty` if it has only its header. */
+export function formatList(rows: readonly (readonly string[])[], empty: string): string {
+  return rows.length > 1 ? formatTable(rows) : `${printable(empty)}\n`
+}
+
+/**
+ * Formats a table whose last column is long. A terminal with this number of columns shows it wrapped below its row.
+ * Programs get one line for each row.
+ */
+export function formatLog(rows: readonly (readonly string[])[], columns: number | undefined): string {
+  if (!columns) return formatTable(rows)
+  const lines = formatTable(rows.map((row) => row.slice(0, -1))).split('\n')
+  const details = rows.map((row, index) => (index === 0 ? [] : wrapped(printable(row.at(-1) ?? ''), columns - 5)))
+  return details.map((own, index) => `${[lines[index], ...own].join('\n  | ')}\n`).join('')
+}
+
+function wrapped(text: string, width: number): readonly string[] {
+  const lines: string[] = []
+  for (const word of text.split(' ').filter(Boolean)) {
+    const joined = `${lines.at(-1)} ${word}`
+    if (lines.length > 0 && columnsOf(joined) <= width) lines[lines.length - 1] = joined
+    else lines.push(word)
+  }
+  return lines
+}

@@ -1,4 +1,7 @@
 import { printable } from '../../base/printable.ts'
+import { withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
+import { isSentence } from '../../evaluation/model/description/words.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 
@@ -10,7 +13,20 @@ export function warningsOf(response: unknown, environment?: string): string {
   const { warnings = [] } = response as { readonly warnings?: readonly Warning[] }
   const isOther = ({ code, path }: Warning) =>
     environment !== undefined && code === 'ENVIRONMENT_NAMED_ALONE' && path !== joinPath('environments', environment)
-  return warningLines(warnings.filter((warning) => !isOther(warning)))
+  const flag = response as Pick<Partial<Flag>, 'key' | 'namespace'>
+  return warningLines(warnings.filter((warning) => !isOther(warning)).map((warning) => withCommand(warning, flag)))
+}
+
+/** Adds the command that sets the algorithm which a warning recommends. */
+function withCommand(warning: Warning, { key, namespace }: Pick<Partial<Flag>, 'key' | 'namespace'>): Warning {
+  const { algorithm, path, message } = warning
+  if (algorithm === undefined || key === undefined) return warning
+  const { environment = 'default' } = withoutEnvironment(path)
+  const scope = `${namespace === 'default' ? '' : ` -n ${namespace}`} -e ${environment}`
+  return {
+    ...warning,
+    message: `${message} Run flags-mesh set ${key} fallthrough.rollout.algorithm=${algorithm}${scope}`,
+  }
 }
 
 /** Returns a line for each message, with the places that it concerns. */
@@ -18,6 +34,7 @@ export function warningLines(warnings: readonly Pick<Warning, 'path' | 'message'
   const pathsOf = Map.groupBy(warnings, ({ message }) => message)
   return [...pathsOf]
     .map(([message, found]) => {
+      if (isSentence(message)) return `warning: ${printable(message)}\n`
       const paths = found.slice(0, placesNamed).map(({ path }) => path)
       const others = found.length - paths.length
       const places = `${paths.join(', ')}${others > 0 ? ` and ${others} more` : ''}`

@@ -1,14 +1,16 @@
 import type { InputIssue } from '../../base/errors.ts'
+import { pathLabel, withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
+import { capitalized, isSentence } from '../../evaluation/model/description/words.ts'
 import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
-import { texts } from '../texts.ts'
 
 const t = taskTexts.faults
 
 /** Describes an issue that the node has found in a flag or in an imported file, in the words of the page. */
 export function issueWords({ path, message }: InputIssue): string {
+  if (isSentence(message)) return message
   const { subject, rest } = withoutSubject(path)
-  const { environment, name } = partIn(rest)
+  const [{ environment }, name] = [withoutEnvironment(rest), pathLabel(rest)]
   const said = path.endsWith('.segment') && message.startsWith('must be 1-') ? t.noSegment : translated(message)
   const part = [name, environment && t.inEnvironment(environment)].filter(Boolean).join(' ')
   const place = [subject, part].filter(Boolean).join(', ')
@@ -57,31 +59,4 @@ function withoutSubject(path: string): { readonly subject: string; readonly rest
   if (kind === undefined) return { subject: '', rest: path }
   const numbered = (kind === 'flags' ? t.flag : t.segment)(Number(index) + 1)
   return { subject: quoted ?? plain ?? numbered, rest: rest ?? '' }
-}
-
-/** Separates the environment from a path such as `environments.qa.rules[1]` or `environments["eu.prod"].rules`. */
-export function withoutEnvironment(path: string): { readonly environment: string | undefined; readonly rest: string } {
-  const [, plain, quoted, rest = path] = /^environments(?:\.([\w$-]+)|\["([^"]*)"\])\.(.*)$/.exec(path) ?? []
-  return { environment: plain ?? quoted, rest }
-}
-
-/** Returns the label of the part that a path is in, without its environment. */
-export function placeWords(path: string): string {
-  return partIn(path).name
-}
-
-/** Returns the label of the part that a path is in: `Rule 2` for `environments.qa.rules[1].if.values`. */
-function partIn(path: string): { readonly environment: string | undefined; readonly name: string } {
-  const { environment, rest } = withoutEnvironment(path)
-  const [, part = '', index] = /^(\w+)(?:\[(\d+)\])?/.exec(rest) ?? []
-  const labels: Readonly<Record<string, string>> = texts.change.parts
-  // The values of JSON variations have fields of their own.
-  if (part === 'variations' && rest !== part)
-    return { environment, name: t.variation(rest.replace(/^variations\.?/, '')) }
-  if (part === 'rules' && index !== undefined) return { environment, name: t.rule(Number(index) + 1) }
-  return { environment, name: labels[part] ?? part }
-}
-
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1)
 }

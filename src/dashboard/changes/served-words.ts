@@ -1,25 +1,19 @@
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
-import { onOf, rolledOut, servedIn } from '../../evaluation/model/served.ts'
-import { percent } from '../components/format.ts'
+import { describeNextStep, describeSettings } from '../../evaluation/model/description/settings-text.ts'
+import { uncapitalized } from '../../evaluation/model/description/words.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { stepsMs } from '../../evaluation/model/served.ts'
+import { weekdayTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 
-const t = texts.proposals
-
-/** Describes what users without a matching rule get at a time: `75% of users in production get on`. */
+/** Describes what users get at a time, within a sentence: `production is on for 75%`. */
 export function servedWords(flag: FlagDefinition, environment: string, atMs: number): string {
-  const state = servedIn(flag, environment, atMs)
-  if (!state.enabled) return t.turnsOff(environment)
-  const share = rolledOut(flag, state)
-  if (share !== undefined) return t.get(percent(share), onOf(flag), environment)
-  const served = state.weights.filter(({ weight }) => weight > 0)
-  if (served.length === 0) return t.get(percent(10_000), unsharedWords(flag, environment), environment)
-  return served.map(({ variation, weight }) => t.get(percent(weight), variation, environment)).join(', ')
+  return texts.proposals.serves(uncapitalized(describeSettings(flag, environment, atMs)), environment)
 }
 
-/** Names a result without fixed shares: an expression, or none. */
-export function unsharedWords(flag: FlagDefinition, environment: string): string {
-  return settingsIn(flag, environment).targeting.fallthrough ? texts.state.computed : texts.sentence.nothing
+/** Describes what users get, and the next step: `On for 40% (60% from Thu 09:00 CET)`. */
+export function stateWords(flag: FlagDefinition, environment: string, nowMs: number): string {
+  const next = describeNextStep(flag, environment, nowMs, weekdayTime)
+  return `${describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
 }
 
 /** Returns the times of the scheduled steps that a change adds in an environment, oldest first. */
@@ -29,18 +23,5 @@ export function addedStepsMs(
   environment: string,
 ): readonly number[] {
   const held = new Set(before && stepsMs(before, environment))
-  return stepsMs(after, environment)
-    .filter((atMs) => !held.has(atMs))
-    .sort((a, b) => a - b)
-}
-
-/** Returns the times of all scheduled steps in an environment. */
-export function stepsMs(flag: FlagDefinition, environment: string): readonly number[] {
-  const { switchSchedule, targeting } = settingsIn(flag, environment)
-  const serves: readonly (Serve | undefined)[] = [
-    targeting.fallthrough,
-    ...(targeting.rules ?? []).map(({ serve }) => serve),
-  ]
-  const steps = serves.flatMap((serve) => (serve && 'rollout' in serve ? (serve.rollout.schedule ?? []) : []))
-  return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at))
+  return stepsMs(after, environment).filter((atMs) => !held.has(atMs))
 }

@@ -23,6 +23,8 @@ interface ReasonDialogProps {
   /** The reason that the user has already entered. */
   readonly given?: string
   readonly needsReason?: boolean
+  /** True while the fields of the children are invalid. The user then cannot confirm. */
+  readonly isInvalid?: boolean
   /** True if the reason would not be stored. */
   readonly hasNoReason?: boolean
   /** A preview of the changes. */
@@ -33,7 +35,7 @@ interface ReasonDialogProps {
 
 /** Asks for the reason of a change. Focuses the field, so that Enter confirms. */
 export function ReasonDialog(props: ReasonDialogProps) {
-  const { heading, environment = '', isInProduction = isProduction(environment), text, action } = props
+  const { heading, environment = '', isInProduction = isProduction(environment), text, action, isInvalid } = props
   const { isWide, isProposed, isGrave, given = '', needsReason, hasNoReason, children, onClose, onGo } = props
   const [reason, setReason] = useState(given)
   return (
@@ -68,7 +70,11 @@ export function ReasonDialog(props: ReasonDialogProps) {
           <Button onClick={onClose}>
             {texts.cancel} <kbd>Esc</kbd>
           </Button>
-          <button type="submit" class={`btn ${isGrave ? 'bad' : isInProduction ? 'prod' : 'primary'}`}>
+          <button
+            type="submit"
+            disabled={isInvalid}
+            class={`btn ${isGrave ? 'bad' : isInProduction ? 'prod' : 'primary'}`}
+          >
             {isProposed ? texts.proposals.propose : action}
           </button>
         </footer>

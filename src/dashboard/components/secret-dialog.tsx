@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
+import { capitalized } from '../../evaluation/model/description/words.ts'
 import type { Issue } from '../api/client.ts'
-import { capitalized } from '../changes/issue-words.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
 import { CopyButton } from './copy.tsx'

@@ -1,3 +1,4 @@
+import { texts } from '../texts.ts'
 import { ago, exactTime } from './format.ts'
 
 /** Shows a relative time, with the exact time as a tooltip, and the author of a change if given. */
@@ -7,10 +8,12 @@ export function Ago({ at, by }: { readonly at: string; readonly by?: string }) {
       <time dateTime={at} title={exactTime(at)}>
         {ago(Date.parse(at))}
       </time>
-      {by !== undefined && (
+      {by && (
         <>
           {' '}
-          <bdi class="quiet">{by}</bdi>
+          <span class="quiet">
+            {texts.flags.by} <bdi>{by}</bdi>
+          </span>
         </>
       )}
     </>

@@ -1,4 +1,5 @@
 import { useMemo } from 'preact/hooks'
+import { subjectsText } from '../../evaluation/model/description/settings-text.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
@@ -65,7 +66,7 @@ interface AudienceProps {
 /** Shows the variations that users get from a flag that is on, and how many evaluations a day that affects. */
 export function Audience({ flag, environment }: AudienceProps) {
   const { body, problem } = useDayOf(flag, environment) ?? {}
-  const { rules = [], overrides = {} } = settingsIn(flag, environment).targeting
+  const { rules = [], overrides = {}, fallthrough } = settingsIn(flag, environment).targeting
   const weights = servedIn(flag, environment, Date.now()).weights.filter(({ weight }) => weight > 0)
   const first = rules.length + Object.values(overrides).reduce((sum, one) => sum + Object.keys(one).length, 0)
   return (
@@ -77,7 +78,7 @@ export function Audience({ flag, environment }: AudienceProps) {
             <b>{percent(weight)}</b>{' '}
             {index === 0 && (
               <>
-                {t.ofUsers} <EnvironmentBadge name={environment} /> {t.get}{' '}
+                {t.of(subjectsText(fallthrough))} <EnvironmentBadge name={environment} /> {t.get}{' '}
               </>
             )}
             <Variation flag={flag} name={variation} />

@@ -18,7 +18,7 @@ export function DifferenceList({ differences }: { readonly differences: readonly
   )
 }
 
-function Part({ difference: { environment, label, gone, come } }: { readonly difference: Difference }) {
+function Part({ difference: { environment, label, removed: gone, added: come } }: { readonly difference: Difference }) {
   const [shown, setShown] = useState(linesAtFirst)
   const hidden = Math.max(0, gone.length - shown) + Math.max(0, come.length - shown)
   return (

@@ -1,9 +1,10 @@
 import type { ComponentChildren } from 'preact'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
+import { changeVerb, environmentSentence, scheduledSentences } from '../../evaluation/model/description/entry-text.ts'
+import { isolated } from '../../evaluation/model/description/words.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
-import { differences, inWords } from '../changes/lines.ts'
-import { isolated } from '../changes/sentences.ts'
+import { differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { dayOrTime, exactTime, now } from '../components/format.ts'
@@ -31,20 +32,20 @@ interface EntryProps {
 
 /** Shows a change with its author, reason and time, and a button to undo it. */
 export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
-  const changed = differences(entry.before, entry.after)
-  const [first, ...more] = changed
+  const changed = differences(entry.before, entry.after, entry.at)
+  const [first, ...more] = changed.length > 0 ? changed : scheduledSentences(entry)
   const remedy = remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
-  const grant = entry.kind === 'grant' ? grantText(entry) : undefined
-  const change = entry.kind === 'proposal' ? proposalWords(entry) : isUpdate && first ? inWords(first) : undefined
+  const sentence = entry.kind === 'grant' ? grantText(entry) : environmentSentence(entry, exactTime)
+  const change = entry.kind === 'proposal' ? proposalWords(entry) : isUpdate && first ? first.summary : undefined
   const stops = loggedStopTexts(entry.stops, first !== undefined)
   return (
     <li id={entry.version} class={entry.conflict ? 'event odd' : 'event'}>
       <Moment at={entry.at} />
       <div class="about">
         <p class="what">
-          {showsKey && !grant && <Subject entry={entry} />}{' '}
-          {grant ?? change ?? (entry.explains ? t.reasonAdded : t.changes[entry.change])}
+          {showsKey && !sentence && <Subject entry={entry} />}{' '}
+          {sentence ?? change ?? (entry.explains ? t.reasonAdded : changeVerb(entry))}
           {isUpdate && more.length > 0 && <span class="quiet"> {t.more(more.length)}</span>}{' '}
           {isUpdate && first?.environment && <EnvironmentBadge name={first.environment} />}
           {stops.map((text) => (
@@ -55,7 +56,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
           ))}
         </p>
         <Who entry={entry} />
-        {hasDetails && isUpdate && first && (
+        {hasDetails && isUpdate && changed.length > 0 && (
           <details>
             <summary>{t.details}</summary>
             <DifferenceList differences={changed} />
@@ -81,9 +82,8 @@ function isUndoProposed({ kind, before, after, actor, approval, at }: AuditEntry
 
 function grantText({ before, after }: AuditEntry): string {
   const { claim, value, role } = (after ?? before ?? {}) as Readonly<Record<string, string>>
-  const roles: Readonly<Record<string, string>> = texts.header.may
   const say = after ? t.granted : t.revoked
-  return say(claim ?? '', value ?? '', roles[role ?? ''] ?? '')
+  return say(claim ?? '', value ?? '', role ?? '')
 }
 
 export function Moment({ at }: { readonly at: string }) {
@@ -145,11 +145,12 @@ interface LoggedProposal {
   readonly agrees?: boolean
 }
 
-function proposalWords({ change, after, approval }: AuditEntry): string {
+function proposalWords(entry: AuditEntry): string {
+  const { change, after, approval } = entry
   const words = t.proposal
   if (change === 'deleted') return approval ? words.applied : words.withdrawn
   const { agrees } = (after ?? {}) as LoggedProposal
-  return agrees === undefined ? t.changes[change] : agrees ? words.approved : words.declined
+  return agrees === undefined ? changeVerb(entry) : agrees ? words.approved : words.declined
 }
 
 /** Names the flags and segments that a proposal changes. Deletions have only its id. */

@@ -1,9 +1,15 @@
+import { describeShares } from '../../evaluation/model/description/settings-text.ts'
+import { capitalized } from '../../evaluation/model/description/words.ts'
+import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
+import { stopOrigin } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
 import { Problem } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
+import { now } from '../components/format.ts'
 import { EnvironmentBadge } from '../components/reason-dialog.tsx'
 import { NotLoaded } from '../components/states.tsx'
 import { Ago } from '../components/time.tsx'
+import { Panels } from '../frame/panels.tsx'
 import { flagPath } from '../screens/paths.ts'
 import { flags, namespace } from '../state/scope.ts'
 import { unlessForbidden, useResponse } from '../state/use-response.ts'
@@ -18,10 +24,12 @@ interface StopsProps {
   readonly flag?: Flag
   /** Default: all environments. */
   readonly environment?: string
+  /** True to offer how to continue. */
+  readonly hasActions?: boolean
 }
 
 /** Shows the emergencies that keep flags off or hold their rollouts, the newest first. */
-export function Stops({ flag, environment }: StopsProps) {
+export function Stops({ flag, environment, hasActions }: StopsProps) {
   const query = { namespace: namespace.value, key: flag?.key, environment, held: 'true' }
   const { body, problem } = useResponse<{ readonly stops: readonly ListedStop[] }>(
     '/stops',
@@ -32,7 +40,13 @@ export function Stops({ flag, environment }: StopsProps) {
   const stops = (body?.stops ?? []).filter(({ key }) => key === (flag?.key ?? key))
   const isEarlierRelease = problem instanceof Problem && problem.status === 404
   const lines = stops.map((stop) => (
-    <StopLine key={stop.version + stop.key + stop.environment} stop={stop} isLinked={!flag} />
+    <StopLine
+      key={stop.version + stop.key + stop.environment}
+      stop={stop}
+      isLinked={!flag}
+      hasActions={hasActions}
+      shownIn={environment}
+    />
   ))
   return (
     <>
@@ -48,21 +62,32 @@ export function Stops({ flag, environment }: StopsProps) {
   )
 }
 
-function StopLine({ stop, isLinked }: { readonly stop: ListedStop; readonly isLinked: boolean }) {
-  const { key, environment, action, at, by = t.unknownAuthor, reason } = stop
+interface StopLineProps extends Pick<StopsProps, 'hasActions'> {
+  readonly stop: ListedStop
+  readonly isLinked: boolean
+  /** The environment of the list, which can inherit a stop of `default`. */
+  readonly shownIn: string | undefined
+}
+
+function StopLine({ stop, isLinked, hasActions, shownIn = stop.environment }: StopLineProps) {
+  const { key, environment, action, at } = stop
+  const { author, cause } = stopOrigin(stop)
+  const flag = flags.value.get(key)
+  const isRollout = flag !== undefined && rolloutIn(flag, shownIn) !== undefined
   return (
-    <p class="strip stopped">
-      <b>{t.stopped}</b>
+    <div class="strip stopped">
+      <b>{isRollout ? t.stoppedAt(describeShares(flag, servedIn(flag, shownIn, now.value).weights)) : t.stopped}</b>
       <EnvironmentBadge name={environment} />
-      <span>
-        <bdi>{by}</bdi> {t.deeds[action]} <bdi class="mono">{isLinked ? <a href={flagPath(key)}>{key}</a> : key}</bdi>,{' '}
-        <Ago at={at} />
-        {reason && (
+      <p>
+        <bdi>{author === stop.by ? author : capitalized(author)}</bdi> {t.deeds[action]}{' '}
+        <bdi class="mono">{isLinked ? <a href={flagPath(key)}>{key}</a> : key}</bdi>, <Ago at={at} />
+        {cause && (
           <>
-            : <bdi>{reason}</bdi>
+            : <bdi>{cause}</bdi>
           </>
         )}
-      </span>
-    </p>
+      </p>
+      {hasActions && isRollout && <Panels place="stop" flag={flag} environment={shownIn} />}
+    </div>
   )
 }

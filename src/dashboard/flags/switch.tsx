@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals'
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { Button } from '../components/button.tsx'
@@ -89,7 +90,7 @@ export function SwitchOffDialog() {
     <ReasonDialog
       heading={texts.switchOff.heading(flag.key)}
       environment={environment}
-      text={`${texts.switchOff.text(flag.offVariation ?? texts.switchOff.noValue)} ${texts.switchOff.holds}`}
+      text={`${texts.switchOff.text(settingsIn(flag, environment).targeting.offVariation)} ${texts.switchOff.holds}`}
       action={texts.switchOff.go}
       isGrave
       onClose={close}

@@ -9,7 +9,16 @@ import { paths } from '../screens/paths.ts'
 import { approvalsOf } from '../state/approvals.ts'
 import { chooseNamespace, lostSince } from '../state/connection.ts'
 import { agreeing, cutOffSince, members, mesh } from '../state/mesh.ts'
-import { chooseEnvironment, environment, environments, isProduction, may, namespace, self } from '../state/scope.ts'
+import {
+  chooseEnvironment,
+  environment,
+  environmentLabel,
+  environments,
+  isProduction,
+  may,
+  namespace,
+  self,
+} from '../state/scope.ts'
 import { isSignedIn, signOut } from '../state/session.ts'
 import { turnTheme } from '../state/theme.ts'
 import { taskTexts } from '../texts/tasks.ts'
@@ -66,7 +75,7 @@ export function AccountDetails() {
       <b class="ellipsis">{me.name}</b>
       <Facts
         of={{
-          [t.role]: t.may[me.role],
+          [t.role]: me.role,
           [t.namespaces]: me.namespaces.join(', ') || t.all,
           [t.environments]: me.environments?.join(', ') ?? t.all,
         }}
@@ -146,13 +155,14 @@ function openSearch(): void {
   isSearching.value = true
 }
 
-/** Highlights production with a filled badge and a lock. */
+/** Highlights production with a filled badge, and environments that require approval with a lock. */
 function EnvironmentChoice() {
   const name = environment.value
   return (
     <label class={isProduction(name) ? 'select envbadge' : 'select'} title={approvalsOf(name)}>
-      {isProduction(name) ? <Icon name="lock" size={14} /> : <span class="quiet envlabel">{t.environment}</span>}
-      <span class="ellipsis">{name}</span>
+      {!isProduction(name) && <span class="quiet envlabel">{t.environment}</span>}
+      {approvalsOf(name) && <Icon name="lock" size={14} />}
+      <span class="ellipsis">{environmentLabel(name)}</span>
       <select
         id="environment"
         aria-label={t.environment}
@@ -165,7 +175,7 @@ function EnvironmentChoice() {
         }}
       >
         {environments.value.map((one) => (
-          <option value={one}>{one}</option>
+          <option value={one}>{environmentLabel(one)}</option>
         ))}
         {may('write') && <option value="">{taskTexts.environment.option}</option>}
       </select>

@@ -14,6 +14,7 @@ export const features: Features = {
   flagTabs: pageFeatures.flatMap(({ flagTabs = [] }) => flagTabs),
   panels: pageFeatures.flatMap(({ panels = [] }) => panels).sort((a, b) => (a.order ?? 0) - (b.order ?? 0)),
   usage: pageFeatures.find(({ usage }) => usage)?.usage,
+  useGuards: pageFeatures.find(({ useGuards }) => useGuards)?.useGuards,
 }
 
 /** Milliseconds until the next attempt to load the other screens. */

@@ -1,6 +1,5 @@
-import { rolledOut, servedIn } from '../../evaluation/model/served.ts'
+import { describeSettings } from '../../evaluation/model/description/settings-text.ts'
 import type { Flag, Segment } from '../api/types.ts'
-import { percent } from '../components/format.ts'
 import type { IconName } from '../components/icon.tsx'
 import { flagPath, segmentPath, userPath } from '../screens/paths.ts'
 import { environment, flags } from '../state/scope.ts'
@@ -43,9 +42,7 @@ export function wordsOf({ name, description, owner, tags }: Flag): string {
 }
 
 function noteOf(flag: Flag): string {
-  const served = servedIn(flag, environment.value, Date.now())
-  const share = rolledOut(flag, served)
-  return texts.palette.state(served.enabled, share === undefined ? '' : percent(share), environment.value)
+  return texts.palette.state(describeSettings(flag, environment.value, Date.now()), environment.value)
 }
 
 export function segmentHits(wanted: string, segments: readonly Segment[]): readonly Hit[] {

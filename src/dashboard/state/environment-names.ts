@@ -1,11 +1,32 @@
 import { isProduction } from '../../base/production.ts'
+/** An environment with its recent evaluations. */
+export interface EnvironmentUse {
+  readonly name: string
+  readonly startsOff: boolean
+  readonly evaluations: number
+}
+
 /**
- * Returns the environment of a new tab: the last choice, otherwise `default`, the first one. Returns production only if
- * the key sees nothing else.
+ * Returns the environments that no service uses. `default` also gets the tests of people, so it needs 1% of all
+ * evaluations. Before the first evaluation, it is unused if the team has created environments.
  */
-export function startEnvironment(known: readonly string[], last: string): string {
-  const harmless = known.filter((name) => !isProduction(name))
-  return (harmless.includes(last) ? last : harmless[0]) ?? known[0] ?? 'default'
+export function unusedEnvironments(all: readonly EnvironmentUse[]): readonly string[] {
+  const total = all.reduce((sum, { evaluations }) => sum + evaluations, 0)
+  if (total === 0) return all.some(({ startsOff }) => startsOff) ? ['default'] : []
+  return all
+    .filter(({ name, evaluations }) => evaluations <= (name === 'default' ? total / 100 : 0))
+    .map(({ name }) => name)
+}
+
+/**
+ * Returns the environment of a new tab: the last choice, otherwise the first that services use. Returns production
+ * only if they use nothing else.
+ */
+export function startEnvironment(known: readonly string[], last: string, unused: readonly string[] = []): string {
+  if (known.includes(last) && !isProduction(last)) return last
+  const used = known.filter((name) => !unused.includes(name))
+  const candidates = used.length > 0 ? used : known
+  return candidates.find((name) => !isProduction(name)) ?? candidates[0] ?? 'default'
 }
 
 /** Returns the URL with the namespace, unless it is `default`, and the environment, unless it is not selected yet. */

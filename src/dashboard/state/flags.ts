@@ -2,7 +2,8 @@ import { signal } from '@preact/signals'
 import { isOlder } from '../../evaluation/model/version-order.ts'
 import { get, noteLoad } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
-import { flags, namespace } from './scope.ts'
+import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
+import { flags, namespace, unused } from './scope.ts'
 
 /** True after the whole list was loaded. */
 export const isLoaded = signal(false)
@@ -32,9 +33,12 @@ export function forgetFlags(): void {
 async function loadFlags(signal: AbortSignal): Promise<void> {
   const read = new Map<string, Flag>()
   let cursor: string | undefined
+  const loadingUse = isLoaded.peek() ? undefined : loadUnused()
   do {
     const page: Page = await get('/flags', { namespace: namespace.peek(), limit: pageSize, cursor })
+    const names = await loadingUse
     if (signal.aborted) return
+    if (names) unused.value = names
     for (const flag of page.flags) read.set(flag.key, flag)
     cursor = page.nextCursor
     if (cursor !== undefined && !isLoaded.peek()) flags.value = new Map(read)
@@ -47,6 +51,21 @@ async function loadFlags(signal: AbortSignal): Promise<void> {
   }
   flags.value = read
   isLoaded.value = true
+}
+
+/** Milliseconds for which the list waits to learn which environments are in use. */
+const useWaitMs = 1_000
+
+/** Resolves with none if the node has no counts, or is slow. The page then starts in its usual environment. */
+function loadUnused(): Promise<readonly string[]> {
+  type Use = { readonly environments: readonly EnvironmentUse[] }
+  return new Promise((resolve) => {
+    setTimeout(() => resolve([]), useWaitMs)
+    get<Use>('/usage/environments', { namespace: namespace.peek() }).then(
+      ({ environments }) => resolve(unusedEnvironments(environments)),
+      () => resolve([]),
+    )
+  })
 }
 
 /** Keys of changed flags that are not loaded yet. */

@@ -2,6 +2,7 @@ import { computed, effect, signal } from '@preact/signals'
 import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
+import { texts } from '../texts.ts'
 import { startEnvironment } from './environment-names.ts'
 import { stored } from './stored.ts'
 
@@ -28,9 +29,17 @@ openLinkedScope()
 /** All flags of the namespace, by key. */
 export const flags = signal<ReadonlyMap<string, Flag>>(new Map())
 
+/** The environments that no service uses. Set before the first flags, so that no column moves under the pointer. */
+export const unused = signal<readonly string[]>([])
+
+/** Returns the name of an environment. A `default` without services only has the settings that others inherit. */
+export function environmentLabel(name: string): string {
+  return name === 'default' && unused.value.includes(name) ? texts.header.baseSettings : name
+}
+
 /**
- * The environments of all flags in the namespace that the key can access, and the selected one. `default` is first and
- * production last.
+ * The environments of all flags in the namespace that the key can access, and the selected one. Production follows the
+ * others. `default` is first, or last if it is unused.
  */
 export const environments = computed<readonly string[]>(() => {
   const names = new Set(['default'])
@@ -38,7 +47,8 @@ export const environments = computed<readonly string[]>(() => {
   if (chosenEnvironment.value !== '') names.add(chosenEnvironment.value)
   const allowed = self.value?.environments
   const seen = [...names].filter((name) => allowed?.includes(name) ?? true)
-  const rank = (name: string) => (name === 'default' ? 0 : isProduction(name) ? 2 : 1)
+  const rank = (name: string) =>
+    name === 'default' ? (unused.value.includes(name) ? 3 : 0) : isProduction(name) ? 2 : 1
   return (seen.length > 0 ? seen : (allowed ?? [])).toSorted((a, b) => rank(a) - rank(b) || a.localeCompare(b))
 })
 
@@ -53,7 +63,7 @@ export const isEnvironmentChosen = computed(() => chosenEnvironment.value !== ''
 
 effect(() => {
   if (chosenEnvironment.value === '' && flags.value.size > 0)
-    chosenEnvironment.value = startEnvironment(environments.value, lastEnvironment.peek())
+    chosenEnvironment.value = startEnvironment(environments.value, lastEnvironment.peek(), unused.peek())
 })
 
 export function chooseEnvironment(name: string): void {

@@ -1,4 +1,4 @@
-import { counted, listed } from './words.ts'
+import { counted, listed } from '../../evaluation/model/description/words.ts'
 
 /** Recent changes, the audit log, conflicts and undo. */
 export const changesTexts = {
@@ -26,19 +26,11 @@ export const changesTexts = {
       hook: 'webhook',
       grant: 'access of',
       session: 'sessions of',
-      protection: 'required approval in',
       proposal: 'proposal for',
     } as Readonly<Record<string, string>>,
     granted: (claim: string, value: string, role: string) => `Access granted: ${claim} = ${value}, ${role}`,
     revoked: (claim: string, value: string, role: string) => `Access removed: ${claim} = ${value}, ${role}`,
     proposal: { approved: 'approved', declined: 'declined', applied: 'applied', withdrawn: 'withdrawn' },
-    changes: {
-      created: 'created',
-      updated: 'changed',
-      deleted: 'deleted',
-      rolledBack: 'rolled back',
-      imported: 'imported',
-    },
   },
 
   now: {
@@ -47,7 +39,7 @@ export const changesTexts = {
     hours: (hours: number) => `${hours} h`,
     conflicts: (count: number) => (count === 0 ? 'No conflicts' : `${counted(count, 'conflict')} to review`),
     emptyHeading: (hours: number) => `No changes in the last ${hours === 1 ? 'hour' : `${hours} hours`}`,
-    emptyText: 'This list does not include scheduled steps.',
+    emptyText: 'Choose a longer period to see earlier changes.',
   },
 
   audit: {
@@ -73,9 +65,7 @@ export const changesTexts = {
   proposals: {
     text: 'Users of the protected environment get it after its approval.',
     required: (count: number) => `Changes require ${counted(count, 'approval')}`,
-    get: (share: string, variation: string, environment: string) =>
-      `${share} of users in ${environment} get ${variation}`,
-    turnsOff: (environment: string) => `the flag turns off in ${environment}`,
+    serves: (state: string, environment: string) => `${environment} is ${state}`,
     propose: 'Propose change',
     proposed: 'Change proposed',
     proposeUndo: 'Propose undo',

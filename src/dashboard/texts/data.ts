@@ -1,4 +1,4 @@
-import { counted } from './words.ts'
+import { counted } from '../../evaluation/model/description/words.ts'
 
 /** Segments, environments and imports. */
 export const dataTexts = {
@@ -21,7 +21,9 @@ export const dataTexts = {
       `"${id}" has decimals, which the id of a user usually lacks. Format the column as text, and copy it again.`,
     joined: (user: string) => `"${user}" is one user. Separate several users with commas or line breaks.`,
     header: (name: string) => `"${name}" looks like the header of a column. Remove it if it is not a user.`,
-    conditionLabel: 'All other users are members if',
+    conditionLabel: 'Conditions for all other users',
+    noCondition: 'Without a condition, only the included users are members.',
+    allConditions: 'Other users are members if all of these conditions hold.',
     save: 'Save segment',
     remove: 'Delete segment',
     saved: (key: string) => `Segment ${key} saved`,

@@ -1,4 +1,4 @@
-import { counted, listed } from './words.ts'
+import { counted, listed } from '../../evaluation/model/description/words.ts'
 
 /** The list of flags, the switch and the stale flags. */
 export const flagsTexts = {
@@ -46,13 +46,15 @@ export const flagsTexts = {
 
   switchOff: {
     heading: (key: string) => `Turn off ${key}?`,
-    text: (variation: string) => `All users get ${variation}.`,
+    text: (variation: string | undefined) =>
+      variation === 'off'
+        ? 'The flag will be off for all users.'
+        : `All users will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
     holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until a user turns it on.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',
     reasonShort: 'Reason',
     go: 'Turn off',
-    noValue: 'the default value in the code',
     switchedOff: (key: string, environments: readonly string[]) => `${key} is off in ${listed(environments)}`,
     switchedOn: (key: string, environments: readonly string[]) => `${key} is on in ${listed(environments)}`,
     scheduleEnded: (time: string) => `. This ended the schedule, whose next step was on ${time}`,
@@ -60,7 +62,7 @@ export const flagsTexts = {
 
   stops: {
     stopped: 'Stopped',
-    unknownAuthor: 'A user',
+    stoppedAt: (shares: string) => `Stopped at ${shares}`,
     deeds: { off: 'turned off', back: 'set back the rollout of', pause: 'paused the rollout of' },
     more: (count: number) => counted(count, 'earlier stop'),
   },
@@ -68,8 +70,8 @@ export const flagsTexts = {
   switchOn: {
     heading: (key: string) => `Turn on ${key}?`,
     inherited: (from: string, production: string) => `The settings of ${from} also apply to ${production}.`,
-    ofUsers: 'of users in',
-    get: 'get',
+    of: (subjects: string) => `of ${subjects} in`,
+    get: 'get the variation',
     and: 'and',
     first: (count: number) =>
       count === 1 ? '1 rule or target applies first.' : `${counted(count, 'rule')} and targets apply first.`,
@@ -82,7 +84,7 @@ export const flagsTexts = {
 
   staleReasons: {
     unused: () => 'Not evaluated',
-    oneSided: (variation: string) => `Everyone gets ${variation}`,
+    oneSided: (variation: string) => `Always ${variation}`,
     overdue: () => 'Past its removal date',
   },
 
@@ -95,6 +97,8 @@ export const flagsTexts = {
     toFlag: 'View flag',
     choose: 'Choose a flag',
     next: 'Next scheduled step',
+    guards: 'Guards',
+    unguarded: 'None',
     scheduled: 'Scheduled',
     manual: 'Manual',
     bandit: ({ event, better }: { readonly event: string; readonly better?: 'up' | 'down' }) =>
@@ -106,6 +110,7 @@ export const flagsTexts = {
     goOnText: 'The next step runs immediately. Later steps keep their dates.',
     held: (key: string, share: string) => `${key} is at ${share}`,
     emptyHeading: (environment: string) => `No active rollouts in ${environment}`,
-    emptyText: 'This list shows flags that serve several variations or have a scheduled step.',
+    emptyText:
+      'To start one, open a flag and choose Release. This list shows flags with a percentage or a scheduled step.',
   },
 } as const

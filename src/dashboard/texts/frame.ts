@@ -1,4 +1,4 @@
-import { counted } from './words.ts'
+import { counted } from '../../evaluation/model/description/words.ts'
 
 /** The header, the banners, the login and the search. */
 export const frameTexts = {
@@ -7,17 +7,17 @@ export const frameTexts = {
     connectedTo: (node: string) => `Connected to ${node}`,
     nodes: (healthy: number, of: number) => (healthy === of ? counted(of, 'node') : `${healthy} of ${of} nodes`),
     agree: (agreeing: number, of: number) => `${agreeing} of ${of} nodes in sync`,
-    root: 'root',
+    viewMesh: 'View mesh',
+    baseSettings: 'Base settings',
     connecting: 'Connecting',
     cutOff: 'Disconnected',
     namespace: 'Namespace',
     environment: 'Environment',
     search: 'Search',
     theme: 'Switch theme',
-    may: { evaluate: 'Evaluate', read: 'Read', write: 'Read and write', admin: 'Full access' },
     logOut: 'Log out',
     token: 'Token for the command line, valid for an hour:',
-    role: 'Access',
+    role: 'Role',
     namespaces: 'Namespaces',
     environments: 'Environments',
     all: 'all',
@@ -34,7 +34,7 @@ export const frameTexts = {
     lostMeans: 'You see the last known state. Reconnecting…',
     elsewhere: 'Open another node:',
     moved: (gone: string, node: string) => `${gone} is unavailable. You are connected to ${node}.`,
-    movedMeans: (node: string) => `Your unsaved changes are kept. Save them, then open the page on ${node}.`,
+    movedMeans: (node: string) => `Your unsaved changes are kept. Save them, then open the dashboard on ${node}.`,
     openAt: (node: string) => `Open on ${node}`,
     details: 'View nodes',
   },
@@ -57,8 +57,7 @@ export const frameTexts = {
     flags: 'Flags',
     go: 'Go to',
     user: 'show the flags of this user',
-    state: (enabled: boolean, share: string, environment: string) =>
-      enabled ? `on${share && `, ${share}`} in ${environment}` : `off in ${environment}`,
+    state: (state: string, environment: string) => `${state} in ${environment}`,
     choose: 'select',
     open: 'open',
     flip: 'turn on or off',

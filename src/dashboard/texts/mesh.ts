@@ -1,5 +1,5 @@
+import { counted, listed } from '../../evaluation/model/description/words.ts'
 import type { Load } from '../api/types.ts'
-import { counted, listed } from './words.ts'
 
 /** The nodes, and where a change has arrived. */
 export const meshTexts = {
@@ -17,7 +17,7 @@ export const meshTexts = {
     legend: { agrees: 'In sync', waits: 'Syncing', suspect: 'Not responding', dead: 'Down' },
     node: 'Node',
     state: 'State',
-    root: 'Root',
+    root: 'Ruleset',
     behind: 'Behind',
     clock: 'Clock',
     version: 'Version',

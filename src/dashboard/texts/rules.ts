@@ -1,5 +1,5 @@
 import { operatorWords } from '../../evaluation/model/description/operator-words.ts'
-import { counted } from './words.ts'
+import { counted } from '../../evaluation/model/description/words.ts'
 
 /** Rules, conditions and differences as sentences. */
 export const rulesTexts = {
@@ -27,7 +27,7 @@ export const rulesTexts = {
     more: (count: number) => `and ${count} more`,
     anyCase: 'in any case',
     splitBy: 'split by',
-    covered: (share: string) => `for ${share} of users`,
+    covered: (share: string, subjects: string) => `for ${share} of ${subjects}`,
     steps: (count: number) => `with ${counted(count, 'scheduled step')}`,
     operators: operatorWords,
   },
@@ -41,31 +41,6 @@ export const rulesTexts = {
   },
 
   change: {
-    parts: {
-      enabled: 'Switch',
-      switchSchedule: 'On/off schedule',
-      rules: 'Rules',
-      fallthrough: 'Everyone else',
-      overrides: 'Individual targets',
-      prerequisites: 'Prerequisites',
-      offVariation: 'Off variation',
-      variations: 'Variations',
-      type: 'Type',
-      name: 'Name',
-      experiment: 'Experiment',
-      lifecycle: 'Lifecycle',
-      expectedUntil: 'Planned removal date',
-      availableTo: 'Available to',
-      schema: 'JSON Schema',
-      description: 'Description',
-      tags: 'Tags',
-      owner: 'Owner',
-      included: 'Included users',
-      excluded: 'Excluded users',
-      if: 'Condition',
-    },
     showMore: (lines: number) => `Show more (${counted(lines, 'line')})`,
-    added: (label: string, line: string) => `${label}: added ${line}`,
-    removed: (label: string, line: string) => `${label}: removed ${line}`,
   },
 } as const

@@ -1,4 +1,4 @@
-import { counted } from './words.ts'
+import { counted } from '../../evaluation/model/description/words.ts'
 
 /** `1 flag`, `12 flags` */
 const flagCount = (count: number) => `${count.toLocaleString('en')} flag${count === 1 ? '' : 's'}`
@@ -100,7 +100,6 @@ export const taskTexts = {
   },
   faults: {
     rule: (number: number) => `Rule ${number}`,
-    variation: (field: string) => `Variation ${field}`,
     flag: (number: number) => `Flag ${number} of the file`,
     segment: (number: number) => `Segment ${number} of the file`,
     inEnvironment: (name: string) => `in ${name}`,

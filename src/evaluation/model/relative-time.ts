@@ -18,3 +18,8 @@ export function isInSeconds(value: unknown): boolean {
   const number = Number(value)
   return number > 1e9 && number < 1e10
 }
+
+/** Returns the milliseconds of a duration such as `30m` or `2d`, or undefined for other texts and for 0. */
+export function parseDuration(text: string): number | undefined {
+  return parseRelativeTime(`+${text.replaceAll(' ', '')}`) || undefined
+}

@@ -1,5 +1,5 @@
 import { settingsIn } from './effective-settings.ts'
-import type { FlagDefinition, Rollout, Serve, Weight } from './model.ts'
+import type { Flag, FlagDefinition, Rollout, ScheduleStep, Serve, Weight } from './model.ts'
 
 /** The default result of a flag in an environment, for users without a matching rule. */
 export interface Served {
@@ -70,4 +70,46 @@ export function onOf(flag: FlagDefinition): string {
 export function offOf({ variations, offVariation }: FlagDefinition): string {
   const names = Object.keys(variations)
   return offVariation ?? (names.includes('off') ? 'off' : (names[1] ?? ''))
+}
+
+/** Returns the rollout for users without a matching rule in an environment. */
+export function rolloutIn(flag: FlagDefinition, environment: string): Rollout | undefined {
+  const { fallthrough } = settingsIn(flag, environment).targeting
+  return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
+}
+
+/** Returns the times of all scheduled steps in an environment, oldest first. */
+export function stepsMs(flag: FlagDefinition, environment: string): readonly number[] {
+  const { switchSchedule, targeting } = settingsIn(flag, environment)
+  const serves = [targeting.fallthrough, ...(targeting.rules ?? []).map(({ serve }) => serve)]
+  const steps = serves.flatMap((serve) => (serve && 'rollout' in serve ? (serve.rollout.schedule ?? []) : []))
+  return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at)).sort((a, b) => a - b)
+}
+
+/** A flag that serves several variations in an environment, or has a scheduled step. */
+export interface Running {
+  readonly flag: Flag
+  readonly rollout: Rollout
+  /** The current shares of all users. */
+  readonly weights: readonly Weight[]
+  /** The next scheduled step. */
+  readonly next: ScheduleStep | undefined
+}
+
+/** Returns the rollouts in progress: scheduled ones by their next step, then the last changed ones. */
+export function runningIn(flags: Iterable<Flag>, environment: string, nowMs: number): readonly Running[] {
+  const found = [...flags].flatMap((flag) => runningOf(flag, environment, nowMs) ?? [])
+  return found.sort((a, b) => {
+    if (a.next && b.next) return Date.parse(a.next.at) - Date.parse(b.next.at)
+    return Number(Boolean(b.next)) - Number(Boolean(a.next)) || (a.flag.version < b.flag.version ? 1 : -1)
+  })
+}
+
+function runningOf(flag: Flag, environment: string, nowMs: number): Running | undefined {
+  const rollout = rolloutIn(flag, environment)
+  if (!rollout) return undefined
+  const { enabled, weights } = servedIn(flag, environment, nowMs)
+  const next = rollout.schedule?.find(({ at }) => Date.parse(at) > nowMs)
+  const isDivided = weights.filter(({ weight }) => weight > 0).length > 1
+  return enabled && (next || isDivided) ? { flag, rollout, weights, next } : undefined
 }

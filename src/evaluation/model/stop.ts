@@ -30,9 +30,17 @@ const deeds: Readonly<Record<StopAction, string>> = {
 }
 
 /** Returns one line such as "ann turned it off in qa at 2027-01-31T10:00:00Z (slow queries)". */
-export function stopText({ environment, action, at, by = 'a user', reason }: Stop, time = at): string {
+export function stopText(stop: Stop, time = stop.at): string {
+  const { environment, action } = stop
   const place = environment === 'default' ? '' : ` in ${environment}`
-  return printable(`${by} ${deeds[action]}${place} at ${time}${reason ? ` (${reason})` : ''}`)
+  const { author, cause } = stopOrigin(stop)
+  return printable(`${author} ${deeds[action]}${place} at ${time}${cause ? ` (${cause})` : ''}`)
+}
+
+/** Returns who has stopped a flag and why. Leaves out the start of a guard's reason, which repeats the action. */
+export function stopOrigin({ by = 'a user', reason = '' }: Pick<Stop, 'by' | 'reason'>) {
+  const [, findings] = (by === 'guard' && /^A guard [^:]*: (.*?)\.?$/s.exec(reason)) || []
+  return findings === undefined ? { author: by, cause: reason } : { author: 'a guard', cause: findings }
 }
 
 /** A stop in the audit log, whose entry has its author, time and reason. */

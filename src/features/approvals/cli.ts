@@ -1,10 +1,12 @@
 import { type Command, Option } from 'commander'
 import { printable } from '../../base/printable.ts'
+import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
+import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { parseCount, reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { ago } from '../../cli/output/ago.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
-import { formatTable } from '../../cli/output/table.ts'
+import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import type { ProtectionList } from './schemas.ts'
@@ -36,6 +38,8 @@ export function addProtectCommand(program: Command, start: Start): void {
         const response = await api.request({ method: 'GET', path: '/protections', query: { namespace } })
         return print(response, () => protectionsTable((response as { protections: readonly Protection[] }).protections))
       }
+      if (approvals === 0)
+        throw new CommandError('--approvals must be at least 1. To require no approval, use --remove.')
       const target = { path: pathOf('protections', environment), query: { namespace, reason } }
       if (remove) {
         await api.request({ method: 'DELETE', ...target })
@@ -114,24 +118,30 @@ async function decide(
 }
 
 function protectionsTable(protections: readonly Protection[]): string {
-  return formatTable([
-    ['ENVIRONMENT', 'NAMESPACE', 'APPROVALS', 'BY'],
-    ...protections.map((one) => [one.environment, one.namespace, String(one.approvals), one.createdBy]),
-  ])
+  return formatList(
+    [
+      ['ENVIRONMENT', 'NAMESPACE', 'APPROVALS', 'BY'],
+      ...protections.map((one) => [one.environment, one.namespace, String(one.approvals), one.createdBy]),
+    ],
+    'No environment requires approval. Protect one: flags-mesh protect production',
+  )
 }
 
 function proposalsTable(proposals: readonly Proposal[]): string {
-  return formatTable([
-    ['ID', 'STATE', 'CHANGES', 'ENVIRONMENTS', 'REASON', 'PROPOSED'],
-    ...proposals.map(({ id, state, changes, environments, reason = '', createdAt, author }) => [
-      id,
-      state,
-      changes.length > 3 ? `${changes.length} flags and segments` : changes.map(({ key }) => key).join(),
-      [...new Set(environments.map(({ environment }) => environment))].join(),
-      reason,
-      `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`,
-    ]),
-  ])
+  return formatList(
+    [
+      ['ID', 'STATE', 'CHANGES', 'ENVIRONMENTS', 'REASON', 'PROPOSED'],
+      ...proposals.map(({ id, state, changes, environments, reason = '', createdAt, author }) => [
+        id,
+        state,
+        changes.length > 3 ? `${changes.length} flags and segments` : changes.map(({ key }) => key).join(),
+        [...new Set(environments.map(({ environment }) => environment))].join(),
+        reason,
+        `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`,
+      ]),
+    ],
+    'No proposal is open.',
+  )
 }
 
 /** People approve what they see, so the settings of new flags are differences too. */
@@ -141,6 +151,7 @@ function complete(change: Proposal['changes'][number]) {
 
 function describeProposal(proposal: Proposal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
+  const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
   const countsOf = (kind: string) => {
     const count = (change: string) => changes.filter((one) => one.kind === kind && one.change === change).length
     return { created: count('created'), updated: count('updated'), unchanged: 0, deleted: count('deleted') }
@@ -159,7 +170,7 @@ function describeProposal(proposal: Proposal): string {
     }),
     required === 0
       ? 'needs no approval, because it no longer affects a protected environment\n'
-      : `needs ${required === 1 ? '1 approval' : `${required} approvals`}\n`,
+      : `needs ${required === 1 ? '1 approval' : `${required} approvals`}${isByKey ? ', one more because an API key has proposed it' : ''}\n`,
     ...said,
   ].join('')
 }

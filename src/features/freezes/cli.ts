@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
-import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { absoluteTime, reasonOption, type Start, talking } from '../../cli/connection/session.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ListedFreeze as Freeze } from './routes.ts'
@@ -18,8 +18,8 @@ export function addFreezeCommand(program: Command, start: Start): void {
     .command('freeze')
     .description('reject changes of an environment for some time; without one, list the frozen ones')
     .argument('[environment]', 'such as production')
-    .option('--until <time>', 'end, such as 2027-12-01T00:00:00Z')
-    .option('--from <time>', 'start (default: now)')
+    .option('--until <time>', 'end, such as 2027-12-01T00:00:00Z or +3d', absoluteTime)
+    .option('--from <time>', 'start (default: now)', absoluteTime)
     .option('--remove', 'allow changes again')
     .addOption(reasonOption())
   talking(command, 'namespace').action(

@@ -9,7 +9,7 @@ import {
   type ServerContext,
 } from '@modelcontextprotocol/server'
 import { reasonCharactersMax } from '../../base/limits.ts'
-import { describeSettings } from '../../evaluation/compile/explain/settings-text.ts'
+import { describeSettings } from '../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { type AgentApi, ApiRejection } from './api.ts'
 import {
@@ -107,9 +107,9 @@ function pageOf({ flag, request: { method, query = {} } }: PlannedWrite, { url }
 async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallToolResult> {
   try {
     const flag = (await api.request(request)) as unknown as Flag & { readonly warnings?: readonly object[] }
-    const { key, version, enabled, switchSchedule, fallthrough, warnings } = flag
+    const { key, version, fallthrough, warnings } = flag
     const { environment } = request.query ?? {}
-    const state = describeSettings({ enabled, switchSchedule, targeting: flag }, Date.now())
+    const state = describeSettings(flag, 'default', Date.now())
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
     const next = events && `Check that programs report ${events} with POST /track. The guard needs these events.`

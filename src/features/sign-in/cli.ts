@@ -4,7 +4,7 @@ import { RejectedError } from '../../cli/command-error.ts'
 import { roleText } from '../../cli/commands/access/keys.ts'
 import { type ApiClient, pathOf } from '../../cli/connection/api-client.ts'
 import { reasonOption, type Start, talking } from '../../cli/connection/session.ts'
-import { formatTable } from '../../cli/output/table.ts'
+import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { GrantList, ListedGrant } from './grant-schemas.ts'
 
@@ -19,7 +19,9 @@ interface AllowOptions {
 
 /** `people allow`, `people list`, `people remove` and `people end`. */
 export function addPeopleCommands(program: Command, start: Start): void {
-  const people = program.command('people').description('rights of people who sign in, and of CI jobs')
+  const people = program
+    .command('people')
+    .description('grant access to people with single sign-on (SSO), and to CI jobs')
 
   const allow = people
     .command('allow')
@@ -102,16 +104,19 @@ async function whyUnknown(api: ApiClient, who: string): Promise<string | undefin
 const namesMax = 20
 
 function tableOf(grants: readonly ListedGrant[]): string {
-  return formatTable([
-    ['ID', 'CLAIM', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'ISSUER', 'BY'],
-    ...grants.map(({ id, claim, value, namespaces, environments, issuer = 'sign-in', createdBy, ...rights }) => [
-      id,
-      `${claim}=${value}`,
-      roleText(rights),
-      namespaces?.join() ?? 'all',
-      environments?.join() ?? 'all',
-      issuer,
-      createdBy,
-    ]),
-  ])
+  return formatList(
+    [
+      ['ID', 'CLAIM', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'ISSUER', 'BY'],
+      ...grants.map(({ id, claim, value, namespaces, environments, issuer = 'sign-in', createdBy, ...rights }) => [
+        id,
+        `${claim}=${value}`,
+        roleText(rights),
+        namespaces?.join() ?? 'all',
+        environments?.join() ?? 'all',
+        issuer,
+        createdBy,
+      ]),
+    ],
+    'No person has access through single sign-on. Grant it: flags-mesh people allow groups=NAME --role read',
+  )
 }

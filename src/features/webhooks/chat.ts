@@ -122,7 +122,7 @@ function textOf(lines: readonly string[]): string {
 function staleLines({ reasons = [], variation, expectedUntil, owner }: News['data']): string[] {
   const texts = {
     unused: 'No client evaluates it',
-    oneSided: `Everyone gets ${variation}`,
+    oneSided: `All users have the variation ${variation}`,
     overdue: `Its removal was expected on ${expectedUntil?.slice(0, 10)}`,
   }
   return [...reasons.map((one) => `• ${texts[one]}`), ...(owner === undefined ? [] : [`• Owner: ${owner}`])]

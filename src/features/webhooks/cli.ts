@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { type Session, type Start, talking } from '../../cli/connection/session.ts'
-import { formatTable } from '../../cli/output/table.ts'
+import { formatList } from '../../cli/output/table.ts'
 import type { DeliveriesResponse, ListedWebhook, MadeWebhook, SendResponse } from './schemas.ts'
 import { webhookFormats } from './webhook-format.ts'
 import { webhookEvents, withoutSecrets } from './webhooks.ts'
@@ -76,7 +76,12 @@ export function addWebhookCommands(program: Command, start: Start): void {
       const rows = response.deliveries.map(({ id, at, type, key = '', answer, nextAt = '' }) => [
         ...[id, at, type, key, answer, nextAt],
       ])
-      await print(response, () => formatTable([['ID', 'AT', 'TYPE', 'KEY', 'RESPONSE', 'NEXT ATTEMPT'], ...rows]))
+      await print(response, () =>
+        formatList(
+          [['ID', 'AT', 'TYPE', 'KEY', 'RESPONSE', 'NEXT ATTEMPT'], ...rows],
+          'The webhook has no messages yet.',
+        ),
+      )
     }),
   )
 
@@ -103,15 +108,18 @@ function stateOf(last: ListedWebhook['lastDelivery']): string {
 }
 
 function tableOf(webhooks: readonly ListedWebhook[]): string {
-  return formatTable([
-    ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
-    ...webhooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
-      id,
-      url,
-      events.join(),
-      disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
-      createdAt,
-      createdBy,
-    ]),
-  ])
+  return formatList(
+    [
+      ['ID', 'URL', 'EVENTS', 'STATE', 'CREATED', 'BY'],
+      ...webhooks.map(({ id, url, events, disabledAt, lastDelivery, createdAt, createdBy }) => [
+        id,
+        url,
+        events.join(),
+        disabledAt === undefined ? stateOf(lastDelivery) : 'disabled by the receiver',
+        createdAt,
+        createdBy,
+      ]),
+    ],
+    'There are no webhooks. Add one: flags-mesh webhooks add URL',
+  )
 }

@@ -18,7 +18,7 @@ test('the dialog to copy several flags counts the changes, and names a rollout t
   await page.click('Select all')
   await page.click('Copy 2 to production…')
   await page.text('1 flag turned on, 1 changed')
-  await page.text(/b-running on 10% → on Ends a running rollout.*a-ready off → on/)
+  await page.text(/b-running On for 10% → On for everyone Ends a running rollout.*a-ready Off → On for everyone/)
   await page.click('Copy to production')
   await page.text('Copied 2 flags to production')
   expect((await node.send('GET', '/flags/a-ready?environment=production')).json).toMatchObject({ enabled: true })

@@ -17,11 +17,11 @@ test('the screen of a flag says who gets it in each environment, and one click s
     environments: { production, qa: { enabled: true } },
   })
   const page = await openPage(node, '/ui/flags/checkout?env=production')
-  await page.text(/defaultoff ?qaeveryone gets on ?production40% get on, 60% on 1 Jan 2099/)
-  await page.text(/Who gets what.*Everyone else: 40% on and 60% off/)
-  await page.click(/^qa ?everyone gets on$/)
+  await page.text(/defaultOff ?qaOn for everyone ?productionOn for 40% \(60% from 1 Jan 2099/)
+  await page.text(/Who gets what.*Everyone: 40% on and 60% off/)
+  await page.click(/^qa ?On for everyone$/)
   // "100% on and 0% off" would say the same in more words.
-  await page.text(/Everyone else: on /)
+  await page.text(/Everyone: on /)
   // Settings that the flag does not have are offers.
   expect(page.buttons()).toEqual(
     expect.arrayContaining(['Schedule a change', 'Limit to weekly hours', 'Add individual target']),
@@ -39,14 +39,14 @@ test('the screen of a flag counts users outside the coverage, and shows the perc
   await put('planned', { weights: weights(0), schedule })
   await put('covered', { weights: weights(100), coverage: 1_000 })
   const page = await openPage(node, '/ui/flags/planned')
-  await page.text(/default60% get on.*Everyone else: 60% on and 40% off/)
+  await page.text(/defaultOn for 60%.*Everyone: 60% on and 40% off/)
   page.open('/ui/flags/covered')
-  await page.text(/default10% get on.*Everyone else: on for 10% of users/)
+  await page.text(/defaultOn for 10%.*Everyone: on for 10% of users/)
   // The users of the coverage stay included.
   await page.enter('exactly', '20')
-  await page.text(/Everyone else: on for 20% of users/)
+  await page.text(/Everyone: on for 20% of users/)
   await page.enter('exactly', '5')
-  await page.text(/Everyone else: 50% on and 50% off for 10% of users/)
+  await page.text(/Everyone: 50% on and 50% off for 10% of users/)
 })
 
 test('a new user gets from an empty list to the first evaluation of their program', async () => {
@@ -99,9 +99,12 @@ test('the better variation of an experiment is served to everyone with one click
     if ((json as { value: boolean }).value) await node.send('POST', '/track', { events: [{ event: 'buy', context }] })
   }
   const page = await openPage(node, '/ui/flags/banner/experiment')
-  await page.click('Serve on to everyone')
+  await page.click('Give everyone “on”')
+  // The experiment is younger than a week.
+  expect(document.querySelector('.finding ~ .primary')).toBeNull()
+  await page.text('Buy rate: 100% with on, 0% with off')
   await page.text('The settings of default also apply to production.')
-  await page.click(/^Serve on$/)
+  await page.click('Give everyone “on”')
   await expect
     .poll(async () => (await node.send('GET', '/flags/banner')).json)
     .toMatchObject({ enabled: true, fallthrough: { variation: 'on' } })
@@ -133,7 +136,7 @@ test('a percentage that SDKs of Unleash cannot evaluate is corrected with one cl
   await node.send('POST', '/flags', { key: 'checkout', enabled: true })
   await node.send('GET', '/api/client/features')
   const page = await openPage(node, '/ui/flags/checkout')
-  await page.enter('Percentage of users that get on', '20')
+  await page.enter('Percentage of users with the variation on', '20')
   await page.text(/Services with the SDKs of Unleash will not receive \S+ in default/)
   await page.click('Review')
   await page.click('Use this algorithm')

@@ -37,7 +37,7 @@ test('support finds the flag behind a complaint, its reason and the difference t
   await page.text(/search ?off ?Flag is off ?off/)
   await page.click('Explain wallet')
   // The Playground evaluates the same user without a click.
-  await page.text(/customer-7 gets off/)
+  await page.text(/customer-7 gets the variation off/)
   expect(page.buttons()).toContain('Evaluate')
 })
 

@@ -55,6 +55,8 @@ test('a person proposes a change of a protected environment, and another one app
   expect(await accessibilityFaults(ada)).toEqual([])
   await ada.getByRole('main').getByRole('link', { name: 'Review' }).click()
   await ada.getByText('Another person who signs in must decide.').waitFor()
+  expect(await ada.getByRole('button', { name: 'Withdraw' }).getAttribute('class')).not.toContain('ghost')
+  expect(await ada.locator('.envbadge svg').count()).toBe(1)
 
   const bob = await signedIn('bob', '/ui/proposals')
   await bob.getByText('“sale”').waitFor()
@@ -63,7 +65,7 @@ test('a person proposes a change of a protected environment, and another one app
   expect(await accessibilityFaults(bob)).toEqual([])
   await bob.getByRole('link', { name: 'new-checkout' }).focus()
   await bob.keyboard.press('Enter')
-  await bob.getByText(/60% of users in production get on/).waitFor()
+  await bob.getByText(/60% of users in production get the variation on/).waitFor()
   expect(await accessibilityFaults(bob)).toEqual([])
   await bob.getByLabel('Comment').focus()
   await bob.keyboard.type('go ahead')

@@ -183,10 +183,10 @@ test('a new user finds the last author of a flag, and the reason for a current a
   await page.getByRole('link', { name: 'Playground' }).click()
   await page.getByLabel('User key').fill('user-7')
   await page.getByRole('button', { name: 'Evaluate' }).click()
-  await page.getByText('user-7 gets on').waitFor()
+  await page.getByText('user-7 gets the variation on').waitFor()
   await page.getByLabel('Date and time').fill(before)
   await page.getByRole('button', { name: 'Evaluate' }).click()
-  await page.getByText('user-7 gets off').waitFor()
+  await page.getByText('user-7 gets the variation off').waitFor()
 })
 
 test('the page of a flag shows the results of its experiment and the state of its guards', async () => {
@@ -203,10 +203,10 @@ test('the page of a flag shows the results of its experiment and the state of it
   await mesh.call(0, 'POST', `/evaluate/batch${scope}`, { requests })
   await mesh.call(0, 'POST', `/track${scope}`, { events: contexts.map((context) => ({ event: 'purchase', context })) })
   const page = await mesh.open(0, '/ui/flags/image-lazy-load/experiment?env=production')
-  await page.getByText(/^100 participants/).waitFor()
+  await page.getByText(/^100 users/).waitFor()
   await page.getByRole('row', { name: /^on \d+ 100%/ }).waitFor()
-  await page.getByText('Turn off the flag if error is more frequent than with off').waitFor()
-  await page.getByText('on: No error event received yet').waitFor()
+  await page.getByText('Turn off if error events increase').waitFor()
+  await page.getByText('on: No error event among 100 users').waitFor()
 })
 
 test('the page of a flag shows its evaluations by variation', async () => {

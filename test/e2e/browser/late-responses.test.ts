@@ -174,10 +174,10 @@ test('the Playground shows the result of the last evaluation, and names its user
   await evaluate('ann')
   await late.answered
   await evaluate('bob')
-  await page.getByText('bob gets off').waitFor()
+  await page.getByText('bob gets the variation off').waitFor()
   await late.release()
   await page.getByLabel('User key').fill('cat')
-  await page.getByText('bob gets off').waitFor()
+  await page.getByText('bob gets the variation off').waitFor()
 })
 
 test('a list follows the changes of others while new ones arrive continuously', async () => {

@@ -39,7 +39,7 @@ test('Environments names the difference of a flag that is off in both', async ()
   staging.fallthrough.rollout.weights.push({ variation: 'off', weight: 7_500 })
   await mesh.call(0, 'POST', '/flags', { key: 'not-yet', environments: { staging, production: { enabled: false } } })
   const page = await mesh.open(0, '/ui/environments')
-  await page.getByRole('row', { name: /not-yet off off Everyone else/ }).waitFor()
+  await page.getByRole('row', { name: /not-yet Off Off Everyone else/ }).waitFor()
   await mesh.call(0, 'DELETE', '/flags/not-yet')
 })
 

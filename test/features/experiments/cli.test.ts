@@ -9,7 +9,7 @@ test('target serves a variation to single users, and keeps those that an environ
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--server-only', '--on')
   expect((await run('target', 'f', 'ann@example.org', 'bob', '--serve', 'on')).out).toBe(
-    'f serves on to ann@example.org, bob.\n',
+    'Set f to on for ann@example.org, bob.\n',
   )
   await run('target', 'f', 'carl', '--serve', 'off', '-e', 'qa')
   const removed = await run('target', 'f', 'bob', '--remove', '-e', 'qa')
@@ -89,7 +89,7 @@ test('guards shows the evidence, and both commands say which data is missing', a
   const { run, as } = await createNodeToAsk()
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')
-  expect((await run('guards', 'f')).out).toBe('The rollout of f has no guards.\n')
+  expect((await run('guards', 'f')).out).toMatch(/^The rollout of f has no guards in default\. Add one: /)
   await run('set', 'f', 'fallthrough.rollout.guards=[{"event":"error","against":"off","then":"off"}]')
   await run('experiment', 'f', '--event', 'error')
   await as(adminKey, 'POST', '/track', { events: [{ event: 'error', context: { targetingKey: 'ann' } }] })
@@ -98,6 +98,6 @@ test('guards shows the evidence, and both commands say which data is missing', a
   await run('eval', 'f', '--user', 'ann')
   const { out } = await run('guards', 'f')
   expect(out).toMatch(
-    /^EVENT +VARIATION +USERS WITH IT +COMPARED WITH +EVIDENCE\nerror +on +0 of \d +0 of \d \(off\) +1 of 100\n$/,
+    /^EVENT +VARIATION +USERS WITH IT +COMPARED WITH +STATE +GUARD\nerror +on +0 of \d +0 of \d \(off\) +No error event among 1 user +turn off if error events increase\n$/,
   )
 })

@@ -36,7 +36,7 @@ async function running() {
 
 test('each subject served by any API joins the experiment once, and its events are reported by variation', async () => {
   const { send, track, report } = await running()
-  expect((await report()).verdict).toBe('No subject was served a variation yet.')
+  expect((await report()).verdict).toBe('No user has received a variation yet.')
   await send('GET', '/flags/new-checkout/evaluate?user_id=a')
   await send('POST', '/evaluate', { flagKey: 'new-checkout', context: { targetingKey: 'b' }, as: 'string' })
   await send('POST', '/evaluate/batch', { requests: [{ flagKey: 'new-checkout', user_id: 'c' }] })

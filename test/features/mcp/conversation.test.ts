@@ -31,7 +31,7 @@ test('an agent answers three questions of its user with the tools', async () => 
   const { json: found } = await agent.use('find_flags', { words: 'new checkout' })
   expect(found).toMatchObject({
     total: 1,
-    flags: [{ key: 'new-checkout', state: { default: 'on, 1 rule', staging: 'disabled: off' } }],
+    flags: [{ key: 'new-checkout', state: { default: 'On: 1 rule, then everyone', staging: 'Off' } }],
   })
   const context = { targetingKey: '4711', country: 'DE' }
   const { json: explained } = await agent.use('explain_value', { key: 'new-checkout', context })
@@ -53,7 +53,7 @@ test('an agent answers three questions of its user with the tools', async () => 
   const { json: started } = await writer.use('start_rollout', { ...rollout, reason: 'First users' })
   expect(started).toMatchObject({
     environment: 'staging',
-    state: '10 % on, 90 % off, 1 rule',
+    state: 'On: 1 rule, then 10%',
     guards: [{ event: 'error', against: 'off' }],
     next: 'Check that programs report "error" with POST /track. The guard needs these events.',
   })
@@ -62,7 +62,7 @@ test('an agent answers three questions of its user with the tools', async () => 
   })
   const { json: history } = await writer.use('list_changes', { key: 'new-checkout' })
   expect(history.changes[0]).toMatchObject({ reason: 'First users, by test-agent' })
-  expect(history.changes[0].differences.join()).toContain('guard for "error" against off')
+  expect(history.changes[0].differences.join()).toContain('guard: turn off if error events increase, compared with off')
 
   // "Which flags can be removed, and what has to change in the code?"
   const { json: stale } = await agent.use('find_stale_flags')

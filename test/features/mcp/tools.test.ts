@@ -84,7 +84,7 @@ test('a confirmed change is exactly what the user saw, and the history names the
   const bed = await createBed()
   const agent = await connect(bed, adminKey, { answer: yes })
   const { json } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason: 'errors\nrise' })
-  expect(json).toMatchObject({ key: 'new-checkout', state: 'disabled: off' })
+  expect(json).toMatchObject({ key: 'new-checkout', state: 'Off' })
   expect(agent.questions).toEqual([
     [
       'Change new-checkout in all environments without own settings?',
@@ -120,7 +120,7 @@ test('a new flag has the type of its variations, and is disabled', async () => {
   const agent = await connect(bed, adminKey, { answer: () => ({ action: 'accept', content: { flag: 'size' } }) })
   const variations = { small: 10, large: 50 }
   const { json } = await agent.use('create_flag', { key: 'size', description: 'Items per page', variations, reason })
-  expect(json).toMatchObject({ key: 'size', state: 'disabled: small' })
+  expect(json).toMatchObject({ key: 'size', state: 'Off' })
   expect((await bed.as(adminKey, 'GET', '/flags/size')).json).toMatchObject({ type: 'number', variations })
 })
 
@@ -160,7 +160,7 @@ test('a client that loses the result of the user asks again, and the change foll
   })
   await agent.client.connect(transport)
   const { json } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })
-  expect([json.state, agent.questions.length]).toEqual(['disabled: off', 2])
+  expect([json.state, agent.questions.length]).toEqual(['Off', 2])
   expect(agent.questions[1]).toBe(agent.questions[0])
 })
 
@@ -170,7 +170,7 @@ test('one node asks, and another one receives the confirmation', async () => {
   const agent = createAgent({ answer: yes })
   await agent.client.connect(transportTo([one.app, other.app], adminKey))
   const { json } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })
-  expect(json).toMatchObject({ state: 'disabled: off' })
+  expect(json).toMatchObject({ state: 'Off' })
 })
 
 test('a flag that changed after the question stays as it is', async () => {

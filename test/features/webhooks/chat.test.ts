@@ -59,7 +59,7 @@ test('a chat learns why a message matters, and gets short texts', () => {
   const stale = { namespace: 'default', key: 'old', reasons: ['oneSided', 'overdue'], variation: 'on', owner: 'web' }
   const news = JSON.stringify({ type: 'flag.stale', data: { ...stale, expectedUntil: '2026-06-30T00:00:00Z' } })
   expect(JSON.parse(bodyFor('https://hooks.slack.com/x', news, null)).text).toBe(
-    'Stale: flag old\n• Everyone gets on\n• Its removal was expected on 2026-06-30\n• Owner: web',
+    'Stale: flag old\n• All users have the variation on\n• Its removal was expected on 2026-06-30\n• Owner: web',
   )
   for (const filler of ['', 'x']) {
     const { blocks } = slack('flag.changed', { changes: [filler + '😀'.repeat(2_000)] })

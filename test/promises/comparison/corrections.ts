@@ -33,6 +33,11 @@ const corrections: readonly Correction[] = [
     reason: 'Repeated switch-offs and new environments had no entries, and keys for one environment saw authors.',
   },
   {
+    step: /flags-mesh \["rule","add",/,
+    change: /^(evaluations differ|output: \S*rules\[\d+\])/,
+    reason: 'A new rule came after the rule that keeps existing users, and had no effect for them.',
+  },
+  {
     release: '1b8a737',
     step: /proposals/,
     change: /^output: body.changes had \d+ items/,

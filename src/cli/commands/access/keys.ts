@@ -3,10 +3,10 @@ import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { parseCount, type Start, talking } from '../../connection/session.ts'
+import { absoluteTime, parseCount, type Start, talking } from '../../connection/session.ts'
 import { readText } from '../../input/text-file.ts'
 import { ago } from '../../output/ago.ts'
-import { formatTable } from '../../output/table.ts'
+import { formatList } from '../../output/table.ts'
 
 type Key = ApiResponse<'keys'>['keys'][number]
 
@@ -38,7 +38,7 @@ export function addKeyCommands(program: Command, start: Start): void {
   const create = keys
     .command('create')
     .description('create an API key and print its secret, which is shown only once')
-    .argument('<name>', 'name of the user or application')
+    .argument('<name>', 'name of the person or service')
     .addOption(new Option('--role <role>', 'permissions of the key').choices(keyRoles).makeOptionMandatory())
     .option('--flag <key>', 'with --role alert: the flag that an alert turns off')
     .addOption(
@@ -46,13 +46,13 @@ export function addKeyCommands(program: Command, start: Start): void {
         .choices(alertActions)
         .default('off'),
     )
-    .option('--browser', 'for web pages, whose visitors can read the key; it does not reveal user ids')
+    .option('--browser', 'for browser apps, whose visitors can read the key; it does not reveal user ids')
     .option('--namespace <names...>', 'restrict the key to these namespaces (default with --browser: default)')
     .option('--environment <names...>', 'restrict the key to these environments (default with --browser: default)')
     .option('--all-scopes', 'with --browser: valid for all namespaces and environments')
     .option('--rate-limit <number>', 'requests per minute at each node; 0 for no limit', parseCount)
     .option('--reviewed', 'changes need no approval, because they are reviewed elsewhere, such as in pull requests')
-    .option('--expires <time>', 'expiry time, such as 2027-01-31T00:00:00Z')
+    .option('--expires <time>', 'expiry time, such as 2027-01-31T00:00:00Z or +90d', absoluteTime)
     .option('--secret-file <path>', 'use the secret in this file, such as a token that apps have; - is standard input')
   talking(create).action(
     start(async ({ api, print, terminal, warn }, name: string, options: NewKeyOptions) => {
@@ -118,18 +118,25 @@ export function roleText({
 }
 
 function tableOf(keys: readonly Key[]): string {
-  return formatTable([
-    ['ID', 'NAME', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'EXPIRES', 'CREATED', 'BY', 'LAST USED'],
-    ...keys.map((key) => [
-      key.id,
-      key.name,
-      key.alert ? `${key.role}: ${key.alert.flag} ${key.alert.action}` : roleText(key),
-      key.namespaces?.join() ?? 'all',
-      key.environments?.join() ?? 'all',
-      key.expiresAt ?? 'never',
-      key.createdAt,
-      key.createdBy,
-      lastUseOf(key),
-    ]),
-  ])
+  return formatList(
+    [
+      ['ID', 'NAME', 'ROLE', 'NAMESPACES', 'ENVIRONMENTS', 'EXPIRES', 'CREATED', 'BY', 'LAST USED'],
+      ...keys.map((key) => [
+        key.id,
+        key.name,
+        key.alert
+          ? `${key.role}: ${key.alert.flag} ${key.alert.action}`
+          : key.browser
+            ? `${key.role} (browser)`
+            : roleText(key),
+        key.namespaces?.join() ?? 'all',
+        key.environments?.join() ?? 'all',
+        key.expiresAt ?? 'never',
+        key.createdAt,
+        key.createdBy,
+        lastUseOf(key),
+      ]),
+    ],
+    'There are no API keys. Create one: flags-mesh keys create NAME --role evaluate',
+  )
 }

@@ -5,7 +5,7 @@ import { noProfile, type Profile, profilesFile, readProfiles, writeProfiles } fr
 import { type Start, talking } from '../../connection/session.ts'
 import { openBrowser, providerOf, signIn } from '../../connection/sign-in.ts'
 import { loginKey } from '../../input/login-key.ts'
-import { formatTable } from '../../output/table.ts'
+import { formatList } from '../../output/table.ts'
 import type { Terminal } from '../../output/terminal.ts'
 
 interface LoginOptions {
@@ -22,7 +22,7 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
   program
     .command('login')
     .argument('<url>', 'URL of a node; separate several with commas')
-    .description('sign in, or store the API key of a mesh, for later commands')
+    .description('sign in with single sign-on (SSO), or store an API key, for later commands')
     .option('--sign-in', 'sign in with a browser instead of an API key')
     .option('--name <name>', 'name of the profile', 'default')
     .option('--read-key', 'read the API key from the terminal or standard input, also if FLAGS_API_KEY is set')
@@ -67,7 +67,7 @@ export function addLoginCommands(program: Command, start: Start, env: NodeJS.Pro
     })
 
   addProfileCommands(program, env, terminal)
-  talking(program.command('open').description('open the page of a node in the browser')).action(
+  talking(program.command('open').description('open the dashboard of a node in the browser')).action(
     start(async ({ api }) => {
       await api.request({ method: 'GET', path: '/health/live' })
       openBrowser(api.url)
@@ -115,6 +115,6 @@ function addProfileCommands(program: Command, env: NodeJS.ProcessEnv, terminal: 
         profile,
         url,
       ])
-      terminal.out(formatTable([['', 'NAME', 'URL'], ...rows]))
+      terminal.out(formatList([['', 'NAME', 'URL'], ...rows], 'There are no profiles. Store one: flags-mesh login URL'))
     })
 }

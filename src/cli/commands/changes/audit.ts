@@ -1,16 +1,24 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { UsageError } from '../../../config/option-parser.ts'
+import { changeVerb, environmentOfEntry } from '../../../evaluation/model/description/entry-text.ts'
+import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { parseDuration } from '../../../evaluation/model/relative-time.ts'
+import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
-import { type Start, talking } from '../../connection/session.ts'
-import { remarksOf } from '../../output/remarks.ts'
-import { formatTable } from '../../output/table.ts'
+import { readNodeNames } from '../../connection/read-node-names.ts'
+import { absoluteTime, type Start, talking } from '../../connection/session.ts'
+import { entryDetails } from '../../output/entry-details.ts'
+import { formatLog } from '../../output/table.ts'
 import { saveAudit, verifySavedAudit } from './saved-audit.ts'
 import { verifyAudit } from './verify-audit.ts'
 
 interface AuditOptions {
   readonly key?: string
   readonly actor?: string
+  readonly environment?: string
+  readonly since?: string
   readonly from?: string
   readonly to?: string
   readonly limit: string
@@ -25,18 +33,26 @@ const pageEntries = 200
 export function addAuditCommands(program: Command, start: Start): void {
   const audit = program
     .command('audit')
-    .description('list the changes on all nodes, newest first')
+    .description('list who changed what and why, newest first')
     .option('--key <key>', 'only this flag, segment or API key')
     .option('--actor <name>', 'only changes by this API key: its id or name')
+    .option('-e, --environment <name>', 'only changes that affect this environment')
+    .addOption(new Option('--since <time>', 'only the last 30m, 1h or 7d').conflicts('from'))
     .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z')
     .option('--to <time>', 'end time')
     .option('--limit <number>', 'maximum number of entries', '100')
   talking(audit, 'namespace').action(
-    start(async ({ api, namespace, print, warn }, { limit, key, actor, from, to }: AuditOptions) => {
+    start(async ({ api, namespace, print, warn, terminal }, options: AuditOptions) => {
+      // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.
+      const { limit, key, actor, environment } = options
       if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a whole number from 1, not ${limit}.`)
-      const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit))
-      await print({ entries }, () => tableOf(entries))
-      if (entries.length === 0) warn('no change found')
+      const [from, to] = [options.since ?? options.from, options.to].map(pastTime)
+      const isAsked = (entry: Entry) => environment === undefined || affects(entry, environment)
+      const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit), isAsked)
+      const nameOf = await readNodeNames(api)
+      const isFiltered = [key, actor, environment, from, to].some((filter) => filter !== undefined)
+      const empty = isFiltered ? 'No change matches.' : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
+      await print({ entries }, () => (entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n`))
       if (hasMore) warn(`these are the newest ${limit} changes: for earlier ones, set --limit or --to`)
     }),
   )
@@ -58,33 +74,53 @@ export function addAuditCommands(program: Command, start: Start): void {
   )
 }
 
-async function collect(api: ApiClient, asked: Record<string, string | undefined>, limit: number) {
+/** Converts `1h` and `-1h` to the time an hour ago. Leaves dates to the node. */
+function pastTime(text: string | undefined): string | undefined {
+  return text && absoluteTime(parseDuration(text) === undefined ? text : `-${text}`)
+}
+
+/** Returns whether a change can alter what users get in an environment, or the rules for changing it. */
+function affects(entry: Entry, environment: string): boolean {
+  const { kind, before, after, stops = [] } = entry
+  if (kind === 'segment') return true
+  if (kind !== 'flag') return environmentOfEntry(entry) === environment
+  if (!before || !after || stops.some((stop) => stop.environment === environment)) return true
+  const [was, is] = [before, after] as unknown as [FlagDefinition, FlagDefinition]
+  if (entry.version !== entry.beforeVersion) return environmentsAffected(was, is, [environment]).length > 0
+  return stepsMs(is, environment).includes(Date.parse(entry.at))
+}
+
+async function collect(
+  api: ApiClient,
+  asked: Record<string, string | undefined>,
+  limit: number,
+  isAsked: (entry: Entry) => boolean,
+) {
   const entries: Entry[] = []
   let cursor: string | undefined
+  let hasSkipped = false
   do {
-    const query = { ...asked, cursor, limit: String(Math.min(limit - entries.length, pageEntries)) }
+    const query = {
+      ...asked,
+      cursor,
+      limit: String(hasSkipped ? pageEntries : Math.min(limit - entries.length, pageEntries)),
+    }
     const page = (await api.request({ method: 'GET', path: '/audit', query })) as {
       readonly entries: readonly Entry[]
       readonly nextCursor?: string
     }
-    entries.push(...page.entries)
+    entries.push(...page.entries.filter(isAsked))
+    hasSkipped ||= !page.entries.every(isAsked)
     cursor = page.nextCursor
   } while (cursor !== undefined && entries.length < limit)
   return { entries: entries.slice(0, limit), hasMore: cursor !== undefined || entries.length > limit }
 }
 
-function tableOf(entries: readonly Entry[]): string {
-  return formatTable([
-    ['AT', 'WHO', 'FROM', 'NODE', 'CHANGE', 'WHAT', 'VERSION', ''],
-    ...entries.map(({ at, actor, node, change, kind, namespace, key, version, ...remarks }) => [
-      at,
-      actor.name,
-      actor.from,
-      node,
-      change,
-      `${kind} ${namespace === undefined || namespace === 'default' ? '' : `${namespace}/`}${key}`,
-      version,
-      remarksOf(remarks),
-    ]),
-  ])
+function tableOf(entries: readonly Entry[], nameOf: (node: string) => string, columns: number | undefined): string {
+  const rows = entries.map((entry) => {
+    const { at, actor, node, kind, namespace, key, version } = entry
+    const what = `${kind} ${!namespace || namespace === 'default' ? '' : `${namespace}/`}${key}`
+    return [at, actor.name, actor.from, nameOf(node), changeVerb(entry), what, version, entryDetails(entry)]
+  })
+  return formatLog([['AT', 'WHO', 'FROM', 'NODE', 'CHANGE', 'WHAT', 'VERSION', 'DETAILS'], ...rows], columns)
 }

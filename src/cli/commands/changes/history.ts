@@ -1,17 +1,16 @@
 import type { Command } from 'commander'
 import { pageEntriesMax } from '../../../base/limits.ts'
-import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
+import { changeVerb } from '../../../evaluation/model/description/entry-text.ts'
 import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
-import { loggedStopTexts } from '../../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { readNodeNames } from '../../connection/read-node-names.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { entryDetails } from '../../output/entry-details.ts'
 import { remarksOf } from '../../output/remarks.ts'
-import { formatTable } from '../../output/table.ts'
+import { formatLog } from '../../output/table.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-
-type Version = ApiResponse<'history'>['versions'][number]
 
 /** `history KEY` and `rollback KEY VERSION`. */
 export function addHistoryCommands(program: Command, start: Start): void {
@@ -58,14 +57,21 @@ export function addHistoryCommands(program: Command, start: Start): void {
 }
 
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
-async function historyOf({ api, namespace }: Session, key: string, before?: string) {
+async function historyOf({ api, namespace, terminal }: Session, key: string, before?: string) {
   const path = pathOf('flags', key, 'history')
   const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as ApiResponse<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
   const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
-  const changes = new Map(log.entries.map((entry) => [entry.version, changeOf(entry)]))
-  return { answer, versions, table: tableOf(versions, changes) }
+  const nameOf = await readNodeNames(api)
+  const rows = versions.map((one) => {
+    // A scheduled step has the version of the write that has planned it.
+    const entry = log.entries.find(({ version, at }) => version === one.version && at === one.at)
+    const [change, details] = entry ? [changeVerb(entry), entryDetails(entry)] : [one.change, remarksOf(one)]
+    return [one.version, one.at, one.actor.name, nameOf(one.node), change, details]
+  })
+  const table = formatLog([['VERSION', 'AT', 'WHO', 'NODE', 'CHANGE', 'DETAILS'], ...rows], terminal.columns)
+  return { answer, versions, table }
 }
 
 /** The audit log can have dropped the history of a deleted key. */
@@ -75,24 +81,3 @@ function ignoreMissing(error: unknown): undefined {
 
 /** Maximum entries of a page of the audit log. Older versions are listed without their differences. */
 const entriesMax = 100
-
-/** Describes an update: `enabled: false -> true`. */
-function changeOf({ before, after, stops }: ApiResponse<'audit'>['entries'][number]): string {
-  const differences = before && after ? describeChanges(before, after).map(changeText) : []
-  return [...differences, ...loggedStopTexts(stops, differences.length > 0)].join(', ')
-}
-
-function tableOf(versions: readonly Version[], changes: ReadonlyMap<string, string>): string {
-  return formatTable([
-    ['VERSION', 'AT', 'WHO', 'NODE', 'CHANGE', 'REASON', 'DIFFERENCE'],
-    ...versions.map(({ version, at, actor, node, change, ...remarks }) => [
-      version,
-      at,
-      actor.name,
-      node,
-      change,
-      remarksOf(remarks),
-      changes.get(version) ?? '',
-    ]),
-  ])
-}

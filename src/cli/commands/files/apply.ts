@@ -1,7 +1,7 @@
-import type { Command } from 'commander'
+import { type Command, InvalidArgumentError } from 'commander'
 import { lacksSegmentsError } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
-import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
+import { parseCount, reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { type DefinitionFiles, readDefinitions } from '../../input/definition-files.ts'
 import { useStoredForms } from '../../input/stored-forms.ts'
@@ -26,14 +26,24 @@ export function addApplyCommands(program: Command, start: Start): void {
       .option('--keep-unset', 'keep the switch, rules and environments of flags that the files do not set')
       .option('--turn-on', 'turn flags on as the files say, even if an alert, a guard or off --hold has stopped them')
 
-  reading('diff', 'show what apply would change; exit code 2 if there is a difference').action(
-    start(async (session, options: ApplyOptions) => {
-      const plan = await planOf(session, await definitionsIn(session, options), options)
-      await session.print(plan, () => describeReport(plan))
-      if (changedBy(plan) > 0)
-        throw new CommandError(`The mesh differs from ${options.file === '-' ? 'standard input' : options.file}.`, 2)
-    }),
-  )
+  reading('diff', 'show what apply would change; exit code 2 if there is a difference')
+    .option(
+      '--exit-code <number>',
+      'exit code for a difference, such as 4, because 2 also means invalid usage',
+      parseExitCode,
+      2,
+    )
+    .action(
+      start(async (session, options: ApplyOptions & { readonly exitCode: number }) => {
+        const plan = await planOf(session, await definitionsIn(session, options), options)
+        await session.print(plan, () => describeReport(plan))
+        if (changedBy(plan) > 0)
+          throw new CommandError(
+            `The mesh differs from ${options.file === '-' ? 'standard input' : options.file}.`,
+            options.exitCode,
+          )
+      }),
+    )
 
   reading('apply', 'change the mesh to match the files; writes all changes or none')
     .option('--dry-run', 'show the changes without writing them')
@@ -50,6 +60,13 @@ export function addApplyCommands(program: Command, start: Start): void {
         await session.print(written, () => `Applied: ${changedBy(written)} changed.\n`)
       }),
     )
+}
+
+/** Shells reserve the codes from 126. */
+function parseExitCode(text: string): number {
+  const code = parseCount(text)
+  if (code > 125) throw new InvalidArgumentError('It must be at most 125.')
+  return code
 }
 
 async function definitionsIn(session: Session, { file, prune }: ApplyOptions): Promise<DefinitionFiles> {

@@ -1,13 +1,14 @@
 import { type Command, Option } from 'commander'
 import type { InputIssue } from '../../../base/errors.ts'
 import { parseList } from '../../../base/list-text.ts'
+import { printable } from '../../../base/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import { describeShares, percentText, subjectsText } from '../../../evaluation/model/description/settings-text.ts'
 import { assignedAttribute } from '../../../evaluation/model/edits/existing-users.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, FlagType, ScheduleStep } from '../../../evaluation/model/model.ts'
+import type { FlagDefinition, FlagType } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 import {
-  mainVariation,
   parsePercentage,
   percentageForm,
   toBasisPoints,
@@ -46,20 +47,19 @@ interface RolloutOptions {
   readonly keepExisting?: string | true
 }
 
-/** `create` and `rollout`. */
-export function addEditCommands(program: Command, start: Start): void {
-  addCreateCommand(program, start)
+/** `rollout`. */
+export function addRolloutCommand(program: Command, start: Start): void {
   const rollout = program
     .command('rollout')
     .argument('<key>', 'key of the flag')
-    .description('serve a variation to a percentage of users')
+    .description('set the percentage of users who get a variation')
     .argument(
       '<percentages...>',
       '0 to 100 in steps of 0.01, or one for each variation, like red=10 blue=90; users keep the variation when its percentage grows',
     )
     .option('--variation <name>', 'default: on, or the one with the value true')
     .addOption(
-      new Option('--at <time>', 'add a step to the schedule, such as 2027-01-31T10:00:00Z')
+      new Option('--at <time>', 'add a step to the schedule, such as 2027-01-31T10:00:00Z or +2h')
         .argParser(parseLater)
         .conflicts('keepExisting'),
     )
@@ -72,54 +72,52 @@ export function addEditCommands(program: Command, start: Start): void {
       const { variation, algorithm, by, at, reason } = options
       const { api, namespace, environment, print } = session
       const shares = sharesOf(parts)
-      if ('weights' in shares.body && variation !== undefined)
+      if ('weights' in shares && variation !== undefined)
         throw new UsageError('--variation needs a single percentage, such as 25.')
       const path = pathOf('flags', key, 'rollout')
       const keepExisting = options.keepExisting === true ? assignedAttribute : options.keepExisting
       const bucketBy = by?.length === 1 ? by[0] : by
-      const rollout = { ...shares.body, variation, at, environment, keepExisting, algorithm, bucketBy, reason }
+      const rollout = { ...shares, variation, at, environment, keepExisting, algorithm, bucketBy, reason }
       const body = JSON.stringify(rollout)
       const request = { method: 'POST', path, query: { namespace }, body } as const
       const [held] = at === undefined ? await flagsNamed(session, [key]) : []
-      const ended = held ? endedSchedule(key, rolloutSteps(held, environment)) : ''
-      const flag = (await api.request(request).catch(explainOldNode)) as FlagDefinition
+      const ended = held ? endedSchedule(key, rolloutIn(held, environment ?? 'default')?.schedule ?? []) : ''
+      const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
       const off = offText(session, key, flag)
-      const served = shares.text(variation ?? mainVariation(flag) ?? 'on')
-      const message = `${key} serves ${served} of ${splitText(flag, environment)}${placeOf(environment)}${timeOf(at)}.${kept}${ended}${off}${unchangedText([flag], environment, 'fallthrough')}\n`
+      const message = `${rolloutText(flag, environment, at)}${kept}${ended}${off}${unchangedText([flag], environment, 'fallthrough')}\n`
       await print(flag, () => `${message}${warningsOf(flag, environment)}`)
     }),
   )
 }
 
-/** Names what a rollout splits, and what users without it get. */
-function splitText(flag: FlagDefinition, environment = 'default'): string {
-  const { fallthrough } = settingsIn(flag, environment).targeting
-  const {
-    bucketBy = 'targetingKey',
-    weights,
-    coverage = bucketsCount,
-  } = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : { weights: [] }
-  const covered = coverage === bucketsCount ? '' : `the included ${toPercent(coverage)} % of `
-  if (bucketBy === 'targetingKey') return `${covered}users`
-  const attribute = [bucketBy].flat().join(' or ')
-  return `${covered}the values of ${attribute} (users without one get ${weights.at(-1)?.variation})`
+/** States the share of each variation, what the percentages count, and what users without that attribute get. */
+function rolloutText(flag: FlagDefinition, environment = 'default', at?: string): string {
+  const rollout = rolloutIn(flag, environment)
+  const { bucketBy = 'targetingKey', coverage = bucketsCount } = rollout ?? {}
+  const { weights } = servedIn(flag, environment, at === undefined ? Date.now() : Date.parse(at))
+  const [shares, subjects] = [describeShares(flag, weights), subjectsText(rollout && { rollout })]
+  const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''
+  const sentences = [
+    `Set ${flag.key} to ${shares}${counted}${placeOf(environment)}${timeOf(at)}.`,
+    coverage !== bucketsCount && `The rollout includes only ${percentText(coverage)} of the ${subjects}.`,
+    bucketBy !== 'targetingKey' &&
+      `Users without ${[bucketBy].flat().join(' or ')} get the variation ${rollout?.weights.at(-1)?.variation}.`,
+  ]
+  return printable(sentences.filter(Boolean).join(' '))
 }
 
-function rolloutSteps(flag: FlagDefinition, environment = 'default'): readonly ScheduleStep[] {
-  const { fallthrough } = settingsIn(flag, environment).targeting
-  return fallthrough && 'rollout' in fallthrough ? (fallthrough.rollout.schedule ?? []) : []
-}
-
-/** Nodes of 0.3.0 and earlier accept only a single percentage, and no time. */
-function explainOldNode(error: unknown): never {
+/** Names the option for a missing variation. Nodes of 0.3.0 and earlier accept only one percentage, and no time. */
+function explainRejection(error: unknown): never {
+  if (error instanceof RejectedError && error.detail.startsWith('variation is required'))
+    throw new CommandError(`--${error.message}`)
   const isUnknown = ({ path, message }: InputIssue) => /^(at|weights)$/.test(path) && /not a known/.test(message)
   if (!(error instanceof RejectedError && error.faults.some(isUnknown))) throw error
   throw new CommandError('The node accepts neither --at nor several percentages. Update it.')
 }
 
 /** Parses `10`, or `red=10 blue=90`. Throws UsageError. */
-function sharesOf(parts: readonly string[]): { readonly body: object; text(variation: string): string } {
+function sharesOf(parts: readonly string[]): object {
   const percentageOf = (text: string) => {
     const percentage = parsePercentage(text)
     if (percentage === undefined) throw new UsageError(`A percentage is ${percentageForm}, not "${text}".`)
@@ -127,8 +125,7 @@ function sharesOf(parts: readonly string[]): { readonly body: object; text(varia
   }
   if (!parts.some((part) => part.includes('='))) {
     // A shell separates `25 %`.
-    const percentage = percentageOf(parts.join(' '))
-    return { body: { percentage }, text: (variation) => `${variation} to ${percentage} %` }
+    return { percentage: percentageOf(parts.join(' ')) }
   }
   const reject = (message: string) => {
     throw new UsageError(`${message}.`)
@@ -140,8 +137,7 @@ function sharesOf(parts: readonly string[]): { readonly body: object; text(varia
   const weights = shares.map(({ variation, percentage }) => ({ variation, weight: toBasisPoints(percentage) }))
   const sum = weights.reduce((total, { weight }) => total + weight, 0)
   if (sum !== bucketsCount) throw new UsageError(`The percentages add up to ${toPercent(sum)} %, not 100 %.`)
-  const text = shares.map(({ variation, percentage }) => `${variation} to ${percentage} %`).join(', ')
-  return { body: { weights }, text: () => text }
+  return { weights }
 }
 
 /** The variations of new flags of the types for which the default values, `true` and `false`, are wrong. */
@@ -150,7 +146,8 @@ const firstVariations: Partial<Record<FlagType, Readonly<Record<string, unknown>
   number: { on: 1, off: 0 },
 }
 
-function addCreateCommand(program: Command, start: Start): void {
+/** `create`. */
+export function addCreateCommand(program: Command, start: Start): void {
   const create = program
     .command('create')
     .argument('<key>', 'key of the flag')
@@ -167,7 +164,7 @@ function addCreateCommand(program: Command, start: Start): void {
     .option('--description <text>')
     .option('--owner <name>')
     .option('--tag <names...>')
-    .option('--server-only', 'hide the flag from web pages')
+    .option('--server-only', 'hide the flag from browser apps')
     .option('--on', 'enable the flag')
     .option('--yes', 'do not warn if production inherits --on')
     .addOption(reasonOption())

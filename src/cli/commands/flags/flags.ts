@@ -1,16 +1,16 @@
 import { type Command, Option } from 'commander'
-import { columnsOf } from '../../../base/printable.ts'
-import { describeSettings } from '../../../evaluation/compile/explain/settings-text.ts'
-import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { columnsOf, printable } from '../../../base/printable.ts'
+import { describeNextStep, describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, stopLines, tellStops } from '../../connection/read-stops.ts'
-import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
+import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
-import { ago } from '../../output/ago.ts'
+import { ago, utcTime } from '../../output/ago.ts'
 import { formatTable } from '../../output/table.ts'
 import { addBulkCommands, change, hasEnvironment } from './bulk.ts'
+import { usageWarnings } from './usage-warnings.ts'
 
 interface ListOptions {
   readonly prefix?: string
@@ -27,7 +27,7 @@ export function addFlagCommands(program: Command, start: Start): void {
   const list = program
     .command('list')
     .alias('ls')
-    .description('list the flags with their state in each environment')
+    .description('list the flags, and what users get in each environment')
     .option('--prefix <text>', 'only keys with this prefix')
     .option('--tag <name>', 'only flags with this tag')
     .addOption(
@@ -48,8 +48,9 @@ export function addFlagCommands(program: Command, start: Start): void {
         )
       }
       const flags = await readPages<Flag>(api, 'flags', { namespace, prefix, tag })
-      const missing = missingIn(flags, { namespace, environment })
-      if (missing !== undefined) warn(missing)
+      if (flags.length === 0) return print({ flags }, () => `${printable(noFlagText(namespace, prefix, tag))}\n`)
+      if (environment !== undefined && !hasEnvironment(flags, environment))
+        warn(`no flag has the environment ${environment}`)
       const listed = new Set(flags.map(({ key }) => key))
       const stops = (await readHeldStops(session)).filter(({ key }) => listed.has(key))
       await print({ flags }, () => tableOf(flags, environment, terminal.columns))
@@ -79,6 +80,7 @@ export function addFlagCommands(program: Command, start: Start): void {
     start(async (session, keys: readonly string[], { reason, yes }: { reason?: string; yes?: boolean }) => {
       const { api, namespace, print, terminal } = session
       const [key = '', ...others] = keys
+      for (const warning of await usageWarnings(session, keys)) session.warn(warning)
       await confirmed(`Delete ${keys.join(', ')}, in every environment?`, terminal, yes)
       if (others.length > 0) await change(session, Object.fromEntries(keys.map((one) => [one, null])), { reason })
       else await api.request({ method: 'DELETE', path: pathOf('flags', key), query: { namespace, reason } })
@@ -88,14 +90,12 @@ export function addFlagCommands(program: Command, start: Start): void {
   addBulkCommands(program, start)
 }
 
-/** Returns what is missing if a list is empty or shows an environment that no flag has, as after a typo. */
-function missingIn(
-  flags: readonly Flag[],
-  { namespace, environment }: Pick<Session, 'namespace' | 'environment'>,
-): string | undefined {
-  if (flags.length === 0) return `no flag found in the namespace ${namespace ?? 'default'}`
-  if (environment === undefined || hasEnvironment(flags, environment)) return undefined
-  return `no flag has the environment ${environment}`
+/** Explains an empty list by its filters, or names the command for the first flag. */
+function noFlagText(namespace: string | undefined, prefix: string | undefined, tag: string | undefined): string {
+  const place = namespace === undefined ? '' : ` in the namespace ${namespace}`
+  const filters = [prefix && `starts with ${prefix}`, tag && `has the tag ${tag}`].filter(Boolean)
+  if (filters.length > 0) return `No flag${place} ${filters.join(' and ')}.`
+  return `There are no flags${place}. Create one: flags-mesh create KEY${scopeOptions({ namespace })}`
 }
 
 /** Builds a table with one column per environment, or only the selected one. A terminal gets those that fit. */
@@ -118,7 +118,7 @@ function tableWith(flags: readonly Flag[], shown: readonly string[]): string {
     ...flags.map((flag) => [
       flag.key,
       flag.type,
-      ...shown.map((name) => stateOf(settingsIn(flag, name))),
+      ...shown.map((name) => stateOf(flag, name)),
       flag.owner ?? '',
       (flag.tags ?? []).join(),
       `${ago(Date.now() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
@@ -126,14 +126,8 @@ function tableWith(flags: readonly Flag[], shown: readonly string[]): string {
   ])
 }
 
-/** Summarizes the settings of an environment, with the time of the next scheduled change. */
-function stateOf(settings: EffectiveSettings): string {
-  const { fallthrough } = settings.targeting
-  const ofRollout = fallthrough && 'rollout' in fallthrough ? (fallthrough.rollout.schedule ?? []) : []
-  const times = [...settings.switchSchedule, ...ofRollout].map(({ at }) => Date.parse(at))
-  const nextMs = Math.min(...times.filter((atMs) => atMs > Date.now()))
-  const next = Number.isFinite(nextMs)
-    ? `, changes at ${new Date(nextMs).toISOString().replace(/:00\.000Z$/, 'Z')}`
-    : ''
-  return `${describeSettings(settings, Date.now())}${next}`
+/** Summarizes what users get in an environment, and the next scheduled change. */
+function stateOf(flag: Flag, environment: string): string {
+  const next = describeNextStep(flag, environment, Date.now(), utcTime)
+  return `${describeSettings(flag, environment, Date.now())}${next ? ` (${next})` : ''}`
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
-import type { Flag } from '../../../evaluation/model/model.ts'
+import { placeOfNewRule } from '../../../evaluation/model/edits/existing-users.ts'
+import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
@@ -54,12 +55,13 @@ export function addRuleCommands(program: Command, start: Start): void {
         for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
           session.warn(mistake)
         const added: Rule = { ...(id !== undefined && { id }), if: condition, serve: { variation: serve } }
-        const next = first ? [added, ...rules] : [...rules, added]
+        const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
+        const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
         await write(session, key, {
-          rules: next,
+          rules: rules.toSpliced(place, 0, added),
           version,
           reason,
-          message: `Added rule ${first ? 1 : next.length} to ${key}`,
+          message: `Added rule ${place + 1} to ${key}${kept}`,
         })
       }),
     )

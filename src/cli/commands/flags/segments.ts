@@ -8,7 +8,7 @@ import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf }
 import { readText } from '../../input/text-file.ts'
 import { type FoundUsers, usersIn } from '../../input/users-in.ts'
 import { conditionOf } from '../../output/condition-text.ts'
-import { formatTable } from '../../output/table.ts'
+import { formatList } from '../../output/table.ts'
 import { convertedIdWarnings, reportLineWarnings } from '../../output/user-list-warnings.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
@@ -191,14 +191,17 @@ async function usersOutside(
 }
 
 function segmentTable(segments: readonly Segment[]): string {
-  return formatTable([
-    ['KEY', 'INCLUDED', 'EXCLUDED', 'CONDITION', 'DESCRIPTION'],
-    ...segments.map(({ key, included = [], excluded = [], if: condition, description = '' }) => [
-      key,
-      String(included.length),
-      String(excluded.length),
-      condition === undefined ? 'no' : 'yes',
-      description,
-    ]),
-  ])
+  return formatList(
+    [
+      ['KEY', 'INCLUDED', 'EXCLUDED', 'CONDITION', 'DESCRIPTION'],
+      ...segments.map(({ key, included = [], excluded = [], if: condition, description = '' }) => [
+        key,
+        String(included.length),
+        String(excluded.length),
+        condition === undefined ? 'no' : 'yes',
+        description,
+      ]),
+    ],
+    'There are no segments. Create one: flags-mesh segments set KEY --add USER',
+  )
 }

@@ -1,7 +1,10 @@
 import { type Command, Option } from 'commander'
-import { describeSettings } from '../../../evaluation/compile/explain/settings-text.ts'
+import { printable } from '../../../base/printable.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import { uncapitalized } from '../../../evaluation/model/description/words.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
+import { withSettingsIn } from '../../../evaluation/model/edits/with-settings.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
@@ -30,7 +33,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
     )
       .argument('<keys...>', 'keys of the flags')
       .option('--yes', 'do not warn if production inherits the change')
-      .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z`, parseLater)
+      .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z or +2h`, parseLater)
     const hold = 'an emergency: also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
@@ -69,8 +72,9 @@ async function endedStopsText(session: Session, flags: readonly Flag[]): Promise
   const texts = flags.map((flag) => {
     const stop = stops.find(({ key }) => key === flag.key)
     if (!stop) return ''
-    const served = describeSettings({ ...settingsIn(flag, environment), enabled: true, switchSchedule: [] }, Date.now())
-    return ` This ends a stop: ${stopText(stop)}. ${flag.key} resumes with ${served}.`
+    const resumed = withSettingsIn(flag, environment, { enabled: true, switchSchedule: undefined })
+    const served = uncapitalized(describeSettings(resumed, environment, Date.now()))
+    return ` This ends a stop: ${stopText(stop)}. ${flag.key} is now ${printable(served)}.`
   })
   return texts.join('')
 }

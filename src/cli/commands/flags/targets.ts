@@ -54,7 +54,7 @@ export function addTargetCommand(program: Command, start: Start): void {
       const effect =
         serve === undefined
           ? `Removed ${users.join(', ')} from the targets of ${key}`
-          : `${key} serves ${serve} to ${users.join(', ')}`
+          : `Set ${key} to ${serve} for ${users.join(', ')}`
       const off = serve === undefined ? '' : offText(session, key, response)
       const details = `${off}${unchangedText([response], environment, 'overrides')}`
       await print(response, () => `${effect}${placeOf(environment)}.${details}\n${warningsOf(response, environment)}`)

@@ -1,10 +1,10 @@
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { stateWords } from '../../changes/state-words.ts'
+import { stateWords } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
 import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
-import { chooseEnvironment, environment, environments, isProduction } from '../../state/scope.ts'
+import { chooseEnvironment, environment, environmentLabel, environments, isProduction } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.flag
@@ -34,7 +34,7 @@ function Tile({ flag, name }: { readonly flag: Flag; readonly name: string }) {
   const isOn = draft ? stateIn(draft.mine, name).enabled : enabled
   const words = (
     <>
-      <b>{name}</b>
+      <b>{environmentLabel(name)}</b>
       <span>
         {stateWords(flag, name, now.value)}
         {isOn !== enabled && t.isUnsaved(isOn)}

@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks'
 import { clientName } from '../../../base/client-name.ts'
+import { isolated } from '../../../evaluation/model/description/words.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
-import { isolated } from '../../changes/sentences.ts'
 import { exactTime, lasting } from '../../components/format.ts'
 import { lastWrite } from '../../state/writes.ts'
 import { texts } from '../../texts.ts'
@@ -49,11 +49,21 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
   if (!receipt) return null
   const { nodes, clients, waitingFor } = receipt
   const reverted = switched && revertedText(receipt, switched.enabled)
-  if (reverted) return <p role="alert">{reverted}</p>
+  if (reverted)
+    return (
+      <p class="strip stopped" role="alert">
+        {reverted}
+      </p>
+    )
   const text = t.text([nodes.reached, nodes.total], [clients.confirmed, clients.total])
-  if (isEverywhere(receipt)) return <p role="status">{text}</p>
+  if (isEverywhere(receipt))
+    return (
+      <p class="strip done" role="status">
+        {text}
+      </p>
+    )
   return (
-    <details>
+    <details class="strip pending">
       <summary>
         <span role="status">{text}</span>
       </summary>

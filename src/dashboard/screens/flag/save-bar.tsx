@@ -4,7 +4,7 @@ import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'
 import { issueWords } from '../../changes/issue-words.ts'
-import { differences, inWords } from '../../changes/lines.ts'
+import { differences } from '../../changes/lines.ts'
 import { Button } from '../../components/button.tsx'
 import { percent } from '../../components/format.ts'
 import { Icon } from '../../components/icon.tsx'
@@ -88,7 +88,7 @@ function Bar({ draft }: { readonly draft: Draft }) {
         class={touchesProduction ? 'btn prod' : 'btn primary'}
         disabled={isSaving || isFlipping || isRejected}
       >
-        {touchesProduction && <Icon name="lock" size={14} />}
+        {needsApproval(base, mine) && <Icon name="lock" size={14} />}
         {needsApproval(base, mine) ? texts.proposals.propose : saveLabel(draft, affected)} <kbd>Ctrl S</kbd>
       </button>
       {needsMerge && <MergeDialog draft={draft} onClose={() => setProblem(undefined)} />}
@@ -123,7 +123,7 @@ function Summary({ draft: { base, mine }, isOpen, onToggle }: SummaryProps) {
       ) : (
         first && (
           <>
-            <span class="quiet ellipsis">{inWords(first)}</span>
+            <span class="quiet ellipsis">{first.summary}</span>
             {first.environment && <EnvironmentBadge name={first.environment} />}
           </>
         )
@@ -178,7 +178,7 @@ function UseAlgorithm({ flag, warning: { algorithm } }: { readonly flag: Flag; r
 
 function summaryOf({ base, mine }: Draft): string {
   const [first, ...more] = differences(base, mine)
-  return [first && inWords(first), more.length > 0 && texts.entry.more(more.length)].filter(Boolean).join(' ')
+  return [first?.summary, more.length > 0 && texts.entry.more(more.length)].filter(Boolean).join(' ')
 }
 
 /** Names the effect: the flag turns on, or the environments that change. A new description has none. */

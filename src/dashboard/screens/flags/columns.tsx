@@ -11,12 +11,17 @@ const chosen = stored('flags.columns', '')
 export function shownColumns(): readonly string[] {
   const names = environments.value
   if (isNarrow()) return [environment.value]
-  // Each further column needs 122 px, and the keys grow with the window.
+  // Each further column needs 148 px, and the keys grow with the window.
   const fitting = 3 + Math.max(0, Math.floor((widthPx.value - 1_440) / 170))
   const selected = chosen.value.split(',').filter((name) => names.includes(name))
   // Selected columns replace the evaluations, the owner and the lifecycle.
   if (selected.length > 0) return selected.slice(0, widthPx.value > 1_200 ? fitting + 3 : fitting)
-  const wanted = new Set([environment.value, ...names.filter(isProduction), ...names.toReversed()])
+  const wanted = new Set([
+    environment.value,
+    ...names.filter(isProduction),
+    ...names.filter((name) => name !== 'default').toReversed(),
+    ...names,
+  ])
   const kept = [...wanted].slice(0, fitting)
   return names.filter((name) => kept.includes(name))
 }

@@ -1,12 +1,11 @@
-import { rolledOut, servedIn } from '../../../evaluation/model/served.ts'
+import { describeAudience } from '../../../evaluation/model/description/settings-text.ts'
+import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
-import { unsharedWords } from '../../changes/served-words.ts'
-import { now, percent } from '../../components/format.ts'
+import { now } from '../../components/format.ts'
 import { type Selection, SelectRow } from '../../components/selection.tsx'
 import { DaySpark } from '../../components/spark.tsx'
 import { Ago } from '../../components/time.tsx'
 import { Switch } from '../../flags/switch.tsx'
-import { Division } from '../../flags/variation.tsx'
 import type { Day, Staleness } from '../../page-feature.ts'
 import { environment, isProduction, may } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
@@ -54,27 +53,23 @@ export function FlagRow({ flag, environments, index, day, stale, selection }: Ro
         <Lifecycle flag={flag} stale={stale} />
       </td>
       <td class="muted wide-only" title={flag.updatedBy}>
-        <Ago at={flag.updatedAt} by={flag.updatedBy} />
+        <span class="twolines changed">
+          <Ago at={flag.updatedAt} by={flag.updatedBy} />
+        </span>
       </td>
     </tr>
   )
 }
 
 function InEnvironment({ flag, name }: { readonly flag: Flag; readonly name: string }) {
-  const served = servedIn(flag, name, now.value)
-  const share = rolledOut(flag, served)
+  const { enabled } = servedIn(flag, name, now.value)
+  const text = enabled ? describeAudience(flag, name, now.value) : texts.off
   return (
     <div class="env">
-      <Switch flag={flag} environment={name} enabled={served.enabled} />
-      {!served.enabled ? (
-        <span class="pct off">{texts.off}</span>
-      ) : share === undefined && served.weights.length > 0 ? (
-        <Division flag={flag} weights={served.weights} />
-      ) : (
-        <span class="pct" title={share === undefined ? unsharedWords(flag, name) : undefined}>
-          {share === undefined ? texts.none : percent(share)}
-        </span>
-      )}
+      <Switch flag={flag} environment={name} enabled={enabled} />
+      <span class={enabled ? 'twolines' : 'twolines off'} dir="auto" title={text}>
+        {text}
+      </span>
     </div>
   )
 }

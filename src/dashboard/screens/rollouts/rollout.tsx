@@ -1,6 +1,7 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { rolledOut } from '../../../evaluation/model/served.ts'
+import { describeShares } from '../../../evaluation/model/description/settings-text.ts'
+import { type Running, rolledOut, runningIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
@@ -16,7 +17,7 @@ import { texts } from '../../texts.ts'
 import { RecentChanges } from '../flag/history.tsx'
 import { TimeLine } from '../flag/schedule/schedule-card.tsx'
 import { flagPath } from '../paths.ts'
-import { type Running, runningIn, Steps, shareOf } from './running.tsx'
+import { Steps } from './running.tsx'
 
 const t = texts.rollouts
 
@@ -48,7 +49,7 @@ export function RolloutScreen() {
         {running && <Steps running={running} />}
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
-      {flag && <Stops flag={flag} environment={environment.value} />}
+      {flag && <Stops flag={flag} environment={environment.value} hasActions />}
       {flag && running ? <Watched flag={flag} running={running} /> : <Over name={key} />}
     </section>
   )
@@ -58,8 +59,8 @@ function Now({ running: { flag, weights, next } }: { readonly running: Running }
   return (
     <span class="share">
       <Division flag={flag} weights={weights} />
-      <b>{shareOf(flag, weights)}</b>
-      {next && <span class="quiet">{t.soon(shareOf(flag, next.weights), weekdayTime(next.at))}</span>}
+      <b>{describeShares(flag, weights)}</b>
+      {next && <span class="quiet">{t.soon(describeShares(flag, next.weights), weekdayTime(next.at))}</span>}
     </span>
   )
 }

@@ -1,31 +1,14 @@
-import type { Condition, Experiment, Guard, Rollout, Rule, Serve, TimeWindow, Weight } from '../model.ts'
+import type { Bandit, Condition, Experiment, Guard, Rollout, Rule, Serve, TimeWindow, Weight } from '../model.ts'
 import { toPercent } from '../values/percentage.ts'
+import { describeGuard } from './guard-text.ts'
 import { operatorWords } from './operator-words.ts'
+import { nameText, valueText } from './value-text.ts'
 
 /** Returns the text of a stored time. The page uses the time zone of the reader. */
 export type TimeText = (at: string) => string
 
 /** Up to this number, a sentence contains all values of a condition, also those that a change keeps. */
 const valuesMax = 8
-
-/** Characters that are invisible or look like a space, except for those that join emoji. */
-const invisible =
-  /(?<![\p{Extended_Pictographic}\p{Emoji_Modifier}]\ufe0f?)[\u200d\ufe0f]|(?![\u200d\ufe0f ])[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/gu
-const escaped = (text: string) => text.replace(/./gsu, (one) => `\\u{${(one.codePointAt(0) as number).toString(16)}}`)
-
-/**
- * Returns JSON in which different texts look different: it escapes invisible characters, and accents that are separate
- * characters although a common one exists.
- */
-export function valueText(value: unknown): string {
-  const text = (JSON.stringify(value) ?? 'nothing').replace(invisible, escaped)
-  return text === text.normalize('NFC') ? text : text.replace(/\p{M}/gu, escaped)
-}
-
-/** Returns a name as it is if it cannot be confused with the words around it. */
-export function nameText(name: string): string {
-  return /^[\p{L}\p{N}_$][\p{L}\p{N}_.:/@$+-]*$/u.test(name) && name === name.normalize('NFC') ? name : valueText(name)
-}
 
 /** Properties that a sentence does not mention, such as those of newer nodes. */
 function restText(rest: object): string {
@@ -116,17 +99,20 @@ function rolloutLines({ weights, schedule, curve, coverage, guards, bandit, ...o
     ...(coverage === undefined ? [] : [`for ${toPercent(coverage)}% of users`]),
     ...(bucketing === '' ? [] : [bucketing.trimStart()]),
     ...(guards ?? []).map(guardText),
-    ...(bandit === undefined ? [] : [`bandit ${valueText(bandit)}`]),
+    ...(bandit === undefined ? [] : [banditText(bandit, time)]),
     ...(restText(rest) === '' ? [] : [restText(rest).trimStart()]),
   ]
 }
 
-function weightsText(weights: readonly Weight[]): string {
+export function weightsText(weights: readonly Weight[]): string {
   return weights.map(({ variation, weight }) => `${toPercent(weight)}% ${nameText(variation)}`).join(' and ')
 }
 
 function bucketingText({ algorithm, bucketBy, salt, ...rest }: Partial<Rollout>): string {
-  const by = typeof bucketBy === 'string' ? nameText(bucketBy) : bucketBy && valueText(bucketBy)
+  const by =
+    typeof bucketBy === 'string'
+      ? nameText(bucketBy)
+      : bucketBy && `the first of (${bucketBy.map(nameText).join(', ')})`
   return [
     by === undefined ? '' : ` split by ${by}`,
     salt === undefined ? '' : ` with salt ${valueText(salt)}`,
@@ -135,9 +121,31 @@ function bucketingText({ algorithm, bucketBy, salt, ...rest }: Partial<Rollout>)
   ].join('')
 }
 
-function guardText({ event, against, then: action, ...rest }: Guard): string {
-  const end = action === 'off' ? 'turns the flag off' : `does: ${action}`
-  return `guard for ${valueText(event)} against ${nameText(against)} ${end}${restText(rest)}`
+/** Names every property that is set, also with its default value, so that different guards have different texts. */
+function guardText(guard: Guard): string {
+  const { event: _event, then: _action, against, better, worseBy, confidence, minSubjects, ...rest } = guard
+  const isExact = worseBy !== undefined && Object.values(worseBy).includes(0)
+  return sentenceOf(`guard: ${describeGuard(guard)}`, rest, [
+    `compared with ${nameText(against)}`,
+    better === 'down' && 'fewer are better',
+    isExact && `with no ${'relative' in worseBy ? 'relative' : 'absolute'} tolerance`,
+    confidence !== undefined && `at a confidence of ${confidence}`,
+    minSubjects !== undefined && `after at least ${minSubjects} users`,
+  ])
+}
+
+function banditText({ event, better, floor, every, windowMs, decidedAt, ...rest }: Bandit, time: TimeText): string {
+  return sentenceOf(`bandit: ${better === 'down' ? 'minimize' : 'maximize'} ${nameText(event)} events`, rest, [
+    better === 'up' && 'more are better',
+    floor !== undefined && `with a share of at least ${floor} for each variation`,
+    every !== undefined && `every ${every}`,
+    windowMs !== undefined && `counting users after ${windowMs} ms`,
+    decidedAt !== undefined && `last decided ${time(decidedAt)}`,
+  ])
+}
+
+function sentenceOf(start: string, rest: object, details: readonly (string | false)[]): string {
+  return [start, ...details].filter(Boolean).join(', ') + restText(rest)
 }
 
 export function experimentLines({ control, events, ...rest }: Experiment): readonly string[] {

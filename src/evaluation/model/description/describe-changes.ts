@@ -1,15 +1,8 @@
 import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
 import type { Condition, Experiment, Overrides, Prerequisite, Rule, Serve, SwitchStep } from '../model.ts'
 import { sameJson } from '../values/same-json.ts'
-import {
-  conditionText,
-  experimentLines,
-  nameText,
-  ruleText,
-  serveLines,
-  type TimeText,
-  valueText,
-} from './definition-text.ts'
+import { conditionText, experimentLines, ruleText, serveLines, type TimeText } from './definition-text.ts'
+import { nameText, valueText } from './value-text.ts'
 
 /** A changed setting. Its lines contain everything that differs, so that people can approve what they read. */
 export interface ChangedSetting {

@@ -72,3 +72,11 @@ function constant(serve: Serve, weights: readonly Weight[]): Serve {
   const { schedule: _s, curve: _c, guards: _g, bandit: _b, ...rollout } = serve.rollout
   return { rollout: { ...rollout, weights } }
 }
+
+/** Returns the position of a new rule: the end, but before the rules for existing users, which would overrule it. */
+export function placeOfNewRule(rules: readonly Rule[]): number {
+  const isGenerated = ({ id = '', if: condition }: Rule) =>
+    /^before-\d{4}-\d\d-\d\dT/.test(id) ||
+    (id.startsWith('keep-') && 'attribute' in condition && condition.attribute === assignedAttribute)
+  return rules.findLastIndex((rule) => !isGenerated(rule)) + 1
+}

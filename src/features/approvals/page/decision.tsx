@@ -7,6 +7,7 @@ import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
+import { protections } from '../../../dashboard/state/approvals.ts'
 import { setDraft } from '../../../dashboard/state/drafts.ts'
 import { chooseEnvironment, flags, isProduction, may, namespace, self } from '../../../dashboard/state/scope.ts'
 import { clashes, merged } from '../../../evaluation/model/edits/merge-edits.ts'
@@ -30,6 +31,8 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
   const isApplicable = state === 'approved' || (state === 'open' && required === 0)
   const isPending = !isApplicable && (state === 'open' || state === 'declined')
   const isOwn = author.id === self.value?.id
+  const own = proposal.environments.filter((one) => one.namespace === namespace.value)
+  const usual = Math.max(0, ...own.map(({ environment }) => protections.value.get(environment) ?? 0))
   return (
     <Card
       heading={t.approvals}
@@ -40,6 +43,7 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
       }
     >
       <div class="body form">
+        {isPending && required > usual && usual > 0 && <p class="quiet">{t.byKey}</p>}
         {opinions.map((opinion) => (
           <Opinion key={opinion.by.id} opinion={opinion} />
         ))}
@@ -54,12 +58,12 @@ export function Decision({ proposal, isLate, refusal, onSend, onEmergency }: Dec
         )}
         {(state === 'outdated' || (state === 'declined' && isOwn)) && <ProposeAgain proposal={proposal} />}
         {(isOwn || may('admin')) && (
-          <Button look="ghost wide" onClick={() => onSend('')}>
+          <Button look="wide" onClick={() => onSend('')}>
             {t.withdraw}
           </Button>
         )}
         {isPending && may('admin') && (
-          <Button look="ghost wide" onClick={() => setEmergency(true)}>
+          <Button look="danger wide" onClick={() => setEmergency(true)}>
             {t.emergency}
           </Button>
         )}

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
+import { issueWords } from '../../../dashboard/changes/issue-words.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
 import { addedStepsMs, servedWords } from '../../../dashboard/changes/served-words.ts'
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
@@ -68,9 +69,9 @@ export function ProposalScreen() {
         <div class="two">
           <div class="stack">
             <Planned proposal={proposal} />
-            {proposal.warnings?.map(({ path, message }) => (
-              <p key={message} class="note">
-                <bdi>{path}</bdi>: {message}
+            {proposal.warnings?.map((warning) => (
+              <p key={warning.message} class="note">
+                {issueWords(warning)}
               </p>
             ))}
             <ul class="card planned">

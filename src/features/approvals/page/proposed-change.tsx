@@ -1,5 +1,5 @@
 import type { Proposal } from '../../../dashboard/api/types.ts'
-import { differences, inWords } from '../../../dashboard/changes/lines.ts'
+import { differences } from '../../../dashboard/changes/lines.ts'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
@@ -19,7 +19,7 @@ export function ProposedChange({ proposal: { id, environments } }: { readonly pr
   const [first, ...more] = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
   return (
     <>
-      <bdi>{first ? inWords(first) : texts.import.changes[change.change]}</bdi>{' '}
+      <bdi>{first ? first.summary : texts.import.changes[change.change]}</bdi>{' '}
       {more.length > 0 && <span class="quiet">{texts.entry.more(more.length)} </span>}
       {environments.map(({ environment }) => (
         <EnvironmentBadge name={environment} />

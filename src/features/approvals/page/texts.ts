@@ -1,5 +1,5 @@
-import { counted } from '../../../dashboard/texts/words.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { counted } from '../../../evaluation/model/description/words.ts'
 
 /** Changes that other people must approve. */
 export const proposalTexts = {
@@ -10,10 +10,10 @@ export const proposalTexts = {
   waiting: (count: number) => `waiting for ${counted(count, 'approval')}`,
   notRequired: 'No approval required',
   groups: { mine: 'Waiting for you', own: 'Your proposals', others: 'Others' },
-  passed: (effect: string) => `The planned time has passed. After the approval, ${effect} immediately.`,
-  planned: (time: string, effect: string) => `On ${time}, ${effect}.`,
+  passed: (effect: string) => `The planned time has passed. Immediately after the approval, ${effect}.`,
+  planned: (time: string, effect: string) => `From ${time}, ${effect}.`,
   changedSince: 'Changed since the proposal',
-  emergency: 'Emergency: apply it without approval',
+  emergency: 'Emergency: apply without approval',
   applyNow: 'Apply now',
   appliedNow: 'Applied without approval',
   changes: (first: string, more: number) => (more === 0 ? first : `${first} and ${more} more`),
@@ -29,6 +29,7 @@ export const proposalTexts = {
   by: (name: string) => `Proposed by ${name}`,
   approvals: 'Approvals',
   progress: (given: number, required: number) => `${given} of ${required}`,
+  byKey: 'A change by an API key needs one more approval, because Flags cannot tell who used the key.',
   agreed: 'approved',
   disagreed: 'declined',
   noRight: 'no longer has the right to make this change',

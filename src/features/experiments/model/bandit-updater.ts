@@ -1,7 +1,7 @@
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from './comparison.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { Compared } from './comparisons-in-force.ts'
 import type { FlagChange } from './guard-stop.ts'
 import type { OutcomeTracker } from './outcome-tracker.ts'

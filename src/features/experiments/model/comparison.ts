@@ -1,5 +1,5 @@
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import type { Flag, Guard, OutcomeEvent, Rollout } from '../../../evaluation/model/model.ts'
+import type { Flag, Guard, OutcomeEvent } from '../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 
 /** The subject of an experiment, of the guards of a rollout, or of a bandit in one environment. */
@@ -65,12 +65,6 @@ export function banditIn(flag: Flag, environment: string, sha256: Sha256): Compa
   const { event: name, better = 'up', windowMs } = bandit
   const events: OutcomeEvent[] = [{ name, kind: 'conversion', better, ...(windowMs !== undefined && { windowMs }) }]
   return comparison('bandit', flag, [environment, flag.createdAt, 'bandit', events], events, sha256)
-}
-
-/** Returns the rollout of the fallthrough in an environment. */
-export function rolloutIn(flag: Flag, environment: string): Rollout | undefined {
-  const { fallthrough } = settingsIn(flag, environment).targeting
-  return fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
 }
 
 /** Returns all comparisons of a flag in an environment. */

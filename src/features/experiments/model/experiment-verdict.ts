@@ -8,13 +8,13 @@ const weekMs = 7 * 86_400_000
 export function verdictOf(report: Omit<ExperimentReport, 'verdict'>, runningMs: number): string {
   const { events, control, sampleRatio, subjects } = report
   const [event] = events
-  if (subjects === 0 || !event) return 'No subject was served a variation yet.'
+  if (subjects === 0 || !event) return 'No user has received a variation yet.'
   if (sampleRatio.mismatch)
-    return 'The result is unreliable: the numbers of subjects do not match the weights, so some subjects get lost.'
+    return 'The result is unreliable: the numbers of users do not match the percentages, so the data of some users is missing.'
   const others = event.variations.filter(({ variation }) => variation !== control)
   const known = others.filter(({ difference }) => difference !== undefined)
   if (known.length === 0)
-    return `Not enough data yet: each variation needs ${subjectsMin} subjects, and all together ${outcomesMin} with "${event.name}"${event.kind === 'conversion' ? ` and ${outcomesMin} without` : ''}.`
+    return `Not enough data yet: each variation needs ${subjectsMin} users, and all together ${outcomesMin} with "${event.name}"${event.kind === 'conversion' ? ` and ${outcomesMin} without` : ''}.`
   const sign = event.better === 'up' ? 1 : -1
   const proven = known
     .filter(isProven)
@@ -53,7 +53,7 @@ function largest(variations: readonly VariationReport[], event: EventReport): st
 }
 
 function withUnit(value: number, event: EventReport, direction = ''): string {
-  const [unit, suffix] = event.kind === 'conversion' ? ['points', ''] : ['', 'per subject']
+  const [unit, suffix] = event.kind === 'conversion' ? ['points', ''] : ['', 'per user']
   return [round(value, event), unit, direction, suffix].filter((part) => part !== '').join(' ')
 }
 

@@ -1,10 +1,10 @@
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
+import { describeRates } from '../../../evaluation/model/description/guard-text.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { GuardReport } from './guard-report.ts'
-import type { Outcomes } from './statistics/difference.ts'
 
 /** A change to a flag by a guard or a bandit. */
 export interface FlagChange {
@@ -41,18 +41,7 @@ function pausedAt(flag: Flag, environment: string, nowMs: number): object | unde
   return { fallthrough: { rollout: { ...rollout, weights, schedule: null, curve: null } } }
 }
 
-function sentenceOf({
-  event,
-  against,
-  variation,
-  served,
-  control,
-  evidence,
-  better = 'down',
-  then,
-}: GuardReport): string {
-  const share = ({ n, x }: Outcomes) => `${x} of ${n} subjects (${((100 * x) / n).toPrecision(2)} %)`
-  const odds = evidence > 1e6 ? 'more than a million' : Math.floor(evidence)
-  const done = then === 'off' ? 'turned the flag off' : 'paused the schedule'
-  return `A guard ${done}: ${share(served)} with "${variation}" had "${event}", and ${share(control)} with "${against}"; ${better === 'down' ? 'fewer' : 'more'} are better. Evidence ${odds} to 1.`
+function sentenceOf(report: GuardReport): string {
+  const done = report.then === 'off' ? 'turned the flag off' : 'paused the schedule'
+  return `A guard ${done}: ${describeRates(report)}.`
 }

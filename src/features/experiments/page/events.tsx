@@ -29,23 +29,32 @@ export function EventCode({ event }: { readonly event: string }) {
 }
 
 interface EventFieldProps {
+  readonly label?: string
   readonly value: string
+  /** The events that programs report. */
+  readonly arrived?: readonly string[] | undefined
+  readonly isOptional?: boolean | undefined
   readonly onChange: (name: string) => void
 }
 
-/** A text field for the name of an event. Suggests the events that other flags of the namespace measure. */
-export function EventField({ value, onChange }: EventFieldProps) {
+/** A text field for the name of an event. Suggests those that arrive, and those that other flags measure. */
+export function EventField({
+  label = experimentTexts.event,
+  value,
+  arrived = [],
+  isOptional,
+  onChange,
+}: EventFieldProps) {
   return (
     <TextField
-      label={experimentTexts.event}
-      look="grow"
-      required
+      label={label}
+      required={!isOptional}
       list="events"
-      placeholder={experimentTexts.exampleEvent}
+      placeholder={isOptional ? undefined : experimentTexts.exampleEvent}
       value={value}
       onText={onChange}
     >
-      <Suggestions id="events" values={measuredEvents()} />
+      <Suggestions id="events" values={[...new Set([...arrived, ...measuredEvents()])]} />
     </TextField>
   )
 }

@@ -94,7 +94,9 @@ export function ExperimentForm({ flag, onEdit, onClose }: ExperimentFormProps) {
               {t.addMetric}
             </Button>
           )}
-          <SelectField label={t.control} look="control" value={control} options={names} onChoose={setControl} />
+          <div class="metric">
+            <SelectField label={t.control} value={control} options={names} onChoose={setControl} />
+          </div>
           {problem && <ErrorMessage problem={problem} />}
           {may('write') && (
             <footer>
@@ -144,7 +146,7 @@ interface MetricFieldsProps {
 
 function MetricFields({ label, metric: { name, kind, better }, onChange, onRemove }: MetricFieldsProps) {
   return (
-    <fieldset class="fields" aria-label={label}>
+    <fieldset class="metric" aria-label={label}>
       <EventField value={name} onChange={(next) => onChange({ name: next })} />
       <SelectField
         label={t.metric}

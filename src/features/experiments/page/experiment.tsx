@@ -56,7 +56,7 @@ export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isP
         <ExperimentForm flag={flag} onEdit={() => setEditing(true)} onClose={() => setEditing(false)} />
       )}
       {body && !hasNone && <Findings flag={flag} report={body} onEdit={isPart ? undefined : () => setEditing(true)} />}
-      <Guards flag={flag} />
+      <Guards flag={flag} canAdd />
     </div>
   )
 }
@@ -78,7 +78,7 @@ function Findings({ flag, report: body, onEdit }: FindingsProps) {
           <h2 class="finding grow">{event && winner ? winnerText(event, winner) : body.verdict}</h2>
           {onEdit && may('write') && (
             <>
-              {winner && <ServeWinner flag={flag} variation={winner.best.variation} />}
+              {winner && <ServeWinner flag={flag} variation={winner.best.variation} isEarly={isYoung} />}
               <Button onClick={onEdit}>{texts.edit}</Button>
             </>
           )}
@@ -106,8 +106,8 @@ function Findings({ flag, report: body, onEdit }: FindingsProps) {
 }
 
 function winnerText(event: OutcomeEvent, { best, other }: Winner): string {
-  const [value, otherValue] = [estimateText(event, best.estimate), estimateText(event, other.estimate)]
-  return t.better(best.variation, `${value} ${event.name}`, `${otherValue} with ${other.variation}`)
+  const resultOf = ({ estimate, variation }: Winner['best']) => t.resultWith(estimateText(event, estimate), variation)
+  return t.results(t.metrics[event.kind](event.name), resultOf(best), resultOf(other))
 }
 
 function differenceSentence(event: OutcomeEvent, { difference: { low, high, estimate } }: Winner): string {

@@ -7,85 +7,97 @@ import { now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import type { FlagProps } from '../../../dashboard/page-feature.ts'
+import { protections } from '../../../dashboard/state/approvals.ts'
 import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { defaultControl } from '../../../evaluation/model/edits/default-control.ts'
-import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { describeGuard, describeRates, type GuardFinding } from '../../../evaluation/model/description/guard-text.ts'
+import { capitalized } from '../../../evaluation/model/description/words.ts'
+import { guardControl, guardsPatch, withGuards } from '../../../evaluation/model/edits/plan-release.ts'
+import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { GuardsResponse } from '../schemas.ts'
-import { EventField } from './events.tsx'
-import { type Evidence, guardState } from './guard-state.ts'
+import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { experimentTexts, guardTexts as t } from './texts.ts'
+import { badgeOf } from './use-guards.ts'
 
-interface GuardDialogProps {
-  readonly flag: Flag
+/** Opens the dialog for a new guard. Shown if the flag has a percentage in the selected environment. */
+export function AddGuard({ flag }: FlagProps) {
+  const [isAdding, setAdding] = useState(false)
+  const rollout = rolloutIn(flag, environment.value)
+  if (!rollout || !may('write')) return null
+  return (
+    <>
+      <Button look="ghost" icon="plus" onClick={() => setAdding(true)}>
+        {t.add}
+      </Button>
+      {isAdding && <GuardDialog flag={flag} rollout={rollout} onClose={() => setAdding(false)} />}
+    </>
+  )
+}
+
+interface GuardDialogProps extends FlagProps {
+  readonly rollout: Rollout
   readonly onClose: () => void
-  readonly onAdd: (guard: Guard, reason: string) => void
 }
 
 /** Adds a guard, which stops the rollout if users with a variation have an event more or less often than others. */
-function GuardDialog({ flag, onClose, onAdd }: GuardDialogProps) {
-  const names = Object.keys(flag.variations)
-  const [event, setEvent] = useState('')
-  const [against, setAgainst] = useState(defaultControl(flag))
-  const [better, setBetter] = useState<'up' | 'down'>('down')
-  const [action, setAction] = useState<Guard['then']>('pause')
+function GuardDialog({ flag, rollout, onClose }: GuardDialogProps) {
+  const name = environment.value
+  const isFirst = !rollout.guards?.length
+  const [guard, setGuard] = useState(isFirst ? usualGuard : { ...usualGuard, event: '' })
+  const [against, setAgainst] = useState(guardControl(flag, name, rollout))
+  const guards = withGuards(rollout.guards, [{ ...guard, event: guard.event.trim() }], against)
   return (
     <ReasonDialog
       heading={t.add}
-      environment={environment.value}
+      environment={name}
       text={t.text}
       action={t.add}
+      isProposed={protections.value.has(name) && servedIn(flag, name, now.value).enabled}
       onClose={onClose}
-      // biome-ignore lint/suspicious/noThenProperty: `then` is the name in the API.
-      onGo={(reason) => onAdd({ event: event.trim(), against, better, then: action }, reason)}
+      onGo={(reason) => void save(flag, rollout, guards, reason)}
     >
-      <EventField value={event} onChange={setEvent} />
-      <Choice label={t.when} value={better} options={t.frequency} onChange={setBetter} />
-      <Choice
+      <GuardFields guard={guard} environment={name} onChange={setGuard} />
+      <SelectField
         label={experimentTexts.control}
         value={against}
-        options={Object.fromEntries(names.map((name) => [name, name]))}
-        onChange={setAgainst}
+        options={Object.keys(flag.variations)}
+        onChoose={setAgainst}
       />
-      <Choice label={t.action} value={action} options={t.actions} onChange={setAction} />
     </ReasonDialog>
   )
 }
 
-interface ChoiceProps<T extends string> {
-  readonly label: string
-  readonly value: T
-  /** Labels by value. */
-  readonly options: Readonly<Record<T, string>>
-  readonly onChange: (value: T) => void
+/** Shows the guards if there are any, where another button adds them. */
+export function ExistingGuards({ flag }: FlagProps) {
+  return rolloutIn(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
 }
 
-function Choice<T extends string>({ label, value, options, onChange }: ChoiceProps<T>) {
-  return <SelectField label={label} value={value} options={options} onChoose={(text) => onChange(text as T)} />
-}
-
-const minuteMs = 60_000
-
-/** Shows the guards of the default rollout, and how close they are to stopping it. Users can add and remove them. */
-export function Guards({ flag }: { readonly flag: Flag }) {
-  const [isAdding, setAdding] = useState(false)
+/** Shows the guards of the rollout, and what they have seen. Users can remove them, and with `canAdd` add one. */
+export function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const name = environment.value
-  const { fallthrough } = settingsIn(flag, name).targeting
-  const rollout = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout : undefined
-  const guards = rollout?.guards ?? []
+  const rollout = rolloutIn(flag, name)
   const { body, problem } = useResponse<GuardsResponse>(
     `${pathOf('flags', flag.key)}/guards`,
     { namespace: namespace.value, environment: name },
-    `${flag.version} ${Math.floor(now.value / minuteMs)}`,
+    // Only existing guards gather evidence.
+    `${flag.version} ${rollout?.guards && now.value}`,
   )
-  const isOf = (guard: Guard) => (one: Evidence) => one.event === guard.event && one.against === guard.against
-  // Guards in the rollouts of targeting rules.
-  const others = body?.guards.filter((one) => !guards.some((guard) => isOf(guard)(one))) ?? []
-  if (guards.length + others.length === 0 && !(rollout && may('write')))
-    return <NotLoaded what="guards" problem={problem} />
+  const guards = rollout?.guards ?? []
+  if (!rollout || (guards.length === 0 && !may('write'))) return <NotLoaded what="guards" problem={problem} />
+  const isOn = servedIn(flag, name, now.value).enabled
+  const findingsOf = ({ event, against }: Guard) =>
+    body?.guards.filter((one) => one.event === event && one.against === against) ?? []
+  const remove = (guard: Guard) =>
+    void save(
+      flag,
+      rollout,
+      guards.filter((one) => one !== guard),
+      '',
+    )
   return (
     <Card
       heading={t.heading}
@@ -93,88 +105,45 @@ export function Guards({ flag }: { readonly flag: Flag }) {
         <>
           <span class="quiet ellipsis">{t.text}</span>
           <span class="grow" />
-          {rollout && may('write') && (
-            <Button look="ghost" icon="plus" onClick={() => setAdding(true)}>
-              {t.add}
-            </Button>
-          )}
+          {canAdd && <AddGuard flag={flag} />}
         </>
       }
     >
       <NotLoaded what="guards" problem={problem} />
-      {rollout &&
-        guards.map((guard) => (
-          <GuardRow
-            guard={guard}
-            evidence={body?.guards.filter(isOf(guard)) ?? []}
-            onRemove={() =>
-              void save(
-                flag,
-                rollout,
-                guards.filter((one) => one !== guard),
-                '',
-              )
-            }
-          />
-        ))}
-      {others.map((one) => (
-        <p class="stat">
-          {t.worse(one.event, one.variation, one.against)}
-          <Harm evidence={one} />
-        </p>
+      {guards.map((guard) => (
+        <div class="stat guard">
+          <span>{capitalized(describeGuard(guard))}</span>
+          {may('write') && <RemoveButton label={t.remove(guard.event)} onClick={() => remove(guard)} />}
+          {isOn ? (
+            findingsOf(guard).map((finding) => <Finding finding={finding} warnings={body?.warnings ?? []} />)
+          ) : (
+            <p class="quiet">{t.waits}</p>
+          )}
+        </div>
       ))}
       {body?.warnings.map((warning) => (
-        <p class="note">{warning}</p>
+        <p class="note spaced">{warning}</p>
       ))}
-      {rollout && isAdding && (
-        <GuardDialog
-          flag={flag}
-          onClose={() => setAdding(false)}
-          onAdd={(guard, reason) => void save(flag, rollout, [...guards, guard], reason)}
-        />
-      )}
     </Card>
   )
 }
 
+function Finding({ finding, warnings }: { readonly finding: GuardFinding; readonly warnings: readonly string[] }) {
+  const { text, tone } = badgeOf(finding, warnings, finding.variation)
+  return (
+    <p class="guardcell">
+      <span class={`badge ${tone}`}>{text}</span>{' '}
+      {finding.served.x + finding.control.x > 0 && <span class="quiet">{describeRates(finding)}.</span>}
+    </p>
+  )
+}
+
 async function save(flag: Flag, rollout: Rollout, guards: readonly Guard[], reason: string): Promise<void> {
-  // Null removes the property, because the request is a merge patch.
-  const fallthrough = { rollout: { ...rollout, guards: guards.length > 0 ? guards : null } }
   const headers = { 'if-match': `"${flag.version}"` }
   try {
-    await patchFlag(flag.key, patchIn(environment.peek(), { fallthrough }), { query: { reason }, headers })
+    await patchFlag(flag.key, guardsPatch(rollout, environment.peek(), guards), { query: { reason }, headers })
     showWritten(t.saved(flag.key))
   } catch (error) {
     showProblem(error)
   }
-}
-
-interface GuardRowProps {
-  readonly guard: Guard
-  readonly evidence: readonly Evidence[]
-  readonly onRemove: () => void
-}
-
-function GuardRow({ guard, evidence, onRemove }: GuardRowProps) {
-  const { event, against, better = 'down' } = guard
-  return (
-    <div class="stat guard">
-      <span>{t.rule(t.actions[guard.then], event, better, against)}</span>
-      <span>
-        {evidence.map((one) => (
-          <Harm evidence={one} />
-        ))}
-      </span>
-      {may('write') && <RemoveButton label={t.remove(event)} onClick={onRemove} />}
-    </div>
-  )
-}
-
-function Harm({ evidence }: { readonly evidence: Evidence }) {
-  const [text, tone] = guardState(evidence)
-  return (
-    <span class={`badge ${tone}`}>
-      {evidence.variation}: {text}
-    </span>
-  )
 }

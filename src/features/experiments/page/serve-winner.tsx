@@ -12,8 +12,15 @@ import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { experimentTexts as t } from './texts.ts'
 
+interface ServeWinnerProps {
+  readonly flag: Flag
+  readonly variation: string
+  /** True while the page advises to wait, so that the button is not the main one. */
+  readonly isEarly: boolean
+}
+
 /** Serves the better variation to everyone, and ends the experiment if the user wants it. */
-export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly variation: string }) {
+export function ServeWinner({ flag, variation, isEarly }: ServeWinnerProps) {
   const [isAsked, setAsked] = useState(false)
   const [isEnding, setEnding] = useState(true)
   const name = environment.value
@@ -30,7 +37,7 @@ export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly
   }
   return (
     <>
-      <Button look="primary" onClick={() => setAsked(true)}>
+      <Button look={isEarly ? '' : 'primary'} onClick={() => setAsked(true)}>
         {t.serve(variation)}
       </Button>
       {isAsked && (
@@ -39,7 +46,7 @@ export function ServeWinner({ flag, variation }: { readonly flag: Flag; readonly
           environment={name}
           isInProduction={production.length > 0}
           text={[t.serveText(variation, name), inheritedText(name, production)].filter(Boolean).join(' ')}
-          action={t.serveNow(variation)}
+          action={t.serve(variation)}
           isProposed={affected.some((one) => protections.value.has(one))}
           onClose={() => setAsked(false)}
           onGo={(reason) => void serve(reason)}

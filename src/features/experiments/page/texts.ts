@@ -1,24 +1,28 @@
-import { counted } from '../../../dashboard/texts/words.ts'
+import { capitalized, counted } from '../../../evaluation/model/description/words.ts'
 
 /** Experiments and their results. */
 export const experimentTexts = {
-  subjects: (count: number) => counted(count, 'participant'),
-  better: (best: string, result: string, other: string) => `${best} is better: ${result}, instead of ${other}`,
+  subjects: (count: number) => counted(count, 'user'),
+  results: (metric: string, best: string, other: string) => `${metric}: ${best}, ${other}`,
+  metrics: {
+    conversion: (event: string) => `${capitalized(event)} rate`,
+    value: (event: string) => `${capitalized(event)} value per user`,
+    count: (event: string) => `${capitalized(event)} count per user`,
+  },
+  resultWith: (result: string, variation: string) => `${result} with ${variation}`,
   difference: (difference: string, low: string, high: string) =>
     `Difference: ${difference}, between ${low} and ${high}.`,
   differenceHead: 'Difference',
   points: 'points',
   wait: 'Wait for a full week, because behavior depends on the day.',
-  serve: (variation: string) => `Serve ${variation} to everyone`,
-  serveNow: (variation: string) => `Serve ${variation}`,
+  serve: (variation: string) => `Give everyone “${variation}”`,
   serveText: (variation: string, environment: string) =>
-    `All users in ${environment} without a matching rule get ${variation}.`,
-  served: (variation: string, environment: string) => `Everyone in ${environment} gets ${variation}`,
-  since: 'first seen',
+    `All users in ${environment} without a matching rule will get the variation ${variation}.`,
+  served: (variation: string, environment: string) => `Everyone in ${environment} has the variation ${variation}`,
+  since: 'the first one',
   anyTime: 'You can check the results at any time without affecting their validity.',
-  mismatch:
-    'Sample ratio mismatch: the variations have unexpected numbers of participants. Do not rely on these results.',
-  people: 'Participants',
+  mismatch: 'Sample ratio mismatch: the variations have unexpected numbers of users. Do not rely on these results.',
+  people: 'Users',
   kinds: { conversion: 'Conversion rate', value: 'Average value', count: 'Average count' },
   against: (control: string) => `Compared with ${control}`,
   between: (low: string, high: string) => `between ${low} and ${high}`,
@@ -49,16 +53,39 @@ export const guardTexts = {
   text: 'Stop the rollout when a metric gets worse',
   add: 'Add guard',
   remove: (event: string) => `Remove the guard for ${event}`,
-  when: 'The event is',
+  event: 'Event',
+  optionalEvent: 'Guard event (optional)',
+  when: 'Stop if the event is',
   frequency: { down: 'more frequent', up: 'less frequent' },
+  tolerance: 'By more than (%)',
   action: 'Action',
-  actions: { pause: 'Pause the rollout', off: 'Turn off the flag' },
-  rule: (action: string, event: string, better: 'up' | 'down', against: string) =>
-    `${action} if ${event} is ${better === 'down' ? 'more' : 'less'} frequent than with ${against}`,
-  worse: (event: string, variation: string, against: string) => `${event}: ${variation} compared with ${against}`,
-  fired: 'Triggered',
-  noEvents: (event: string) => `No ${event} event received yet`,
-  harmless: (users: string) => `No regression after ${users} users`,
-  partly: (percent: number) => `${percent}% of the required evidence`,
+  actions: { off: 'Turn off the flag', pause: 'Pause the rollout' },
+  waits: 'The flag is off. The guard starts to count again when you turn it on.',
   saved: (key: string) => `Guards of ${key} saved`,
+} as const
+
+/** The dialog that starts a release. */
+export const releaseTexts = {
+  release: 'Release…',
+  resume: 'Resume…',
+  heading: (key: string) => `Release ${key}`,
+  variation: 'Variation to release',
+  steps: 'Steps (%)',
+  noSteps: 'Enter percentages from 0 to 100, such as 0.5, 25, 100.',
+  every: 'Time between steps',
+  intervals: {
+    '10m': '10 minutes',
+    '30m': '30 minutes',
+    '1h': '1 hour',
+    '4h': '4 hours',
+    '1d': '1 day',
+    '1w': '1 week',
+  },
+  plan: 'Plan',
+  now: 'Now',
+  guard: 'Guard',
+  unguarded: 'none, so nothing stops this release',
+  lateApproval: 'The steps keep their times, so a late approval skips the first ones.',
+  start: 'Start release',
+  started: (key: string, environment: string) => `Started the release of ${key} in ${environment}`,
 } as const

@@ -1,6 +1,5 @@
 import { z } from 'zod'
-import { describeSettings } from '../../../evaluation/compile/explain/settings-text.ts'
-import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { namespace, readingTool } from '../tool.ts'
 
@@ -37,5 +36,5 @@ interface Usage {
 
 function stateOf(flag: Flag): Record<string, string> {
   const environments = ['default', ...Object.keys(flag.environments ?? {})]
-  return Object.fromEntries(environments.map((name) => [name, describeSettings(settingsIn(flag, name), Date.now())]))
+  return Object.fromEntries(environments.map((name) => [name, describeSettings(flag, name, Date.now())]))
 }

@@ -37,7 +37,7 @@ export const startRollout = writingTool({
     const fallthrough = fallthroughPatch({ rollout: { ...serve.rollout, ...(all.length > 0 && { guards: all }) } })
     const patch = { ...(!enabled && { enabled: true }), fallthrough }
     const stop = guardEvent === undefined ? '' : `, until "${guardEvent}" becomes more frequent,`
-    const effect = `Serve ${main} of ${key} to ${percentage} % of users${stop}`
+    const effect = `Serve the variation ${main} of ${key} to ${percentage}% of users${stop}`
     return plannedChange({ key, effect, patch, version: flag.version, query })
   },
 })

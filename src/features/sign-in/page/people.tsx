@@ -46,7 +46,7 @@ function NewGrant({ onClose }: { readonly onClose: () => void }) {
       <TextField name="value" label={hasClaim ? t.value : t.kinds[kind]} required placeholder={t.examples[kind]} />
       <SelectField label={texts.apiKeys.role} name="role">
         {offeredRoles.map((one) => (
-          <option value={one}>{texts.header.may[one]}</option>
+          <option value={one}>{texts.apiKeys.roles[one]}</option>
         ))}
       </SelectField>
       <TextField name="namespaces" label={texts.apiKeys.onlyNamespaces} placeholder={texts.apiKeys.everything} />
@@ -142,7 +142,7 @@ function People({ grants }: { readonly grants: readonly Grant[] }) {
           items={body.people}
           columns={{
             [texts.apiKeys.name]: ({ name }) => <bdi>{name}</bdi>,
-            [texts.apiKeys.role]: ({ role }) => (role ? texts.header.may[role] : t.noAccess),
+            [texts.apiKeys.role]: ({ role }) => role ?? t.noAccess,
             [t.source]: sourceOf,
             [t.lastSeen]: ({ lastUsedAt }) => <Ago at={lastUsedAt} />,
           }}

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
 import { type Start, talking } from '../../../cli/connection/session.ts'
-import { ago } from '../../../cli/output/ago.ts'
+import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { StaleFlag, StaleReport } from '../schemas.ts'
 import { findInSource, type SourceReference } from './source-references.ts'
@@ -65,9 +65,9 @@ function describe({ days, countedSince, flags }: StaleResponse): string {
   const rows = flags.map(({ namespace, key, lastEvaluatedAt, owner = '', blockedBy, source = [], ...flag }) => [
     namespace === 'default' ? key : `${namespace} ${key}`,
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
-    lastEvaluatedAt === null ? 'never' : ago(Date.now() - Date.parse(lastEvaluatedAt)),
+    lastEvaluatedAt === null ? 'never' : lastEvaluated(lastEvaluatedAt),
     owner,
-    [...blockedBy.flags, ...blockedBy.segments, ...blockedBy.clients].join(', '),
+    [...blockedBy.flags, ...blockedBy.segments, ...(blockedBy.services ?? blockedBy.clients)].join(', '),
     ...(hasSource ? [sourceText(source)] : []),
   ])
   const head = ['FLAG', 'REASON', 'LAST EVALUATION', 'OWNER', 'USED BY', ...(hasSource ? ['IN SOURCE CODE'] : [])]

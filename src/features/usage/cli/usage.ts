@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
+import { printable } from '../../../base/printable.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { parseCount, type Start, talking } from '../../../cli/connection/session.ts'
-import { ago } from '../../../cli/output/ago.ts'
+import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { FlagUsage } from '../schemas.ts'
@@ -12,7 +13,7 @@ const dayMs = 86_400_000
 export function addUsageCommand(program: Command, start: Start): void {
   const usage = program
     .command('usage')
-    .description('show how often a flag was evaluated, with which results and by which clients')
+    .description('show how often a flag was evaluated, with which results and by which services')
     .argument('<key>', 'key of the flag')
     .option('--days <number>', 'length of the period', parseCount, 7)
   talking(usage, 'namespace', 'environment').action(
@@ -26,14 +27,17 @@ export function addUsageCommand(program: Command, start: Start): void {
   )
 }
 
-function describeUsage({ evaluations, lastEvaluatedAt, counts, clients }: FlagUsage, days: number): string {
+function describeUsage(
+  { evaluations, lastEvaluatedAt, counts, clients, services = clients }: FlagUsage,
+  days: number,
+): string {
   if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
   const rows = counts.map(({ variation, count }) => [
     variation || '(none)',
     String(count),
     `${Number(((100 * count) / evaluations).toPrecision(3))} %`,
   ])
-  const last = lastEvaluatedAt === null ? '' : `The last one was ${ago(Date.now() - Date.parse(lastEvaluatedAt))}`
-  const by = clients.length > 0 ? `, by ${clients.join(', ')}` : ''
+  const last = lastEvaluatedAt === null ? '' : `The last one was ${lastEvaluated(lastEvaluatedAt)}`
+  const by = services.length > 0 ? `, by ${printable(services.join(', '))}` : ''
   return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n`
 }

@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
-import { ago, dayOrTime } from '../../../dashboard/components/format.ts'
+import { ago, dayOrTime, now } from '../../../dashboard/components/format.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Screen } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
@@ -12,7 +12,8 @@ import { Ago } from '../../../dashboard/components/time.tsx'
 import { useGrowing } from '../../../dashboard/components/use-growing.ts'
 import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
-import { may } from '../../../dashboard/state/scope.ts'
+import { isLoaded } from '../../../dashboard/state/flags.ts'
+import { flags as existing, may } from '../../../dashboard/state/scope.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { StaleFlag } from '../schemas.ts'
@@ -25,7 +26,12 @@ const filter = { text: signal(''), owner: signal('') }
 /** Lists the candidates for removal, with the reasons and what prevents their removal. */
 export function StaleScreen() {
   const [days, setDays] = useState(30)
-  const { body, problem } = useStale(days)
+  const { body: report, problem } = useStale(days)
+  // The report can be older than a deletion.
+  const body = report && {
+    ...report,
+    flags: report.flags.filter(({ key }) => !isLoaded.value || existing.value.has(key)),
+  }
   return (
     <Screen
       heading={t.title}
@@ -69,7 +75,7 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
   })
   const selection = useSelection(rows.map(({ key }) => key))
   const { shown, end } = useGrowing(rows.length)
-  const [isDeleting, setDeleting] = useState(false)
+  const [deleted, setDeleted] = useState<readonly string[]>()
   return (
     <>
       <FilterBar label={t.filter} text={filter.text}>
@@ -85,11 +91,16 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
             <thead>
               <tr>
                 {may('write') && <SelectAll selection={selection} />}
-                <th>{texts.flags.flag}</th>
+                <th class="keyhead">{texts.flags.flag}</th>
                 <th>{t.why}</th>
                 <th>{t.lastAsked}</th>
                 <th>{texts.flags.owner}</th>
-                <th>{t.blockedBy}</th>
+                <th class="blockedhead">{t.blockedBy}</th>
+                {may('write') && (
+                  <th class="num actionhead">
+                    <span class="sr">{texts.actions}</span>
+                  </th>
+                )}
               </tr>
             </thead>
             <tbody>
@@ -97,6 +108,13 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
                 <tr key={flag.key}>
                   {may('write') && <SelectRow selection={selection} name={flag.key} />}
                   <Cells flag={flag} countedSince={countedSince} />
+                  {may('write') && (
+                    <td class="num action">
+                      <Button aria-label={t.remove(flag.key)} onClick={() => setDeleted([flag.key])}>
+                        {taskTexts.remove.action}
+                      </Button>
+                    </td>
+                  )}
                 </tr>
               ))}
             </tbody>
@@ -105,11 +123,11 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
       )}
       <div ref={end} />
       <SelectionBar selection={selection}>
-        <Button look="danger" onClick={() => setDeleting(true)}>
+        <Button look="danger" onClick={() => setDeleted(selection.keys)}>
           {taskTexts.remove.action}
         </Button>
       </SelectionBar>
-      {isDeleting && <DeleteFlags keys={selection.keys} onClose={() => setDeleting(false)} onDone={selection.clear} />}
+      {deleted && <DeleteFlags keys={deleted} onClose={() => setDeleted(undefined)} onDone={selection.clear} />}
     </>
   )
 }
@@ -123,7 +141,7 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
       </td>
       <td data-label={t.why}>{reasons.map((reason) => t.reasons[reason](variation)).join(', ')}</td>
       <td class="muted" data-label={t.lastAsked}>
-        {lastEvaluatedAt ? <Ago at={lastEvaluatedAt} /> : t.notSince(dayOrTime(new Date(countedSince)))}
+        {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(dayOrTime(new Date(countedSince)))}
       </td>
       <td class="muted" data-label={owner && texts.flags.owner}>
         {owner}
@@ -135,9 +153,14 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
   )
 }
 
-/** Returns the flags and segments that refer to the flag, and the clients that use it. */
-function inTheWay({ flags, segments, clients }: StaleFlag['blockedBy']): string {
+/** Nodes know only the minute of an evaluation. */
+function LastEvaluation({ at }: { readonly at: string }) {
+  return now.value - Date.parse(at) < 60_000 ? <time dateTime={at}>{t.lastMinute}</time> : <Ago at={at} />
+}
+
+/** Returns the flags and segments that refer to the flag, and the services that use it. */
+function inTheWay({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {
   const names = [...flags, ...segments]
-  if (clients.length > 0) names.push(t.askedBy(clients.join(', ')))
+  if (services.length > 0) names.push(t.askedBy(services.join(', ')))
   return names.join(', ') || t.nothing
 }

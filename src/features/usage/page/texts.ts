@@ -1,5 +1,5 @@
-import { counted } from '../../../dashboard/texts/words.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { counted } from '../../../evaluation/model/description/words.ts'
 
 /** The evaluations of one flag. */
 export const usageTexts = {
@@ -7,7 +7,7 @@ export const usageTexts = {
   span: (hours: number) => (hours === 24 ? '24 h' : `${hours / 24} days`),
   last: 'last',
   answers: 'Variations served',
-  askedBy: 'Clients',
+  askedBy: 'Used by',
   byHour: 'Evaluations by hour',
   byDay: 'Evaluations by day',
   total: 'total',
@@ -26,6 +26,8 @@ export const staleTexts = {
   why: 'Reason',
   lastAsked: 'Last evaluated',
   notSince: (time: string) => `Never (data since ${time})`,
+  lastMinute: 'in the last minute',
+  remove: (key: string) => `Delete ${key}`,
   blockedBy: 'Blocked by',
   nothing: '–',
   askedBy: (clients: string) => `used by ${clients}`,

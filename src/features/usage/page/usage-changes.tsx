@@ -1,11 +1,10 @@
 import type { Audit, AuditEntry, Flag } from '../../../dashboard/api/types.ts'
-import { differences, inWords } from '../../../dashboard/changes/lines.ts'
+import { changeWords, differences } from '../../../dashboard/changes/lines.ts'
 import { clockTime, dayOf } from '../../../dashboard/components/format.ts'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
-import { texts } from '../../../dashboard/texts.ts'
 import type { Bar } from './usage-bars.ts'
 
 /** Maximum number of markers, so that each is at least 24 pixels wide on phones. */
@@ -54,8 +53,7 @@ function isVisibleHere({ kind, before, after }: AuditEntry): boolean {
 }
 
 /** `12 Dec 14:02, jonas: Everyone else: 10% on → 20% on` */
-function describe({ at, actor, before, after, change }: AuditEntry): string {
-  const [first] = before && after ? differences(before, after) : []
-  const time = new Date(at)
-  return `${dayOf(time)} ${clockTime(time)}, ${actor.name}: ${first ? inWords(first) : texts.entry.changes[change]}`
+function describe(entry: AuditEntry): string {
+  const time = new Date(entry.at)
+  return `${dayOf(time)} ${clockTime(time)}, ${entry.actor.name}: ${changeWords(entry)}`
 }

@@ -23,6 +23,7 @@ interface FlagUsage {
   readonly lastEvaluatedAt: string | null
   readonly counts: readonly Counted[]
   readonly clients: readonly string[]
+  readonly services?: readonly string[]
 }
 
 /** Shows the evaluations in the selected environment over time, the served variations, and the clients. */
@@ -55,7 +56,7 @@ export function Usage({ flag }: { readonly flag: Flag }) {
       >
         {total > 0 ? <UsageChart flag={flag} bars={bars} isDaily={hours > 24} /> : <NotUsed flag={flag} />}
       </Card>
-      {total > 0 && <Variations flag={flag} bars={bars} total={total} clients={body.clients} />}
+      {total > 0 && <Variations flag={flag} bars={bars} total={total} clients={body.services ?? body.clients} />}
     </div>
   )
 }

@@ -53,7 +53,7 @@ test('settings that a short sentence would omit are visible', () => {
   expect(linesOf(flag({}), flag({ salt: 'x', coverage: 50, guards: [guard] }))).toEqual([
     '+ for 0.5% of users',
     '+ with salt "x"',
-    '+ guard for "error" against off turns the flag off',
+    '+ guard: turn off if error events increase, compared with off',
   ])
   expect(linesOf(companies(1), companies('1'))).toEqual([
     '- 1. companies: if company is one of 1, serve on',

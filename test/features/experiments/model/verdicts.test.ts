@@ -29,5 +29,5 @@ test('a verdict on values refers to the average subject', async () => {
   const events = contexts.map((context, index) => ({ event: 'revenue', context, value: worth(index) }))
   await call('POST', '/track', { events })
   const { verdict } = await call<{ verdict: string }>('GET', '/flags/price/experiment')
-  expect(verdict).toMatch(/^"on" is better than "off": "revenue" is [\d.]+ to [\d.]+ higher per subject\./)
+  expect(verdict).toMatch(/^"on" is better than "off": "revenue" is [\d.]+ to [\d.]+ higher per user\./)
 })

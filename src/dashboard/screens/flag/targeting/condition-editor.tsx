@@ -31,14 +31,14 @@ export function ConditionEditor({ known, condition, onChange }: ConditionEditorP
         <JsonField label={t.condition} value={condition} onChange={(next) => onChange(next as Condition)} />
       )}
       {conditions && (
-        <div class="actions">
-          <Button look="ghost" onClick={() => setAll([...conditions, { attribute: 'plan', op: 'eq', values: [''] }])}>
+        <div class="actions adding">
+          <Button icon="plus" onClick={() => setAll([...conditions, { attribute: 'plan', op: 'eq', values: [''] }])}>
             {t.addCondition}
           </Button>
-          <Button look="ghost" onClick={() => setAll([...conditions, { segment: '' }])}>
+          <Button icon="plus" onClick={() => setAll([...conditions, { segment: '' }])}>
             {t.addSegment}
           </Button>
-          <Button look="ghost" onClick={() => setAll([...conditions, { during: newWindow() }])}>
+          <Button icon="plus" onClick={() => setAll([...conditions, { during: newWindow() }])}>
             {t.addWindow}
           </Button>
         </div>

@@ -81,7 +81,7 @@ function Connection({ flag }: { readonly flag: Flag }) {
   if (!body?.evaluations) return <span role="status">{t.waiting}</span>
   return (
     <b class="ok-t" role="status">
-      {t.connected(texts.usage.evaluations(body.evaluations), body.clients.join(', '))}
+      {t.connected(texts.usage.evaluations(body.evaluations), (body.services ?? body.clients).join(', '))}
     </b>
   )
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { issueWords, withoutEnvironment } from '../../../changes/issue-words.ts'
+import { withoutEnvironment } from '../../../../evaluation/model/description/part-labels.ts'
+import { issueWords } from '../../../changes/issue-words.ts'
 import { verdict } from '../../../state/drafts.ts'
 import { may } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'

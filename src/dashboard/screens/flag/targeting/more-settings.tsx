@@ -2,6 +2,7 @@ import { weeklyHours } from '../../../../evaluation/model/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
+import { Panels } from '../../../frame/panels.tsx'
 import { setPart } from '../../../state/drafts.ts'
 import { environment, flags, may } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
@@ -13,13 +14,15 @@ import { firstPrerequisite } from './prerequisites.tsx'
 
 interface MoreSettingsProps {
   readonly flag: Flag
+  /** The flag without unsaved changes. */
+  readonly stored: Flag
   /** Opens the editor of the added setting. */
   readonly onAdd: (name: string) => void
   readonly onPlan: () => void
 }
 
 /** Adds settings that the flag does not have in the selected environment. */
-export function MoreSettings({ flag, onAdd, onPlan }: MoreSettingsProps) {
+export function MoreSettings({ flag, stored, onAdd, onPlan }: MoreSettingsProps) {
   if (!may('write')) return null
   const { targeting } = settingsIn(flag, environment.value)
   const { rules = [], prerequisites = [], overrides = {}, offVariation } = targeting
@@ -28,7 +31,6 @@ export function MoreSettings({ flag, onAdd, onPlan }: MoreSettingsProps) {
     change()
   }
   const offers = [
-    { label: texts.schedule.plan, run: onPlan },
     offVariation !== undefined &&
       !weeklyHours(rules) && {
         label: taskTexts.weeklyHours.add,
@@ -46,6 +48,10 @@ export function MoreSettings({ flag, onAdd, onPlan }: MoreSettingsProps) {
   ]
   return (
     <footer class="offers">
+      <Button look="ghost" icon="plus" onClick={onPlan}>
+        {texts.schedule.plan}
+      </Button>
+      <Panels place="offers" flag={stored} />
       {offers.map(
         (offer) =>
           offer && (

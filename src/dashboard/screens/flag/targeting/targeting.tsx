@@ -1,4 +1,6 @@
 import { useState } from 'preact/hooks'
+import { fallthroughLabel } from '../../../../evaluation/model/description/part-labels.ts'
+import { placeOfNewRule } from '../../../../evaluation/model/edits/existing-users.ts'
 import { isHoursRule, weeklyHours } from '../../../../evaluation/model/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
@@ -8,6 +10,7 @@ import { Button } from '../../../components/button.tsx'
 import { now } from '../../../components/format.ts'
 import { Card } from '../../../components/layout.tsx'
 import { Sentence } from '../../../flags/sentence.tsx'
+import { Panels } from '../../../frame/panels.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
 import { environment, may } from '../../../state/scope.ts'
 import { texts } from '../../../texts.ts'
@@ -45,6 +48,7 @@ export function Targeting({ flag: stored }: { readonly flag: Flag }) {
         {share !== undefined && <ScheduleCard flag={flag} isNew={isPlanning} />}
         {share === undefined && served.weights.length > 0 && <WeightsScheduleCard flag={flag} isNew={isPlanning} />}
         <SwitchScheduleCard flag={flag} isNew={isPlanning} />
+        <Panels place="targeting" flag={stored} />
         <VariationsCard flag={flag} />
       </div>
       <div class="stack">
@@ -67,8 +71,9 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
   const { rules = [], fallthrough } = targeting
   const [added, setAdded] = useState<string>()
   const add = () => {
-    setAdded(`rules[${rules.length}]`)
-    setPart('rules', [...rules, newRule(flag)])
+    const place = placeOfNewRule(rules)
+    setAdded(`rules[${place}]`)
+    setPart('rules', rules.toSpliced(place, 0, newRule(flag)))
   }
   const hours = weeklyHours(rules)
   const set = (index: number, rule: Rule | undefined) =>
@@ -127,7 +132,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
         isLast
         sentence={
           <span>
-            <span class="kw">{t.everybodyElse} </span>
+            <span class="kw">{fallthroughLabel(flag, environment.value)}: </span>
             <Sentence flag={flag} pieces={servePieces(fallthrough, now.value)} />
           </span>
         }
@@ -136,7 +141,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
       {rolledOut(flag, servedIn(flag, environment.value, 0)) !== undefined && (
         <RolloutSlider flag={flag} stored={stored} />
       )}
-      <MoreSettings flag={flag} onAdd={setAdded} onPlan={onPlan} />
+      <MoreSettings flag={flag} stored={stored} onAdd={setAdded} onPlan={onPlan} />
     </Card>
   )
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { stepPlace, stepWords } from '../../../src/dashboard/changes/step-words.ts'
-import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
-import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
-import { rulesetOf } from '../../evaluation/testbed.ts'
+import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { stepPlace, stepWords } from '../../../../src/evaluation/compile/explain/step-words.ts'
+import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
+import { rulesetOf } from '../../testbed.ts'
 
 const weights = (on: number) => [
   { variation: 'on', weight: on },
@@ -11,17 +11,17 @@ const weights = (on: number) => [
 
 function explained(flag: object, context: EvaluationContext, nowMs = 0): string[] {
   const found = rulesetOf([{ key: 'a', enabled: true, ...flag }]).find('default', 'default', 'a')
-  return explanationOf(found!, context, nowMs).steps.map((step) => `${stepPlace(step)}: ${stepWords(step)}`)
+  return explanationOf(found!, context, nowMs).steps.map(
+    (step, _, all) => `${stepPlace(step, all)}: ${stepWords(step)}`,
+  )
 }
 
 test('the Playground explains a rollout with percentages', () => {
   const flag = { fallthrough: { rollout: { weights: weights(3_500) } } }
   const users = Array.from({ length: 40 }, (_, index) => explained(flag, { targetingKey: `user-${index}` }).at(-1))
-  expect(users).toContainEqual(
-    expect.stringMatching(/^Everyone else: user-\d+ is at [\d.]+%\. The first 35% get on\.$/),
-  )
-  expect(users).toContainEqual(expect.stringMatching(/^Everyone else: user-\d+ is at [\d.]+%\. 35% to 100% get off\.$/))
-  expect(explained(flag, {}).find((line) => line.includes('missing'))).toBe('Everyone else: The user key is missing.')
+  expect(users).toContainEqual(expect.stringMatching(/^Everyone: user-\d+ is at [\d.]+%, within the first 35%\.$/))
+  expect(users).toContainEqual(expect.stringMatching(/^Everyone: user-\d+ is at [\d.]+%, between 35% and 100%\.$/))
+  expect(explained(flag, {}).find((line) => line.includes('missing'))).toBe('Everyone: The user key is missing.')
 })
 
 test('the Playground shows the percentage at the time of a linear ramp', () => {
@@ -47,7 +47,7 @@ test('the Playground explains conditions without quotes and paths', () => {
     expect.arrayContaining([
       'Rule 1: plan (free) is one of pro, "2"',
       'Rule 1: in the first 1%',
-      'Rule 1: during Mon 09:00–09:01 UTC',
+      'Rule 1: during mon 09:00–09:01 UTC',
       'Rule 1: ',
     ]),
   )

@@ -1,14 +1,14 @@
 import type { Command } from 'commander'
-import { parseList } from '../../base/list-text.ts'
-import { CommandError, RejectedError } from '../../cli/command-error.ts'
-import { pathOf } from '../../cli/connection/api-client.ts'
-import { tellStops } from '../../cli/connection/read-stops.ts'
-import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../cli/connection/session.ts'
-import { formatTable } from '../../cli/output/table.ts'
-import { UsageError } from '../../config/option-parser.ts'
-import { defaultControl } from '../../evaluation/model/edits/default-control.ts'
-import type { Experiment, Flag } from '../../evaluation/model/model.ts'
-import type { ExperimentResponse, GuardsResponse } from './schemas.ts'
+import { parseList } from '../../../base/list-text.ts'
+import { CommandError, RejectedError } from '../../../cli/command-error.ts'
+import { pathOf } from '../../../cli/connection/api-client.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import { UsageError } from '../../../config/option-parser.ts'
+import { defaultControl } from '../../../evaluation/model/edits/default-control.ts'
+import type { Experiment, Flag } from '../../../evaluation/model/model.ts'
+import type { ExperimentResponse } from '../schemas.ts'
+import { describeWarnings } from './describe-warnings.ts'
 
 interface ExperimentOptions {
   readonly event?: readonly string[]
@@ -17,11 +17,11 @@ interface ExperimentOptions {
   readonly reason?: string
 }
 
-/** `experiment` and `guards`. */
-export function addExperimentCommands(program: Command, start: Start): void {
+/** `experiment`. */
+export function addExperimentCommand(program: Command, start: Start): void {
   const experiment = program
     .command('experiment')
-    .description('show the results of an experiment, or start, change or end it')
+    .description('show the results of an experiment (A/B test), or start, change or end it')
     .argument('<key>', 'key of the flag')
     .option('--event <names...>', 'start with the events that should become more frequent')
     .option('--control <variation>', 'compare with this variation (default: the off variation)')
@@ -42,20 +42,6 @@ export function addExperimentCommands(program: Command, start: Start): void {
         )
       })
       await print(report, () => describeReport(report as ExperimentResponse))
-    }),
-  )
-
-  const guards = program
-    .command('guards')
-    .description('show how close the guards of a rollout are to stopping it')
-    .argument('<key>', 'key of the flag')
-  talking(guards, 'namespace', 'environment').action(
-    start(async (session, key: string) => {
-      const { api, namespace, environment, print } = session
-      const path = pathOf('flags', key, 'guards')
-      const report = await api.request({ method: 'GET', path, query: { namespace, environment } })
-      await print(report, () => describeGuards(key, report as GuardsResponse))
-      await tellStops({ ...session, environment: environment ?? 'default' }, key)
     }),
   )
 }
@@ -86,22 +72,6 @@ async function changeExperiment(session: Session, key: string, options: Experime
     ? `Ended the experiment of ${key}`
     : `${key} measures ${names?.join(', ')}, compared with ${next.control}`
   await print(response, () => `${done}.\n`)
-}
-
-/** One paragraph for each warning, below a table. Responses of earlier releases have no `warnings`. */
-function describeWarnings(warnings: readonly string[] = []): string {
-  return warnings.map((warning) => `\nWarning: ${warning}\n`).join('')
-}
-
-function describeGuards(key: string, { guards, warnings }: GuardsResponse): string {
-  if (guards.length === 0) return `The rollout of ${key} has no guards.\n`
-  const share = ({ n, x }: { readonly n: number; readonly x: number }) => `${x} of ${n}`
-  const rows = guards.map(({ event, variation, against, served, control, evidence, needed, fires }) => {
-    const state = fires ? 'triggered' : `${Number(evidence.toPrecision(2))} of ${Number(needed.toPrecision(3))}`
-    return [event, variation, share(served), `${share(control)} (${against})`, state]
-  })
-  const table = formatTable([['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'EVIDENCE'], ...rows])
-  return `${table}${describeWarnings(warnings)}`
 }
 
 function describeReport({ control, verdict, events, warnings }: ExperimentResponse): string {

@@ -1,0 +1,41 @@
+import { counted, listed } from '../../../evaluation/model/description/words.ts'
+import { pathOf } from '../../connection/api-client.ts'
+import { readOptional } from '../../connection/read-optional.ts'
+import type { Session } from '../../connection/session.ts'
+
+interface Usage {
+  readonly evaluations: number
+  readonly counts: readonly { readonly environment: string }[]
+  readonly clients: readonly string[]
+  readonly services?: readonly string[]
+}
+
+/** Flags with a warning of their own. Each takes a request that reads all counts. */
+const detailedMax = 5
+const dayMs = 86_400_000
+
+/** Returns a warning for each flag that services have evaluated in the last day. */
+export async function usageWarnings(session: Session, keys: readonly string[]): Promise<readonly string[]> {
+  const { api, namespace } = session
+  const used = keys.length > detailedMax ? await usedKeys(session, keys) : keys
+  const query = { namespace, by: 'environment', from: new Date(Date.now() - dayMs).toISOString() }
+  const warnings: string[] = []
+  for (const key of used.slice(0, detailedMax)) {
+    const usage = await readOptional<Usage>(api, pathOf('flags', key, 'usage'), query)
+    if (!usage?.evaluations) continue
+    const { evaluations, counts, clients, services = clients } = usage
+    const places = listed(counts.map(({ environment }) => environment))
+    const senders = services.length > 0 ? `, by ${listed(services)}` : ''
+    warnings.push(
+      `${key} is in use: ${counted(evaluations, 'evaluation')} in ${places} in the last 24 hours${senders}. Without the flag, services get the default in their code`,
+    )
+  }
+  const others = used.slice(detailedMax)
+  return others.length > 0 ? [...warnings, `also in use: ${others.join(', ')}`] : warnings
+}
+
+async function usedKeys({ api, namespace = 'default' }: Session, keys: readonly string[]): Promise<readonly string[]> {
+  type Day = { readonly flags: readonly { readonly key: string; readonly evaluations: number }[] }
+  const { flags = [] } = (await readOptional<Day>(api, '/usage', { namespace })) ?? {}
+  return flags.filter(({ key, evaluations }) => evaluations > 0 && keys.includes(key)).map(({ key }) => key)
+}

@@ -1,0 +1,69 @@
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { CommandError } from '../../../cli/command-error.ts'
+import { environmentNames } from '../../../cli/connection/read-environments.ts'
+import { readOptional } from '../../../cli/connection/read-optional.ts'
+import { type Session, scopeOptions } from '../../../cli/connection/session.ts'
+import { unreportedEventText } from '../../../evaluation/model/description/guard-text.ts'
+import type { GuardRequest } from '../../../evaluation/model/edits/plan-release.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { Guard } from '../../../evaluation/model/model.ts'
+import { parsePercentage, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
+import type { EventsResponse } from '../schemas.ts'
+
+export interface GuardOptions {
+  readonly worseBy?: number
+  readonly better?: 'up' | 'down'
+  readonly then?: Guard['then']
+}
+
+/** Adds the options that say when a guard acts, and how. */
+export function withGuardOptions(command: Command): Command {
+  return command
+    .option('--worse-by <percent>', 'tolerate this much more of the event, such as 20% (default: none)', parseTolerance)
+    .addOption(
+      new Option('--better <direction>', 'up for events that users should have (default: down)').choices([
+        'down',
+        'up',
+      ]),
+    )
+    .addOption(
+      new Option('--then <action>', 'turn the flag off, or pause its steps (default: off)').choices(['off', 'pause']),
+    )
+}
+
+function parseTolerance(text: string): number {
+  const percentage = parsePercentage(text)
+  if (percentage === undefined || percentage === 100)
+    throw new InvalidArgumentError('It must be below 100%, such as 20%.')
+  return toBasisPoints(percentage) / 10_000
+}
+
+export function guardOf(event: string, { worseBy, better, then: action = 'off' }: GuardOptions): GuardRequest {
+  // biome-ignore lint/suspicious/noThenProperty: `then` is the name in the API.
+  return { event, ...(better && { better }), ...(worseBy && { worseBy: { relative: worseBy } }), then: action }
+}
+
+/**
+ * Returns the environment of a change. Throws CommandError if there are several and the command names none of them,
+ * because a guard in `default` or in a misspelled environment leaves production unguarded.
+ */
+export async function chosenEnvironment(session: Session): Promise<string> {
+  const { environment, namespace } = session
+  const names = await environmentNames(session)
+  const [only = defaultEnvironment] = names
+  if (names.length <= 1 || (environment !== undefined && names.includes(environment))) return environment ?? only
+  const choice = `Choose one with -e: ${names.join(', ')}.`
+  if (environment === undefined)
+    throw new CommandError(`There are several environments. Nothing was changed. ${choice}`)
+  const creation = `flags-mesh environments create ${environment}${scopeOptions({ namespace })}`
+  throw new CommandError(`There is no environment ${environment}. Nothing was changed. ${choice} Or run ${creation}`)
+}
+
+/** Warns of each event that no program has reported in the environment. */
+export async function warnOfEvents({ api, namespace, warn }: Session, environment: string, events: readonly string[]) {
+  const arrived = await readOptional<EventsResponse>(api, '/guards/events', { namespace, environment })
+  for (const event of new Set(events)) {
+    const text = arrived && unreportedEventText(event, environment, arrived.events)
+    if (text) warn(text)
+  }
+}

@@ -1,0 +1,142 @@
+import type { Command } from 'commander'
+import { printable } from '../../../base/printable.ts'
+import { CommandError } from '../../../cli/command-error.ts'
+import { pathOf } from '../../../cli/connection/api-client.ts'
+import { readHeldStops, stopLines } from '../../../cli/connection/read-stops.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { unchangedText } from '../../../cli/output/change-text.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import { warningsOf } from '../../../cli/output/warnings-of.ts'
+import { UsageError } from '../../../config/option-parser.ts'
+import { describeGuard, guardState } from '../../../evaluation/model/description/guard-text.ts'
+import { guardControl, guardsPatch, withGuards } from '../../../evaluation/model/edits/plan-release.ts'
+import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
+import type { GuardsResponse } from '../schemas.ts'
+import { describeWarnings } from './describe-warnings.ts'
+import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
+
+interface ChangeOptions extends GuardOptions {
+  readonly event?: string
+  readonly against?: string
+  readonly reason?: string
+}
+
+/** A rollout whose guards change. */
+interface Guarded {
+  readonly flag: Flag
+  readonly environment: string
+  readonly rollout: Rollout
+}
+
+/** `guards KEY`, `guards add` and `guards remove`. */
+export function addGuardCommands(program: Command, start: Start): void {
+  const guards = program
+    .command('guards')
+    .description('show what the guards of a rollout have seen, or add and remove one')
+    .argument('<key>', 'key of the flag')
+  talking(guards, 'namespace', 'environment').action(start(showGuards))
+
+  const changing = (name: string, description: string, change: typeof addGuard) => {
+    const command = guards
+      .command(name)
+      .description(description)
+      .usage('[options] <key> --event <name>')
+      .argument('[key]', 'key of the flag')
+      .option('--event <name>', 'an event that services report, such as error')
+      .addOption(reasonOption())
+    return talking(command, 'namespace', 'environment').action(
+      start(async (session, key: string | undefined, options: ChangeOptions) => {
+        const { event } = options
+        // A flag can have the name of the subcommand.
+        if (key === undefined && event === undefined) return showGuards(session, name)
+        if (key === undefined || !event)
+          throw new UsageError(`Name the flag and the event: flags-mesh guards ${name} KEY --event error`)
+        await change(session, await readGuarded(session, key), { ...options, event })
+      }),
+    )
+  }
+  withGuardOptions(changing('add', 'add a guard, or replace the one for the same event', addGuard)).option(
+    '--against <variation>',
+    'compare with this variation (default: the off variation)',
+  )
+  changing('remove', 'remove the guard for an event', removeGuard)
+}
+
+async function showGuards(session: Session, key: string): Promise<void> {
+  const { api, namespace, environment, print, terminal } = session
+  const path = pathOf('flags', key, 'guards')
+  const report = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as GuardsResponse
+  const stops = await readHeldStops({ ...session, environment: environment ?? 'default' }, key)
+  const isOff = stops.some(({ action }) => action === 'off')
+  const advice = `Add one: flags-mesh guards add ${key} --event error${scopeOptions(session)}`
+  const none = `The rollout of ${key} has no guards in ${environment ?? 'default'}. ${advice}\n`
+  await print(report, () => (report.guards.length === 0 ? none : describeGuards(report, isOff)))
+  if (stops.length > 0) terminal.err(stopLines(stops))
+}
+
+function describeGuards({ guards, warnings }: GuardsResponse, isOff: boolean): string {
+  const share = ({ n, x }: { readonly n: number; readonly x: number }) => (isOff ? '' : `${x} of ${n}`)
+  const rows = guards.map((finding) => {
+    const { event, variation, against, served, control } = finding
+    const state = isOff ? 'Waits for the flag to be on' : guardState(finding).text
+    const guard = describeGuard(finding as unknown as Guard)
+    return [event, variation, share(served), `${share(control)} (${against})`.trimStart(), state, guard]
+  })
+  const table = formatTable([['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'STATE', 'GUARD'], ...rows])
+  return `${table}${describeWarnings(warnings)}`
+}
+
+/** Throws CommandError if the flag has no percentages in the environment. */
+async function readGuarded(session: Session, key: string): Promise<Guarded> {
+  const { api, namespace } = session
+  const flag = (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } })) as Flag
+  const environment = await chosenEnvironment(session)
+  const rollout = rolloutIn(flag, environment)
+  if (rollout) return { flag, environment, rollout }
+  const release = `flags-mesh release ${key} --guard error${scopeOptions({ namespace, environment })}`
+  throw new CommandError(
+    `${key} has no percentage in ${environment}, and a guard compares two groups of users. To start with both, run ${release}`,
+  )
+}
+
+async function addGuard(session: Session, guarded: Guarded, options: ChangeOptions & { readonly event: string }) {
+  const { flag, environment, rollout } = guarded
+  const { event, against, reason } = options
+  const guards = withGuards(
+    rollout.guards,
+    [{ ...guardOf(event, options), against }],
+    guardControl(flag, environment, rollout),
+  )
+  const message = `Added a guard to ${flag.key} in ${environment}: ${describeGuard(guards.at(-1) as Guard)}.`
+  await writeGuards(session, guarded, { guards, message, reason })
+  await warnOfEvents(session, environment, [event])
+}
+
+async function removeGuard(session: Session, guarded: Guarded, { event, reason }: ChangeOptions): Promise<void> {
+  const { flag, environment, rollout } = guarded
+  const { guards: held = [] } = rollout
+  const guards = held.filter((guard) => guard.event !== event)
+  const others = held.length > 0 ? ` Its guards watch ${held.map((guard) => guard.event).join(', ')}.` : ''
+  if (guards.length === held.length)
+    throw new CommandError(`${flag.key} has no guard for ${event} in ${environment}.${others}`)
+  const message = `Removed the guard for ${event} from ${flag.key} in ${environment}.`
+  await writeGuards(session, guarded, { guards, message, reason })
+}
+
+async function writeGuards(
+  { api, namespace, print, changedEnvironments }: Session,
+  { flag, environment, rollout }: Guarded,
+  {
+    guards,
+    message,
+    reason,
+  }: { readonly guards: readonly Guard[]; readonly message: string; readonly reason?: string },
+): Promise<void> {
+  const body = JSON.stringify(guardsPatch(rollout, environment, guards))
+  const [path, query] = [pathOf('flags', flag.key), { namespace, reason }]
+  const written = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
+  changedEnvironments.markNamed([environment])
+  const unchanged = unchangedText([written], environment, 'fallthrough')
+  await print(written, () => `${printable(message)}${unchanged}\n${warningsOf(written, environment)}`)
+}

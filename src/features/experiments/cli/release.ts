@@ -1,0 +1,148 @@
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { parseList } from '../../../base/list-text.ts'
+import { printable } from '../../../base/printable.ts'
+import { CommandError } from '../../../cli/command-error.ts'
+import { pathOf } from '../../../cli/connection/api-client.ts'
+import { readHeldStops } from '../../../cli/connection/read-stops.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { confirmed } from '../../../cli/input/confirm.ts'
+import { utcTime } from '../../../cli/output/ago.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import { warningsOf } from '../../../cli/output/warnings-of.ts'
+import { UsageError } from '../../../config/option-parser.ts'
+import { describeGuard } from '../../../evaluation/model/description/guard-text.ts'
+import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import { planRelease, ReleaseError, type ReleasePlan } from '../../../evaluation/model/edits/plan-release.ts'
+import type { Flag, RolloutAlgorithm } from '../../../evaluation/model/model.ts'
+import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
+import { parseDuration } from '../../../evaluation/model/relative-time.ts'
+import { stopText } from '../../../evaluation/model/stop.ts'
+import { parsePercentage, percentageForm } from '../../../evaluation/model/values/percentage.ts'
+import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
+
+interface ReleaseOptions extends GuardOptions {
+  readonly steps?: readonly string[]
+  readonly every: number
+  readonly guard?: readonly string[]
+  readonly variation?: string
+  readonly by?: string
+  readonly algorithm?: RolloutAlgorithm
+  readonly resume?: boolean
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+  readonly reason?: string
+}
+
+const hourMs = 3_600_000
+
+/** `release KEY`: turns a flag on, schedules its steps and adds its guards, in one write. */
+export function addReleaseCommand(program: Command, start: Start): void {
+  const release = program
+    .command('release')
+    .description('start a guarded rollout: release a flag in steps, and stop it if errors increase')
+    .argument('<key>', 'key of the flag')
+    .option(
+      '--steps <percentages...>',
+      'the first applies immediately (default: 5 25 50 100, from the current percentage on)',
+    )
+    .addOption(
+      new Option('--every <time>', 'time between the steps, such as 30m or 1d')
+        .argParser(parseInterval)
+        .default(hourMs, '1h'),
+    )
+    .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')
+  withGuardOptions(release)
+    .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
+    .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
+    .addOption(new Option('--algorithm <name>', 'hash for the SDKs of another server').choices(rolloutAlgorithms))
+    .option('--resume', 'release again after a guard, an alert or off --hold has stopped the flag')
+    .option('--dry-run', 'show the plan without starting it')
+    .option('--yes', 'skip the confirmation')
+    .addOption(reasonOption())
+  talking(release, 'namespace', 'environment').action(start(runRelease))
+}
+
+async function runRelease(session: Session, named: string, options: ReleaseOptions): Promise<void> {
+  const { api, namespace, print, warn, terminal } = session
+  const { guard: events = [], variation, by: bucketBy, algorithm, reason } = options
+  if (events.length === 0 && (options.worseBy ?? options.better ?? options.then) !== undefined)
+    throw new UsageError('--worse-by, --better and --then need --guard, such as --guard error.')
+  const steps = options.steps?.flatMap(parseList).map(parseStep)
+  const flag = (await api.request({ method: 'GET', path: pathOf('flags', named), query: { namespace } })) as Flag
+  const { key } = flag
+  const environment = await chosenEnvironment(session)
+  const [stop] = await readHeldStops({ ...session, environment }, key)
+  if (stop && !options.resume)
+    throw new CommandError(
+      `${key} is stopped: ${stopText(stop)}. Nothing was changed. After you have fixed the cause, add --resume.`,
+    )
+
+  const guards = [...new Set(events.flatMap(parseList))].map((event) => guardOf(event, options))
+  const request = { environment, steps, everyMs: options.every, variation, guards, split: { bucketBy, algorithm } }
+  const planNow = () => {
+    try {
+      return planRelease(flag, request, Date.now())
+    } catch (error) {
+      throw error instanceof ReleaseError ? new CommandError(`${error.message} Nothing was changed.`) : error
+    }
+  }
+  const plan = planNow()
+  const text = planText(plan, environment)
+  if (options.dryRun) await print(planJson(plan, environment), () => text)
+  else terminal.err(text)
+  if (plan.guards.length === 0) warn('no guard watches this release. Add one, such as --guard error')
+  await warnOfEvents(
+    session,
+    environment,
+    plan.guards.map(({ event }) => event),
+  )
+  if (options.dryRun) return
+  await confirmed('Start the release?', terminal, options.yes)
+
+  // The first step keeps its whole interval, however long the answer has taken.
+  const body = JSON.stringify(planNow().patch)
+  const query = { namespace, reason }
+  const written = await api
+    .request({ method: 'PATCH', path: pathOf('flags', key), query, ifMatch: flag.version, body })
+    .catch((error) => {
+      const isProposed = error instanceof CommandError && error.exitCode === 3
+      if (isProposed && plan.stepsMs.length > 1)
+        warn('the steps keep their times, so a late approval skips the first ones')
+      throw error
+    })
+  session.changedEnvironments.markNamed([environment])
+  const follow = `flags-mesh rollouts${scopeOptions({ namespace, environment })}`
+  await print(
+    written,
+    () => `Started the release of ${key} in ${environment}. Follow it: ${follow}\n${warningsOf(written, environment)}`,
+  )
+}
+
+function planText({ flag, stepsMs, guards }: ReleasePlan, environment: string): string {
+  const rows = [
+    ...stepsMs.map((atMs, index) => [
+      '',
+      index === 0 ? 'now' : utcTime(atMs),
+      describeSettings(flag, environment, atMs),
+    ]),
+    ...guards.map((guard) => ['', 'guard', describeGuard(guard)]),
+  ]
+  return `${printable(`Plan for ${flag.key} in ${environment}:`)}\n${formatTable(rows)}`
+}
+
+function planJson({ flag, variation, control, patch }: ReleasePlan, environment: string): object {
+  return { key: flag.key, environment, variation, control, patch }
+}
+
+function parseStep(text: string): number {
+  const percentage = parsePercentage(text)
+  if (percentage === undefined) throw new UsageError(`A step is ${percentageForm}, not "${text}".`)
+  return percentage
+}
+
+function parseInterval(text: string): number {
+  const ms = parseDuration(text)
+  if (ms === undefined)
+    throw new InvalidArgumentError('It must be minutes, hours, days or weeks, such as 30m, 1h or 2d.')
+  return ms
+}

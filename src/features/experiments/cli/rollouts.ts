@@ -1,0 +1,96 @@
+import type { Command } from 'commander'
+import { printable } from '../../../base/printable.ts'
+import { environmentNames } from '../../../cli/connection/read-environments.ts'
+import { readOptional } from '../../../cli/connection/read-optional.ts'
+import { readPages } from '../../../cli/connection/read-pages.ts'
+import { readHeldStops } from '../../../cli/connection/read-stops.ts'
+import { type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
+import { utcTime } from '../../../cli/output/ago.ts'
+import { formatTable } from '../../../cli/output/table.ts'
+import { guardState } from '../../../evaluation/model/description/guard-text.ts'
+import { describeNextStep, describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import type { Flag, Weight } from '../../../evaluation/model/model.ts'
+import { rolloutIn, runningIn, servedIn } from '../../../evaluation/model/served.ts'
+import { stopText } from '../../../evaluation/model/stop.ts'
+import type { ListedStop } from '../../../schemas/stops.ts'
+import type { GuardedRollout } from '../schemas.ts'
+import { describeWarnings } from './describe-warnings.ts'
+
+/** A release in one environment, as `--json` prints it. */
+interface ListedRollout extends Partial<GuardedRollout> {
+  readonly key: string
+  readonly environment: string
+  readonly enabled: boolean
+  /** The shares of all users while the flag is on. */
+  readonly weights: readonly Weight[]
+  readonly next: { readonly at: string; readonly weights: readonly Weight[] } | undefined
+  readonly stop: ListedStop | undefined
+}
+
+/** `rollouts`: lists the releases in progress, the stopped ones first. */
+export function addRolloutsCommand(program: Command, start: Start): void {
+  const rollouts = program
+    .command('rollouts')
+    .alias('releases')
+    .description('follow the releases: percentage, next step and guards, with the stopped ones first')
+  talking(rollouts, 'namespace', 'environments').action(
+    start(async (session) => {
+      const { api, namespace, environment, print } = session
+      const all = await readPages<Flag>(api, 'flags', { namespace })
+      const flags = new Map(all.map((flag) => [flag.key, flag]))
+      const names = environment === undefined ? await environmentNames(session) : [environment]
+      const found = (await Promise.all(names.map((name) => rolloutsIn(session, flags, name)))).flat()
+      const listed = found.toSorted((a, b) => (b.stop?.at ?? '').localeCompare(a.stop?.at ?? ''))
+      await print({ rollouts: listed }, () => describeRollouts(listed, flags, session))
+    }),
+  )
+}
+
+async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, environment: string) {
+  const { api, namespace } = session
+  const [stops, guarded] = await Promise.all([
+    readHeldStops({ ...session, environment }),
+    readOptional<{ readonly rollouts: readonly GuardedRollout[] }>(api, '/guards', { namespace, environment }),
+  ])
+  const nowMs = Date.now()
+  const running = runningIn(flags.values(), environment, nowMs).map(({ flag }) => flag.key)
+  return [...new Set([...stops.map(({ key }) => key), ...running])].flatMap((key): readonly ListedRollout[] => {
+    const flag = flags.get(key)
+    const rollout = flag && rolloutIn(flag, environment)
+    if (!rollout) return []
+    const next = rollout.schedule?.find(({ at }) => Date.parse(at) > nowMs)
+    const [stop, guards] = [stops.find((one) => one.key === key), guarded?.rollouts.find((one) => one.key === key)]
+    return [{ key, environment, ...servedIn(flag, environment, nowMs), next, stop, ...guards }]
+  })
+}
+
+function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<string, Flag>, session: Session) {
+  if (listed.length === 0)
+    return `No release is in progress. Start one: flags-mesh release KEY --guard error${scopeOptions(session)}\n`
+  const rows = listed.map((rollout) => {
+    const { key, environment, stop } = rollout
+    const flag = flags.get(key) as Flag
+    const next = stop ? 'stopped' : (describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none')
+    return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
+  })
+  const stops = listed.flatMap(({ key, environment, stop }) => {
+    const resume = `flags-mesh release ${key} --resume${scopeOptions({ namespace: session.namespace, environment })}`
+    return stop
+      ? `${key} is stopped: ${stopText(stop, utcTime(stop.at))}.\nAfter the fix: ${printable(resume)}\n\n`
+      : []
+  })
+  const warnings = listed.flatMap(({ key, environment, warnings = [] }) =>
+    warnings.map((warning) => `${key} in ${environment}: ${warning}`),
+  )
+  const table = formatTable([['FLAG', 'ENVIRONMENT', 'NOW', 'NEXT STEP', 'GUARDS'], ...rows])
+  return `${stops.join('')}${table}${describeWarnings(warnings)}`
+}
+
+function guardsText({ guards = [], stop }: ListedRollout): string {
+  if (guards.length === 0) return 'none'
+  if (stop) return [...new Set(guards.map(({ event }) => event))].join(', ')
+  const isSeveral = new Set(guards.map(({ variation }) => variation)).size > 1
+  return guards
+    .map((one) => `${one.event}${isSeveral ? ` with ${one.variation}` : ''}: ${guardState(one).text}`)
+    .join('; ')
+}

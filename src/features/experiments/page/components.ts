@@ -1,0 +1,3 @@
+export { Experiment, RolloutResults } from './experiment.tsx'
+export { AddGuard, ExistingGuards } from './guards.tsx'
+export { Release, Resume } from './release.tsx'

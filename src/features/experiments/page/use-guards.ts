@@ -1,0 +1,26 @@
+import { useMemo } from 'preact/hooks'
+import { now } from '../../../dashboard/components/format.ts'
+import type { GuardBadge, UseGuards } from '../../../dashboard/page-feature.ts'
+import { flags, namespace } from '../../../dashboard/state/scope.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
+import { type GuardFinding, guardState } from '../../../evaluation/model/description/guard-text.ts'
+import type { GuardedRollout } from '../schemas.ts'
+
+/** Updates with the clock of the page, and after changes of flags. */
+export const useGuards: UseGuards = (environment) => {
+  const version = useMemo(() => ({}), [now.value, flags.value])
+  const query = { namespace: namespace.value, environment }
+  const { body, problem } = useResponse<{ readonly rollouts: readonly GuardedRollout[] }>('/guards', query, version)
+  const badges = body?.rollouts.map(({ key, guards, warnings }) => {
+    const isSeveral = new Set(guards.map(({ variation }) => variation)).size > 1
+    const nameOf = ({ event, variation }: GuardFinding) => (isSeveral ? `${event} with ${variation}` : event)
+    return [key, guards.map((finding) => badgeOf(finding, warnings, nameOf(finding)))] as const
+  })
+  return { body: badges && new Map(badges), problem }
+}
+
+/** Returns the state of a guard after a name. It has a warning color if the guard lacks data. */
+export function badgeOf(finding: GuardFinding, warnings: readonly string[], name: string): GuardBadge {
+  const { text, isAlarming } = guardState(finding)
+  return { text: `${name}: ${text}`, tone: isAlarming ? 'bad' : warnings.length > 0 ? 'warn' : '' }
+}

@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest'
+import type { Flag } from '../../../src/evaluation/model/model.ts'
+import { rolloutIn } from '../../../src/evaluation/model/served.ts'
+import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
+import { openPage } from './open-page.ts'
+
+async function company(create = createTestbed) {
+  const node = await create()
+  for (const name of ['staging', 'production']) await node.send('PUT', `/environments/${name}`)
+  await node.send('POST', '/flags', { key: 'pay' })
+  const rollout = async () => rolloutIn((await node.send('GET', '/flags/pay')).json as Flag, 'production')
+  return { node, rollout }
+}
+
+const textOf = (selector: string) => [...document.querySelectorAll(selector)].map((one) => one.textContent?.trim())
+
+test('four clicks start a guarded release in production, which Rollouts follows until it is resumed', async () => {
+  const { node, rollout } = await company()
+  const page = await openPage(node, '/')
+  await page.click(/^pay$/)
+  await page.click(/^production/)
+  await page.click('Release…')
+  await page.text(/Now On for 5%.*On for 25%.*On for 50%.*On for everyone.*Turn off if error events increase/)
+  await page.text('No program has reported the event error in production')
+  await page.click('Start release')
+  await page.text(/On for 5% \(25% from /)
+  expect(await rollout()).toMatchObject({ schedule: [{}, {}, {}], guards: [{ event: 'error', against: 'off' }] })
+
+  page.open('/ui/rollouts?env=production')
+  await page.text(/pay.*5%.*25% .*error: No data yet/)
+  await node.send('PATCH', '/flags/pay?environment=production&hold=true&reason=slow', { enabled: false })
+  await page.text(/Stopped at 5%.*anonymous turned off pay, .*: slow/)
+  await page.click('Resume…')
+  await page.enter('Steps (%)', '50, 10')
+  await page.text('The steps must grow')
+  expect(document.querySelector<HTMLButtonElement>('dialog [type=submit]')?.disabled).toBe(true)
+  await page.enter('Steps (%)', '10 100')
+  await page.text('Now On for 10%')
+  await page.click('Start release')
+  await page.text(/pay.*10%.*100% /)
+  await expect.poll(() => textOf('.stopped')).toEqual([])
+})
+
+test('Targeting adds a guard with a tolerance, next to the schedule, and removes it', async () => {
+  const { node, rollout } = await company()
+  await node.send('POST', '/flags/pay/rollout?environment=production', { percentage: 30 })
+  const page = await openPage(node, '/ui/flags/pay?env=production')
+  await page.click('Add guard')
+  expect(textOf('.offers > button').slice(0, 2)).toEqual(['Schedule a change', 'Add guard'])
+  await page.enter('By more than (%)', '20')
+  await page.enter('Reason (shown in the history)', 'safety')
+  await page.click('Add guard')
+  await page.text('Turn off if error events increase by more than 20%')
+  await page.text('The flag is off. The guard starts to count again')
+  await page.text('Added a guard: turn off if error events increase by more than 20%')
+  await page.click('Remove the guard for error')
+  await expect.poll(rollout).not.toHaveProperty('guards')
+})
+
+test('the page opens in the environment that services use, and lists what users get there', async () => {
+  const { node } = await company(createNewTestbed)
+  const rule = { if: { attribute: 'country', op: 'in', values: ['DE'] }, serve: { variation: 'on' } }
+  const production = { enabled: true, rules: [rule, { ...rule, id: 'b' }], fallthrough: { variation: 'off' } }
+  await node.send('POST', '/flags', { key: 'sepa', environments: { production } })
+  await node.send('POST', '/flags', {
+    ...{ key: 'size', type: 'number', variations: { small: 20, large: 40 }, offVariation: 'small' },
+    environments: { production: { enabled: true, fallthrough: { variation: 'large' } } },
+  })
+  await node.send('GET', '/flags/sepa/evaluate?environment=production&user_id=ann')
+  const page = await openPage(node, '/ui/flags/sepa')
+  await page.text('Base settings')
+  expect(textOf('.tile b')).toEqual(['staging', 'production', 'Base settings'])
+  expect(textOf('.tile.selected')).toEqual(['productionOn: 2 rules, otherwise off'])
+  page.open('/')
+  await expect.poll(() => textOf('td.here').sort()).toEqual(['2 rules, otherwise off', 'large (40)', 'off'])
+})
+
+test('the list of keys marks browser keys, and has the roles of the command line', async () => {
+  const node = await createTestbed()
+  const scope = { namespaces: ['default'], environments: ['production'] }
+  await node.send('POST', '/keys', { name: 'shop', role: 'evaluate', browser: true, ...scope })
+  await node.send('POST', '/keys', { name: 'ci', role: 'write' })
+  await (await openPage(node, '/ui/keys')).text('browser key')
+  expect(textOf('[data-label=Role]').sort()).toEqual(['evaluate browser key', 'write'])
+  expect(textOf('[data-label=Scope]').sort()).toEqual(['All', 'Environment: production Namespace: default'])
+})

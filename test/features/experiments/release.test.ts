@@ -1,0 +1,157 @@
+import { expect, test } from 'vitest'
+import { runCli } from '../../../src/cli/cli.ts'
+import type { Flag } from '../../../src/evaluation/model/model.ts'
+import { rolloutIn } from '../../../src/evaluation/model/served.ts'
+import { createMeshToAsk, createNodeToAsk } from '../../cli/mesh-to-ask.ts'
+import { recordingTerminal } from '../../cli/recording-terminal.ts'
+import { adminKey } from '../../http/access-keys.ts'
+import { signIn, signInMeshKeyring } from '../../http/signed-in.ts'
+
+/** Returns a node with two created environments and the flag `pay`. */
+async function company() {
+  const node = await createNodeToAsk()
+  for (const name of ['staging', 'production']) await node.as(adminKey, 'PUT', `/environments/${name}`)
+  await node.as(adminKey, 'POST', '/flags', { key: 'pay' })
+  const live = (line: string) => node.run(...line.split(' '), '-e', 'production')
+  const rollout = async (key = 'pay') => rolloutIn((await node.flag(key)) as unknown as Flag, 'production')
+  /** The first percentage of each step. */
+  const steps = async (key?: string) => {
+    const { weights = [], schedule = [] } = (await rollout(key)) ?? {}
+    return [weights, ...schedule.map((step) => step.weights)].map(([first]) => (first?.weight ?? 0) / 100)
+  }
+  return { ...node, live, rollout, steps }
+}
+
+test('one command turns a flag on in one environment, with its steps and its guard', async () => {
+  const { live, run, rollout, steps } = await company()
+  const { code, out, err } = await live('release pay --steps 5 25 50 100 --every 2h --guard crash --worse-by 20%')
+  expect([code, out]).toEqual([
+    0,
+    'Started the release of pay in production. Follow it: flags-mesh rollouts -e production\n',
+  ])
+  expect(err).toMatch(/^Plan for pay in production:\n +now +On for 5%\n.* UTC +On for 25%\n.*50%\n.*On for everyone\n/)
+  expect(err).toMatch(/guard +turn off if crash events increase by more than 20%\n/)
+  expect(err).toContain('warning: No program has reported the event crash in production')
+  expect(await steps()).toEqual([5, 25, 50, 100])
+  const { schedule = [], guards } = (await rollout()) ?? {}
+  expect(Date.parse(schedule[1]?.at ?? '') - Date.parse(schedule[0]?.at ?? '')).toBe(7_200_000)
+  expect(guards).toEqual([JSON.parse('{"event":"crash","against":"off","worseBy":{"relative":0.2},"then":"off"}')])
+  expect((await run('list')).out).toMatch(/^pay +boolean +Off +On for 5% \(25% from .* UTC\) +Off /m)
+  expect((await run('rollouts')).out).toMatch(/^pay +production +On for 5% +25% from .* UTC +crash: No data yet\n$/m)
+})
+
+test('a dry run and a declined question change nothing, and an event that arrives has no warning', async () => {
+  const { live, as, env, rollout } = await company()
+  await as(adminKey, 'POST', '/track?environment=production', {
+    events: [{ event: 'error', context: { targetingKey: 'ann' } }],
+  })
+  expect(await live('release pay --guard error --dry-run')).toEqual({
+    code: 0,
+    out: expect.stringMatching(/^Plan/),
+    err: '',
+  })
+  expect((await live('release pay --guard Error --dry-run')).err).toContain('Did you mean error?')
+  expect((await live('release pay --dry-run')).err).toContain('no guard watches this release')
+  const terminal = { ...recordingTerminal().terminal, confirm: async () => false }
+  expect(await runCli(['release', 'pay', '-e', 'production'], env, async () => undefined, terminal)).toBe(1)
+  expect(await rollout()).toBeUndefined()
+})
+
+test.each([
+  ['release pay', 1, 'Choose one with -e: default, production, staging.'],
+  ['release pay -e prod', 1, 'There is no environment prod.'],
+  ['release pay -e production --steps 50 25', 1, 'The steps must grow'],
+  ['release pay -e production --steps half', 2, 'A step is a number from 0 to 100'],
+  ['release pay -e production --every 0m', 2, 'such as 30m, 1h or 2d'],
+  ['release pay -e production --then pause', 2, 'need --guard'],
+  ['release pay -e production --variation new', 1, 'pay has on, off.'],
+  ['guards add pay --event error', 1, 'There are several environments.'],
+  ['guards add pay --event error -e production', 1, 'run flags-mesh release pay --guard error -e production'],
+  ['guards add pay -e production', 2, 'flags-mesh guards add KEY --event error'],
+])('%s is rejected with advice', async (line, code, advice) => {
+  const { run, flag } = await company()
+  const before = await flag('pay')
+  expect(await run(...line.split(' '))).toMatchObject({ code, err: expect.stringContaining(advice) })
+  expect(await flag('pay')).toEqual(before)
+})
+
+test('a release takes the feature from no user', async () => {
+  const { live, steps, rollout } = await company()
+  await live('on pay')
+  expect((await live('release pay')).err).toContain('already have the variation on')
+  await live('rollout pay off=70 on=30 --by company')
+  expect((await live('release pay --steps 5 100')).err).toContain('Begin with 30 or more')
+  expect((await live('release pay --by team')).err).toContain('another split would take it from them')
+  expect((await live('release pay')).err).toContain('On for 30% of companies')
+  // The order of the variations decides who has which.
+  expect([await steps(), (await rollout())?.bucketBy]).toEqual([[70, 50, 0], 'company'])
+})
+
+test('the users outside a release keep their variation, also if it is not the off variation', async () => {
+  const { run, live, rollout } = await company()
+  await run('create', 'size', '--variation', 'small=20', 'medium=30', 'large=50')
+  await live('set size enabled=true fallthrough.variation=medium')
+  expect((await live('release size --guard error')).err).toContain('On: 5% large, 95% medium')
+  expect((await rollout('size'))?.guards).toMatchObject([{ against: 'medium' }])
+})
+
+test('a stopped release is listed first, and starts again only with --resume', async () => {
+  const { run, live, steps, rollout } = await company()
+  await run('create', 'search')
+  for (const key of ['pay', 'search']) await live(`release ${key} --steps 25 100 --guard error`)
+  await live('off search --hold --reason slow')
+  expect((await run('releases')).out).toMatch(
+    /^search is stopped: admin turned it off in production at .* UTC \(slow\)\.\nAfter the fix: flags-mesh release search --resume -e production\n\nFLAG.*\nsearch +production +Off +stopped +error\npay /,
+  )
+  expect(JSON.parse((await live('rollouts --json')).out).rollouts).toMatchObject([
+    { key: 'search', enabled: false, stop: { reason: 'slow' } },
+    { key: 'pay', enabled: true, next: { weights: [{ weight: 10_000 }, { weight: 0 }] }, guards: [{ event: 'error' }] },
+  ])
+  expect((await live('guards search')).out).toContain('Waits for the flag to be on')
+  expect(await live('release search')).toMatchObject({ code: 1, err: expect.stringContaining('add --resume') })
+  expect((await live('release search --resume')).code).toBe(0)
+  expect([await steps('search'), (await rollout('search'))?.guards?.length]).toEqual([[5, 25, 50, 100], 1])
+  expect((await live('rollouts')).out).not.toContain('stopped')
+})
+
+test('guards are added and removed alone, and an environment keeps the rollout that it inherits', async () => {
+  const { run, live, rollout, flag } = await company()
+  await run('rollout', 'pay', '30')
+  expect((await live('guards add pay --event error --worse-by 20% --then off')).out).toBe(
+    'Added a guard to pay in production: turn off if error events increase by more than 20%.\n',
+  )
+  await live('guards add pay --event purchase --better up')
+  await live('guards add pay --event error')
+  expect(await rollout()).toMatchObject({
+    weights: [{ weight: 3_000 }, {}],
+    guards: [{ better: 'up' }, { event: 'error' }],
+  })
+  expect(await flag('pay')).not.toHaveProperty('fallthrough.rollout.guards')
+  expect((await live('guards remove pay --event eror')).err).toContain('Its guards watch purchase, error.')
+  for (const event of ['purchase', 'error']) await live(`guards remove pay --event ${event}`)
+  expect(await rollout()).not.toHaveProperty('guards')
+})
+
+test('guards still shows a flag with the name of a subcommand', async () => {
+  const { run } = await createNodeToAsk()
+  await run('create', 'add')
+  expect(await run('guards', 'add', '--json')).toEqual({ code: 0, out: '{"guards":[],"warnings":[]}\n', err: '' })
+})
+
+test('a release in a protected environment becomes a proposal', async () => {
+  const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  for (const line of [
+    'people allow groups=staff --role write',
+    'environments create production',
+    'create pay',
+    'protect production',
+  ])
+    await run(...line.split(' '))
+  expect(await run('release', 'pay', '-e', 'production')).toMatchObject({
+    code: 3,
+    err: expect.stringContaining('a late approval skips'),
+  })
+  expect((await run('rollouts')).out).toMatch(/^No release is in progress/)
+  const [{ id }] = JSON.parse((await run('proposals', '--json')).out).proposals
+  expect((await run('proposals', 'show', id)).out).toContain('2 approvals, one more because an API key has proposed it')
+})
