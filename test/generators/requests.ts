@@ -344,7 +344,7 @@ const accessRequests: Generators = {
         }),
         send(caller, 'POST /alerts/{{secret}}', {
           body: { status: 'firing', title },
-          effect: { namespace, environment, flags: [key], turnsOff: isOff, holds: isOff },
+          effect: { namespace, environment, flags: [key], turnsOff: isOff, holds: isOff, holdsPercentages: !isOff },
         }),
       ]
     },

@@ -21,6 +21,8 @@ export interface Effect {
   readonly turnsOff?: boolean
   /** The step holds the flags off until a step with `turnsOn`. */
   readonly holds?: boolean
+  /** The step holds the percentages of the flags, so that an undo keeps them. */
+  readonly holdsPercentages?: boolean
   /** The step asks explicitly to turn flags on, which ends a stop. */
   readonly turnsOn?: boolean
   /** The step deletes no flag. */

@@ -5,10 +5,11 @@ import { describeStep, type Generators, type Step } from '../generators/steps.ts
 import { checkClients } from './checks/clients.ts'
 import { checkEffect } from './checks/effect.ts'
 import { checkPast, checkSavedLog, checkUndo } from './checks/history.ts'
-import { checkNamedEnvironments, checkPrintable } from './checks/output.ts'
+import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/output.ts'
 import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
 import { checkRestrictions } from './checks/restrictions.ts'
 import { checkStops } from './checks/stops.ts'
+import { firedGuard } from './fired-guard.ts'
 import { differencesOf, writtenBetween } from './state.ts'
 import type { Check, Transition } from './transition.ts'
 import type { World } from './world.ts'
@@ -33,6 +34,7 @@ const checks: readonly Check[] = [
   checkClients,
   checkRestrictions,
   checkPrintable,
+  checkChats,
 ]
 
 /** Returns a function that selects items in an order that depends only on the seed. */
@@ -62,14 +64,35 @@ function stepsCommand(generator: string, steps: readonly Step[], seed: number, i
   }
 }
 
-async function runStep(world: World, generated: Step, pick: Transition['pick']): Promise<Transition> {
+/** A guard stops a rollout, followed by all checks. */
+function guardCommand(seed: number): Command {
+  return {
+    check: () => true,
+    toString: () => '\na guard fires',
+    async run(recorder, world) {
+      const pick = picker(seed)
+      const guard = firedGuard(world, pick)
+      if (!guard) return
+      const transition = await runStep(world, guard.step, pick, guard.run)
+      recorder.record('guard', describeStep(guard.step), transition.outcome.isDone)
+      for (const check of checks) for await (const violation of check(transition)) recorder.report(violation)
+    },
+  }
+}
+
+async function runStep(
+  world: World,
+  generated: Step,
+  pick: Transition['pick'],
+  run = world.driver.run,
+): Promise<Transition> {
   world.wait(1_000)
   const step = withAllKeys(world, await world.driver.resolve(generated))
   const untouched = world.observe()
   const previews = await previewsOf(world, step)
   const before = world.observe()
   if (writtenBetween(untouched, before).length > 0) throw new Error(`A preview has written: ${describeStep(generated)}`)
-  const outcome = await world.driver.run(step)
+  const outcome = await run(step)
   await world.settle()
   const after = world.observe()
   world.past.push(after)
@@ -123,6 +146,7 @@ export const command: fc.Arbitrary<Command> = fc.noBias(
     { weight: 6, arbitrary: commandsOf({ ...requests, ...commandLines }) },
     { weight: 1, arbitrary: commandsOf({ alert: requests['POST /alerts/{secret}'] as Generators[string] }) },
     { weight: 1, arbitrary: commandsOf({ reading: readingCommandLine }) },
+    { weight: 1, arbitrary: seed.map(guardCommand) },
     { weight: 2, arbitrary: fc.tuple(minutes, seed).map((drawn) => waitCommand(...drawn)) },
   ),
 )

@@ -19,6 +19,7 @@ test('generated steps keep all promises of the product in generated companies', 
   const violations = new Map<string, number>()
   /** The steps in the current company. */
   let trail: string[] = []
+  let seed = randomSeed
   const recorder: Recorder = {
     record(generator, step, isDone) {
       counts.getOrInsert(generator, { done: 0, rejected: 0 })[isDone ? 'done' : 'rejected']++
@@ -29,7 +30,7 @@ test('generated steps keep all promises of the product in generated companies', 
       const [kind = ''] = violation.split(': ', 1)
       const count = (violations.get(kind) ?? 0) + 1
       violations.set(kind, count)
-      if (count <= examplesMax) console.log([`## ${violation.slice(0, 2_000)}`, ...trail].join('\n  '))
+      if (count <= examplesMax) console.log([`## ${violation.slice(0, 2_000)}`, `seed ${seed}`, ...trail].join('\n  '))
     },
   }
   const startedMs = performance.now()
@@ -49,7 +50,6 @@ test('generated steps keep all promises of the product in generated companies', 
   })
 
   const sum = (name: 'done' | 'rejected') => [...counts.values()].reduce((total, count) => total + count[name], 0)
-  let seed = randomSeed
   do {
     await fc.assert(property, { numRuns: companies, seed, unbiased: true })
     const steps = `${sum('done') + sum('rejected')} steps, ${sum('rejected')} of them rejected`

@@ -25,6 +25,8 @@ export interface World {
   readonly past: State[]
   /** The flags that an emergency holds off, by `placeOf`. */
   readonly held: Map<string, Place>
+  /** The flags whose percentages an emergency has stopped, by `placeOf`. */
+  readonly heldPercentages: Set<string>
   /** True once entries of the audit log have expired. The node may then fail to return to an earlier state. */
   hasForgotten: boolean
   /** Returns the current flags, evaluated at a time. Default: now. */
@@ -63,6 +65,7 @@ export async function createWorld(): Promise<World> {
     driver,
     past: [],
     held: new Map(),
+    heldPercentages: new Set(),
     hasForgotten: false,
     observe: (atMs = Date.now()) => stateOf(bed.catalog.ruleset, atMs),
     send(line, details) {

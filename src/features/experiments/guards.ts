@@ -79,10 +79,14 @@ export function guardRollouts(deps: GuardDeps) {
 }
 
 /**
- * If another node or a user changed the flag meanwhile, the result no longer applies to this version. If this node
- * cannot store the change, the next node makes it.
+ * Writes the change of a guard or a bandit. If another node or a user changed the flag meanwhile, the result no longer
+ * applies to this version. If this node cannot store the change, the next node makes it.
  */
-async function carryOut(change: FlagChange, by: string, deps: GuardDeps): Promise<void> {
+export async function carryOut(
+  change: FlagChange,
+  by: string,
+  deps: Pick<GuardDeps, 'catalog' | 'logger' | 'nodeName' | 'outOfReach'>,
+): Promise<void> {
   const { namespace, key, version, patch, reason, stop } = change
   const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }

@@ -26,7 +26,7 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   await world.settle()
   const left = differencesOf(before, world.observe(before.atMs))
   const isHeld = ({ namespace }: { readonly namespace: string }) =>
-    [...world.held.keys()].some((place) => place.startsWith(namespace))
+    [...world.held.keys(), ...world.heldPercentages.keys()].some((place) => place.startsWith(namespace))
   const unexplained = left.filter((one) => !isHeld(one))
   if (unexplained.length > 0)
     yield `is not undone: ${unexplained.map(placeOf)} ${JSON.stringify([unexplained[0]?.before?.flag, unexplained[0]?.after?.flag])}`
@@ -49,7 +49,8 @@ export async function* checkPast(world: World, then: State, pick: Transition['pi
   const { json } = await world.send('POST /evaluate/batch', { query: { namespace, environment, at }, body })
   const { results } = json as { readonly results: readonly { readonly value?: unknown; readonly code?: string }[] }
   const wrong = results.find(
-    ({ value, code }, i) => value !== served.evaluations[i]?.value && !(mayBeUnknown && code === 'NOT_FOUND'),
+    ({ value, code }, i) =>
+      (value ?? undefined) !== served.evaluations[i]?.value && !(mayBeUnknown && code === 'NOT_FOUND'),
   )
   if (wrong) yield `why --at differs from what was served: ${at} ${placeOf(served)} ${JSON.stringify(wrong)}`
 }

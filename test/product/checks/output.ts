@@ -1,4 +1,6 @@
 import { defaultEnvironment } from '../../../src/evaluation/model/effective-settings.ts'
+import { bodyFor, summaryOf } from '../../../src/features/webhooks/chat.ts'
+import { bodyOf } from '../../../src/features/webhooks/message.ts'
 import { forgedLine } from '../../generators/names.ts'
 import { isRequest } from '../../generators/steps.ts'
 import { isOff } from '../state.ts'
@@ -30,4 +32,23 @@ export function* checkPrintable({ step, outcome: { out, err } }: Transition): It
   // The definition of a flag is YAML, in which a text can have several lines.
   const shown = isRequest(step) || step.argv[0] === 'get' ? err : `${out}${err}`
   if (controlling.test(shown)) yield `prints text of users as it is: ${JSON.stringify(shown).slice(0, 600)}`
+}
+
+/** Checks the same for the messages that Slack and Teams receive about the step. */
+export function* checkChats({ world, after }: Transition): Iterable<string> {
+  const { log } = world.bed.catalog
+  const { entries } = log.query({ fromMs: after.atMs, limit: 20 })
+  const events = entries.map((entry) => bodyOf('flag.changed', entry, log.definitionsOf(entry)))
+  const bodies = events.length > 1 ? [...events, summaryOf(events)] : events
+  const texts = bodies.flatMap((body) =>
+    (['slack', 'teams'] as const).flatMap((chat) => textsIn(bodyFor(chat, body, null))),
+  )
+  const wrong = texts.find((text) => controlling.test(text))
+  if (wrong) yield `sends text of users to a chat as it is: ${JSON.stringify(wrong).slice(0, 600)}`
+}
+
+function textsIn(json: string): readonly string[] {
+  const texts: string[] = []
+  JSON.parse(json, (name, value) => (name === 'text' && typeof value === 'string' ? texts.push(value) : value))
+  return texts
 }

@@ -5,9 +5,15 @@ import type { Transition } from '../transition.ts'
 import { targetsOf } from './effect.ts'
 
 /** Checks that a flag stays off after an emergency, until a step asks to turn it on. Updates `world.held`. */
-export function* checkStops({ world: { held }, step: { effect }, outcome, after }: Transition): Iterable<string> {
+export function* checkStops({
+  world: { held, heldPercentages },
+  step: { effect },
+  outcome,
+  after,
+}: Transition): Iterable<string> {
   if (effect && outcome.isDone) {
     for (const [name, place] of held) if (effect.turnsOn && covers(effect, place)) held.delete(name)
+    if (effect.holdsPercentages) for (const served of targetsOf(effect, after)) heldPercentages.add(placeOf(served))
     if (effect.holds) for (const served of targetsOf(effect, after)) held.set(placeOf(served), served)
   }
   for (const name of held.keys()) {
