@@ -97,7 +97,7 @@ test('a flag has another version while a stop overrides its switch, and settling
   for (const node of [a, b]) await node.catalog.stopSettler.settle(ns, 'pay', node.actor).then(heal)
   const [newest, previous] = b.catalog.flags.history(ns, 'pay')
   expect([newest?.reason, previous?.version]).toEqual([
-    expect.stringContaining('person 0 turned it off'),
+    expect.stringContaining('It stays off, because a user turned it off'),
     unaware.version,
   ])
   // An earlier release ignores stops.
@@ -176,4 +176,17 @@ test('a former key that gets its flag back, or is created again, stays a flag of
   await a.catalog.flags.remove(ns, 'payment', a)
   await a.catalog.flags.create(ns, { key: 'payment' }, a)
   expect(isDue()).toEqual([false, false])
+})
+
+test('a rollback to a former key does not pass an earlier switch-off to the flag that has the new key now', async () => {
+  const { a } = await separated({ enabled: true })
+  await a.catalog.rename({ namespace: ns, key: 'pay', to: 'payment' }, a)
+  const { version } = flagOf(a)
+  await a.catalog.rename({ namespace: ns, key: 'payment', to: 'pay' }, a)
+  await a.catalog.flags.remove(ns, 'payment', a)
+  await a.catalog.flags.create(ns, { key: 'payment', enabled: true }, a)
+  await patch(a, { enabled: false })
+  await a.catalog.flags.rollback(ns, 'pay', version, a)
+  await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
+  expect(a.catalog.flags.get(ns, 'payment')?.enabled).toBe(true)
 })

@@ -236,3 +236,19 @@ test('an alert for a former key stops the renamed flag', async () => {
   expect(await bed.call('GET', '/flags/payment?environment=production')).toMatchObject({ enabled: false })
   expect((await bed.call('GET', '/stops?key=pay')).stops).toMatchObject([{ key: 'payment', held: true }])
 })
+
+test('a repeated import keeps the stopped percentage in an environment that had inherited it', async () => {
+  const bed = await withFlag({ key: 'pay', enabled: true, fallthrough: release })
+  const monitor = {
+    name: 'monitor',
+    role: 'alert',
+    alert: { flag: 'pay', action: 'back' },
+    environments: ['default'],
+  } as const
+  await bed.send('POST', `/alerts/${await bed.makeKey(monitor)}`, {})
+  const flags = [{ ...file, environments: { production: { enabled: true, fallthrough: { variation: 'on' } } } }]
+  for (const _ of ['first', 'second']) {
+    expect(codesOf(await bed.call('POST', '/import', { flags }))).toContain('STOP_HOLDS')
+    expect((await bed.read()).fallthrough).toEqual({ rollout: { weights: split(0) } })
+  }
+})

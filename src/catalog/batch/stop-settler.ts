@@ -49,7 +49,7 @@ export class StopSettler {
     const isOverridden = () => ruleset.overridden(namespace, key).length > 0
     const stop = ruleset.stops(namespace, key).findLast(({ action }) => action === 'off')
     if (stop && isOverridden()) {
-      const reason = `A concurrent write would have turned the flag on. It stays off, because ${stopText(stop)}.`
+      const reason = `A concurrent write would have turned the flag on. It stays off, because ${withoutAuthor(stop)}.`
       const revise = (held: object | undefined) => (isOverridden() ? held : undefined)
       await applyBatch([{ kind: 'flag', namespace, key, revise }], { actor, reason, change: 'updated' })
     }
@@ -105,7 +105,7 @@ export class StopSettler {
     await applyBatch(revisions, {
       actor,
       change: 'updated',
-      reason: `${key} is a former key of ${current}${stop ? `, and ${stopText(stop)}` : ''}.`,
+      reason: `${key} is a former key of ${current}${stop ? `, and ${withoutAuthor(stop)}` : ''}.`,
       // It serves what the flag serves, whose changes have passed the policies.
       approval: { because: 'automatic' },
       intentOf: () => ({ takesStopsOf: [key], decide: (other) => (other.key === key ? 'keep' : undefined) }),
@@ -124,4 +124,9 @@ export class StopSettler {
     if (Object.keys({ ...parts, ...gone }).length > 0) return []
     return stops.filter(({ stamp }) => wallMs - wallMsOf(stamp) > deletionKeptMs)
   }
+}
+
+/** Describes a stop for a reason, which also keys that see no authors can read. */
+function withoutAuthor(stop: FlagStop): string {
+  return stopText({ ...stop, by: undefined, reason: undefined })
 }

@@ -88,7 +88,11 @@ function environmentsUnder(stop: FlagStop, before: FlagDefinition | null, after:
   if (stop.environment !== defaultEnvironment) return [stop.environment]
   const properties = stop.action === 'off' ? (['enabled', 'switchSchedule'] as const) : (['fallthrough'] as const)
   const independent = before ? environmentsWith(before, ...properties) : stop.exempt
-  const isExempt = (name: string) => independent.includes(name) && (stop.action !== 'off' || stop.exempt.includes(name))
+  // An earlier write can have given an environment a copy of the stopped percentages. They stay stopped.
+  const hasCopy = (name: string) =>
+    before !== null && sameJson(settingsIn(before, name).targeting.fallthrough, before.fallthrough)
+  const isExempt = (name: string) =>
+    independent.includes(name) && (stop.action === 'off' ? stop.exempt.includes(name) : !hasCopy(name))
   return [defaultEnvironment, ...environmentsWith(after, ...properties).filter((name) => !isExempt(name))]
 }
 

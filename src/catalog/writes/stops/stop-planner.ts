@@ -2,6 +2,7 @@ import type { Now } from '../../../base/clock.ts'
 import type { RegisterChange } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import type { LoggedStop } from '../../../evaluation/model/stop.ts'
 import { settingsPart } from '../../../evaluation/ruleset/flag-version.ts'
@@ -41,6 +42,12 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
     const nowMs = now().wallMs
     const intent = options.intentOf?.(change)
+    const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
+    // A rollback or an import makes the flag a former key. Only a stop that holds may pass to the other flag.
+    if (target !== undefined && !options.intentOf?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
+      const plain = ruleset.stops(namespace, key).filter(({ held }) => !held)
+      return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
+    }
     const stops = stopsOf(ruleset.stops, before, after, intent)
     // A new environment starts with its flags off, which is no switch-off.
     const isInUse = (name: string) => intent?.isDirect || ruleset.environment(namespace, name) === name
