@@ -100,6 +100,11 @@ test.each([
   },
 )
 
+test('a flag that is off and serves true is enabled in Unleash', () => {
+  const flag = { key: 'f', variations: { on: true, off: false }, enabled: false, offVariation: 'on' }
+  expect(createUnleashClient({ features: exported(rulesetOf([flag], [])).features }).isEnabled('f', {})).toBe(true)
+})
+
 test('a rollout that serves one variation to all subjects with an id is off for those without one, also in Unleash', () => {
   const weights = [
     { variation: 'on', weight: 10_000 },

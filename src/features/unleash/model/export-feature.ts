@@ -53,8 +53,12 @@ export function exportFeature(
 ): ExportedFeature | string {
   try {
     const settings = settingsIn(flag, scope.environment)
-    const { targeting } = settings
-    const enabled = isOnAt(settings, source.nowMs)
+    const isOn = isOnAt(settings, source.nowMs)
+    const { offVariation: variation } = settings.targeting
+    // A disabled feature of Unleash is always false.
+    const isTrueWhileOff = !isOn && variation !== undefined && flag.variations[variation] === true
+    const targeting: Targeting = isTrueWhileOff ? { fallthrough: { variation } } : settings.targeting
+    const enabled = isOn || isTrueWhileOff
     const strategies = enabled ? strategiesOf(flag, targeting, source, lists) : []
     const { prerequisites = [] } = targeting
     return {

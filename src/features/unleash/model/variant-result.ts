@@ -30,7 +30,7 @@ export function resultOfVariation(name: string, value: Json | undefined): Varian
   }
 }
 
-/** A disabled flag is off in Unleash, even if it serves another variation. */
+/** A disabled flag is off in Unleash, even if it serves a variant. The exception is the value `true`. */
 export function resultOfEvaluation({ variation = '', value, reason }: Evaluation): VariantResult {
-  return reason === 'DISABLED' ? { enabled: false } : resultOfVariation(variation, value)
+  return reason === 'DISABLED' ? { enabled: value === true } : resultOfVariation(variation, value)
 }
