@@ -43,3 +43,21 @@ test('a draft with references that a write rejects has their fault', async () =>
   expect(json).toMatchObject({ fault: expect.stringContaining('refers back to this one') })
   expect((await send('PUT', '/flags/a', draft)).status).toBe(422)
 })
+
+test('a patch of a former key is judged at the renamed flag, like the write', async () => {
+  const { send } = await createTestbed()
+  await send('POST', '/flags', { ...flag, enabled: false })
+  await send('POST', '/flags/f/rename', { to: 'g' })
+  const preview = await send('POST', '/whatif', { key: 'f', patch: { enabled: true }, contexts })
+  expect(preview.json).toMatchObject({ key: 'g', results: [{ after: { variation: 'on' } }] })
+})
+
+test('a draft without a created environment warns about the dependents that it turns off there', async () => {
+  const { send } = await createTestbed()
+  await send('PUT', '/environments/qa')
+  const environments = { qa: { enabled: true } }
+  await send('POST', '/flags', { ...flag, environments })
+  await send('POST', '/flags', { ...flag, key: 'g', environments, prerequisites: [{ flag: 'f', variations: ['on'] }] })
+  const preview = await send('POST', '/whatif', { flag: { ...flag, environments: {} }, contexts })
+  expect(preview.json).toMatchObject({ warnings: [{ code: 'DEPENDENTS_OFF' }] })
+})

@@ -104,14 +104,16 @@ export function createResourceStore<D extends { key: string; namespace: string }
 
     draft: (namespace, change, view) => draftOf(model, namespace, change, view),
 
-    preview(definition, options) {
+    async preview(definition, options) {
       const { namespace, key } = definition
       const held = model.get(namespace, key)
       const before = held && seenBy(options.view, held)
-      const after = seenBy(options.view, model.settle(definition))
+      const settled = model.settle(definition)
+      const after = seenBy(options.view, settled)
       const authorship = { ...model.generation(namespace, key), by: options.actor.name }
       const registers = (result: D) => registersOf(model, before, result, authorship)
-      return checker.preview({ kind, namespace, key, before: before ?? null, after }, registers, options)
+      const preview = await checker.preview({ kind, namespace, key, before: before ?? null, after }, registers, options)
+      return { ...preview, adjusted: preview.adjusted ?? settled }
     },
 
     async rollback(namespace, key, version, options) {

@@ -19,6 +19,7 @@ import { invalid, missing } from '../../openapi/operation.ts'
 import { context, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
+import { followRename } from '../../writes/follow-rename.ts'
 import { approvalOf, sendJson } from '../../writes/writing.ts'
 
 const contexts = z.array(context).max(batchRequestsMax, `must be at most ${batchRequestsMax}`)
@@ -59,7 +60,8 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
     schema: { querystring: scopeQuery, body: whatIfBody },
     async handler(request, reply) {
       const { namespace, environment } = request.query
-      const { flag, key, patch } = request.body
+      const { flag, patch } = request.body
+      const key = request.body.key && followRename(reply, catalog, namespace, request.body.key)
       const { definition, ignored } = catalog.flags.draft(
         namespace,
         key === undefined ? { body: flag } : { key, patch },
@@ -72,7 +74,8 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         view: request.view,
         intentOf,
       })
-      const draft = ruleset.draft(preview.adjusted ?? definition, environment)
+      const adjusted = preview.adjusted ?? definition
+      const draft = ruleset.draft(adjusted, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
       warnOfEnvironment(reply, meter, request.query, draft.environment)
       const nowMs = nodeTime.wallMs()
@@ -106,7 +109,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         ...preview.warnings,
         ...(held ? brokenBy(ruleset, held, definition, request.view) : []),
         ...ignored.filter(({ path }) => request.view.seesPath(path)),
-        ...newWarnings(warningCollector.ofFlag(request.view.flag(definition), request.view, held), () => known),
+        ...newWarnings(warningCollector.ofFlag(request.view.flag(adjusted), request.view, held), () => known),
       ]
       const rest = JSON.stringify({
         key: definition.key,
