@@ -74,6 +74,8 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
         },
       )
     const written = await write().catch(async (error) => {
+      // A policy that rejects the whole undo must not turn it into a partial one.
+      if (!(error instanceof FlagsError) || error.code !== 'INVALID') throw error
       const created = entries.filter((entry) => entry.before === null && !kept.has(idOf(wholeOf(entry))))
       const needed = request.again ? [] : await neededBy(ruleset, created, pause)
       if (needed.length === 0) {
@@ -96,8 +98,8 @@ function createUndo(deps: BatchDeps & RecentUndoDeps, applyBatch: ApplyBatch): U
 }
 
 /** Names the flags and segments that cannot be restored, because those that can may refer to them. */
-function withExpired(error: unknown, keys: readonly string[]): unknown {
-  if (!(error instanceof FlagsError) || error.code !== 'INVALID' || keys.length === 0) return error
+function withExpired(error: FlagsError, keys: readonly string[]): FlagsError {
+  if (keys.length === 0) return error
   const message = `${error.message} A possible cause: ${firstNames(keys, 5)} ${expiredReason}.`
   return new FlagsError(error.code, message, { faults: error.faults })
 }
