@@ -10,14 +10,11 @@ const root = join(import.meta.dirname, '../..')
  * process exits.
  */
 export function checkOut(revision: string): string {
-  const folder = join(mkdtempSync(join(tmpdir(), 'flags-revision-')), 'checkout')
-  const git = (...args: string[]) =>
-    execFileSync('git', ['-C', root, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
-  git('worktree', 'add', '--detach', folder, revision)
-  process.once('exit', () => {
-    git('worktree', 'remove', '--force', folder)
-    rmSync(join(folder, '..'), { recursive: true, force: true })
-  })
+  const folder = mkdtempSync(join(tmpdir(), 'flags-revision-'))
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  // Unlike a worktree, an archive leaves nothing in the repository if the process is killed.
+  const archive = execFileSync('git', ['-C', root, 'archive', revision], { maxBuffer: 2 ** 30 })
+  execFileSync('tar', ['-x', '-C', folder], { input: archive })
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
   return folder
 }
