@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto'
+import { membersMax } from '../../src/base/limits.ts'
 import { type Config, readConfig } from '../../src/config/config.ts'
 import { UsageError } from '../../src/config/option-parser.ts'
-
-/** The maximum number of nodes. A laptop starts them within a minute. */
-const nodesMax = 64
+import { nodeMb } from './memory.ts'
 
 export const usage = `Usage: ./easy_cluster.sh N [--detach] [--fresh] [--import FILE] [options of a node]
        ./easy_cluster.sh status | stop | restart [i] | logs [i]
 
-Starts N nodes (1-${nodesMax}) on this machine as one mesh and waits until each sees all N. Ctrl-C stops them.
+Starts N nodes on this machine as one mesh and waits until each sees all N. Ctrl-C stops them.
+Each node needs about ${nodeMb} MB of memory.
 Node i listens on FLAGS_BASE_PORT (8080) + i and keeps its data in .cluster/node-i/.
 
   --detach        leave them running in the background
@@ -55,7 +55,7 @@ export function parseCommand(argv: readonly string[], env: NodeJS.ProcessEnv, ro
 
 function parseIndex(command: string, [text, ...more]: readonly string[]): number | null {
   if (text === undefined) return null
-  if (more.length > 0 || !/^\d{1,2}$/.test(text))
+  if (more.length > 0 || !/^\d{1,5}$/.test(text))
     throw new UsageError(`${command} takes the number of one node, like ${command} 0.`)
   return Number(text)
 }
@@ -81,7 +81,7 @@ function parseStart([count = '', ...argv]: readonly string[], env: NodeJS.Proces
   for (const option of ['--port', '--data-dir'])
     if (passedOn.some((word) => word === option || word.startsWith(`${option}=`)))
       throw new UsageError(`Each node has its own ${option}; set FLAGS_BASE_PORT to use other ports.`)
-  const nodes = parseWhole(count, 'The number of nodes', 1, nodesMax)
+  const nodes = parseWhole(count, 'The number of nodes', 1, membersMax)
   const basePort = parseWhole(env.FLAGS_BASE_PORT || '8080', 'FLAGS_BASE_PORT', 1, 65_536 - nodes)
   const options = [...ownDefaults(env, root), ...passedOn]
   return { type: 'start', nodes, basePort, ...own, importFile, passedOn: options, config: readConfig(options, env) }

@@ -11,6 +11,7 @@ export interface MeshView {
 
 const requestTimeoutMs = 2_000
 const pollEveryMs = 100
+const progressEveryMs = 3_000
 
 interface MeshResponse {
   readonly self: { readonly id: string }
@@ -34,6 +35,13 @@ export async function viewOf(url: string, apiKey: string | undefined): Promise<M
   }
 }
 
+export interface WaitOptions {
+  readonly deadlineMs: number
+  readonly giveUp: () => string | null
+  /** Receives what is still missing, every few seconds. */
+  readonly onProgress?: (missing: string) => void
+}
+
 /**
  * Waits until all nodes are ready, see each other and hold the same ruleset. Resolves to null on success. Resolves to a
  * description of what is missing after `deadlineMs`, or when `giveUp` returns a reason.
@@ -41,31 +49,45 @@ export async function viewOf(url: string, apiKey: string | undefined): Promise<M
 export async function waitForMesh(
   nodes: readonly LocalNode[],
   apiKey: string | undefined,
-  { deadlineMs, giveUp }: { readonly deadlineMs: number; readonly giveUp: () => string | null },
+  { deadlineMs, giveUp, onProgress }: WaitOptions,
 ): Promise<string | null> {
   const endMs = performance.now() + deadlineMs
+  let progressMs = performance.now() + progressEveryMs
+  const complete = new Set<LocalNode>()
   for (;;) {
     const reason = giveUp()
     if (reason !== null) return reason
-    const missing = await firstMissing(nodes, apiKey)
+    const missing = await firstMissing(nodes, apiKey, complete)
     if (missing === null) return null
+    if (performance.now() > progressMs) {
+      progressMs = performance.now() + progressEveryMs
+      onProgress?.(`${complete.size} of ${nodes.length} nodes are complete; ${missing}`)
+    }
     if (performance.now() > endMs) return `${missing} after ${deadlineMs / 1000} s`
     await delay(pollEveryMs)
   }
 }
 
 /**
- * Checks the nodes one after another and stops at the first that is not ready, because the starting nodes need the
+ * Checks the nodes one after another, the `complete` ones last. Stops at the first that is not ready, because the starting nodes need the
  * processors.
  */
-async function firstMissing(nodes: readonly LocalNode[], apiKey: string | undefined): Promise<string | null> {
+async function firstMissing(
+  nodes: readonly LocalNode[],
+  apiKey: string | undefined,
+  complete: Set<LocalNode>,
+): Promise<string | null> {
   const roots = new Set<string>()
-  for (const { index, url } of nodes) {
+  const inOrder = [...nodes.filter((node) => !complete.has(node)), ...complete]
+  for (const node of inOrder) {
+    const { index, url } = node
+    complete.delete(node)
     const view = await viewOf(url, apiKey)
     if (view === null) return `node-${index} does not answer at ${url}`
     if (!view.ready) return `node-${index} is not ready`
     if (view.alive !== nodes.length) return `node-${index} sees ${view.alive} of ${nodes.length} nodes`
     roots.add(view.root)
+    complete.add(node)
   }
   return roots.size === 1 ? null : 'the nodes hold different rulesets'
 }

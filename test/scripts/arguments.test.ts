@@ -41,8 +41,8 @@ test('status, stop, logs and help are commands of their own', () => {
 
 test.each<[string[], NodeJS.ProcessEnv, RegExp]>([
   [[], {}, /How many nodes\?/],
-  [['0'], {}, /number of nodes must be a whole number from 1 to 64, not '0'/],
-  [['65'], {}, /from 1 to 64, not '65'/],
+  [['0'], {}, /number of nodes must be a whole number from 1 to 10000, not '0'/],
+  [['10001'], {}, /from 1 to 10000, not '10001'/],
   [['five'], {}, /not 'five'/],
   [['--detach'], {}, /number of nodes/],
   [['3'], { FLAGS_BASE_PORT: '65534' }, /FLAGS_BASE_PORT must be a whole number from 1 to 65533/],
