@@ -58,6 +58,7 @@ export const counterHelp: Readonly<Record<string, string>> = {
   events_sent_total: 'Evaluations and events that the OpenTelemetry collector accepted',
   events_dropped_total: 'Evaluations and events that the collector rejected, or that exceeded the queue',
   mesh_partitions_suspected_total: 'Times that a third of the mesh, and at least two members, died within 10 s',
+  mesh_slowdowns_total: 'Periods in which overload or packet loss made membership at least four times slower',
   mesh_datagrams_sent_total: 'Datagrams sent for gossip and membership',
   mesh_datagrams_received_total: 'Datagrams received',
   mesh_datagram_bytes_sent_total: 'Bytes of datagrams sent',

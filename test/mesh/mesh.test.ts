@@ -29,8 +29,10 @@ test('32 nodes that start together find each other by multicast, with a key', as
 
 test('a member shows its id, its advertised address and its HTTP URL', async (context) => {
   const [a, b] = await networkOf(context).startJoined(2)
-  const { incarnation, sinceMonotonicMs, ...view } = a!.mesh.membership.members()[0]!
+  const { incarnation, sinceMonotonicMs, region, roundTripMs, ...view } = a!.mesh.membership.members()[0]!
   expect(sinceMonotonicMs).toBeLessThanOrEqual(performance.now())
+  expect(roundTripMs).toBeGreaterThan(0)
+  expect(region).toBe(a!.mesh.region)
   expect(view).toEqual({
     id: b!.options.nodeId,
     name: b!.options.name,

@@ -22,18 +22,20 @@ const update: SwimUpdate = {
 
 test('what swim sends is what is decoded: alone, and with news attached', () => {
   const sent: Buffer[] = []
-  const { host: address, incarnation, meta } = update
-  const swim = createSwimNode({ address, incarnation, meta, send: (_, bytes) => sent.push(Buffer.from(bytes)) })
+  const send = (_: string, encoded: readonly Buffer[]) => sent.push(...packSwimMessages(encoded, 1_200))
+  const swim = createSwimNode({ local: update, news: { take: () => [] }, send, onPing() {} })
   const messages = [
     { type: swimTypes.sync, data: update },
     { type: swimTypes.pingreq, data: { seq: 7, destination: '[::1]:7946' } },
+    { type: swimTypes.confirmation, data: { host: '[::1]:7946', incarnation: 3, confirmers: [1, 2] } },
+    { type: swimTypes.region, data: { region: '10.0.0.1:7946', isQuestion: true } },
     ...Array.from({ length: 40 }, () => ({ type: swimTypes.update, data: update })),
   ]
   swim.net.sendMessages(messages, '10.0.0.2:7946')
   expect(sent.length).toBeGreaterThan(1)
   const decoded = sent.flatMap((bytes) => decodeSwimMessages(bytes) ?? [])
   expect(decoded.map(({ data }) => data)).toEqual(messages.map(({ data }) => data))
-  expect(decoded.slice(0, 3).map(({ event }) => event)).toEqual(['sync', 'pingreq', 'update'])
+  expect(decoded.slice(0, 3).map(({ event }) => event)).toEqual(['sync', 'pingreq', 'confirmation'])
 })
 
 test('messages are packed in their order into as few datagrams as hold them, and one alone as it is', () => {
@@ -92,6 +94,7 @@ test('random bytes and mutations of real messages never throw, and only whole me
     fc.property(hostile, (bytes) => {
       for (const { data } of decodeSwimMessages(bytes) ?? []) {
         if ('host' in data) expect(parseAddress(data.host)).not.toBeNull()
+        else if ('region' in data) expect(parseAddress(data.region)).not.toBeNull()
         else expect(data.seq).toBeGreaterThanOrEqual(0)
       }
     }),

@@ -45,7 +45,7 @@ test('roots are asked for, and a session is held, every so often whatever the ro
   ])
   schedule.onProbeTimer(at(0))
   schedule.onRoutineTimer(at(0))
-  expect([probed.splice(0), opened]).toEqual([[[]], []])
+  expect([probed.splice(0), opened]).toEqual([[], []])
   peer('a')
   timers.length = 0
   schedule.onProbeTimer(at(0))

@@ -5,6 +5,8 @@ import type { EventQueue } from './event-queue.ts'
 
 /** The faults of the network. Rates are from 0 to 1. */
 export interface NetworkFaults {
+  /** The latency varies by this fraction in both directions. */
+  jitter: number
   lossRate: number
   repeatRate: number
   /** The fraction of packets with a delay of up to `delayMsMax`, so that others overtake them. */
@@ -47,6 +49,7 @@ export interface NetworkCounters {
  */
 export class SimNetwork {
   readonly faults: NetworkFaults = {
+    jitter: 0.5,
     lossRate: 0,
     repeatRate: 0,
     delayRate: 0,
@@ -179,7 +182,7 @@ export class SimNetwork {
   }
 
   #delayMs(from: Address, to: Address): number {
-    const usualMs = this.#hopMs(from, to) * (0.5 + unit(this.#random))
+    const usualMs = this.#hopMs(from, to) * (1 + this.faults.jitter * (2 * unit(this.#random) - 1))
     if (!this.#happens(this.faults.delayRate)) return usualMs
     this.counters.delayed++
     return usualMs + unit(this.#random) * this.faults.delayMsMax

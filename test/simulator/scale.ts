@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util'
 import { publish, spread, tenth } from '../../bench/support/report.ts'
 import type { NetworkCounters } from './network.ts'
 import { propagate } from './propagation.ts'
+import { measureRegions } from './regions.ts'
 import { Simulation, type SimulationOptions } from './simulation.ts'
 import { put } from './workload.ts'
 
@@ -27,7 +28,7 @@ const asked = values.nodes.split(',').map(Number)
 const measured = asked.map((nodes) => {
   const row = {
     nodes,
-    ...measureWrites({ seed: nodes, nodes, hopMs: 1, peersKnown: peersKnownMax }, 0),
+    ...measureWrites({ seed: nodes, nodes, hopMs: 1, peersKnown: peersKnownMax }),
     healMs: heal(nodes),
   }
   console.error(JSON.stringify(row))
@@ -36,16 +37,7 @@ const measured = asked.map((nodes) => {
 const sizes = [...earlierSizes().filter(({ nodes }) => !asked.includes(nodes)), ...measured]
 sizes.sort((a, b) => a.nodes - b.nodes)
 
-/** Ninety nodes in three regions. The latency is 1 ms within a region and 80 ms between regions. */
-const regionOf = (address: string) => Number(address.split(/[.:]/)[3]) % 3
-const hopMs = (from: string, to: string) => (regionOf(from) === regionOf(to) ? 1 : 80)
-const regions = {
-  nodes: 90,
-  regions: 3,
-  apartMs: 80,
-  lossRate: 0.01,
-  ...measureWrites({ seed: 1, nodes: 90, hopMs }, 0.01),
-}
+const regions = [9, 90].map((nodes) => measureRegions({ seed: 1, nodes, apartMs: 80, lossRate: 0.01, writes: 500 }))
 publish('scale', { sizes, regions })
 
 function earlierSizes(): typeof measured {
@@ -53,11 +45,10 @@ function earlierSizes(): typeof measured {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')).sizes : []
 }
 
-function measureWrites(options: SimulationOptions, lossRate: number) {
+function measureWrites(options: SimulationOptions) {
   const simulation = new Simulation(options)
   const { network, nodes } = simulation
   simulation.run(5_000)
-  network.faults.lossRate = lossRate
   const beforeQuiet = { ...network.counters }
   simulation.run(quietMs)
   const quiet = sentSince(beforeQuiet, network.counters)

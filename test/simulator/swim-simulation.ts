@@ -4,7 +4,8 @@ import { SwimMembership } from '../../src/mesh/membership/swim-membership.ts'
 import { Drops } from '../../src/mesh/transport/drops.ts'
 import type { Address, MemberEvent, MemberState } from '../../src/replica/ports.ts'
 import { EventQueue } from './event-queue.ts'
-import { SimNetwork } from './network.ts'
+import { type HopMs, SimNetwork } from './network.ts'
+import { costMs, Processor } from './processor.ts'
 import { inVirtualTime } from './virtual-time.ts'
 
 /** One life of a member, until it crashes or leaves. */
@@ -16,6 +17,7 @@ export interface SwimLife {
 
 export interface SwimMachine {
   readonly address: Address
+  readonly processor: Processor
   /** null while the machine is off. */
   life: SwimLife | null
 }
@@ -25,6 +27,12 @@ export interface SwimSimulationOptions {
   readonly nodes: number
   /** Number of nodes with the setting for slow networks. Default: 0. */
   readonly slowNodes?: number
+  /** The average latency in one direction. Default: 1 ms. */
+  readonly hopMs?: HopMs
+  /** The slowness of all processors at the start. Default: 0. See `Processor`. */
+  readonly slowness?: number
+  /** The membership of another release. */
+  readonly implementation?: typeof SwimMembership
   /** The command that replays the run. Default: the test with this seed. */
   readonly replay?: string
 }
@@ -45,13 +53,23 @@ export class SwimSimulation {
   readonly machines: readonly SwimMachine[]
   readonly #replay: string
   readonly #slowNodes: number
+  readonly #implementation: typeof SwimMembership
+  /** The machine whose code is running. Its timers wait for its processor. */
+  #current: SwimMachine | undefined
 
-  constructor({ seed, nodes, slowNodes = 0, replay = `this test, seed ${seed}` }: SwimSimulationOptions) {
+  constructor(options: SwimSimulationOptions) {
+    const { seed, nodes, slowNodes = 0, hopMs = 1, slowness = 0, replay = `this test, seed ${seed}` } = options
+    this.#implementation = options.implementation ?? SwimMembership
     this.#slowNodes = slowNodes
     this.#replay = replay
     this.random = seededRandom(seed)
-    this.network = new SimNetwork(this.queue, this.random, 1)
-    this.machines = Array.from({ length: nodes }, (_, i) => ({ address: `10.0.${i >> 8}.${i & 255}:7946`, life: null }))
+    this.network = new SimNetwork(this.queue, this.random, hopMs)
+    this.machines = Array.from({ length: nodes }, (_, i) => ({
+      address: `10.0.${i >> 8}.${i & 255}:7946`,
+      processor: new Processor(this.queue),
+      life: null,
+    }))
+    this.slowDown(slowness)
     for (const machine of this.machines) this.start(machine)
     this.#announceSometime()
   }
@@ -63,7 +81,7 @@ export class SwimSimulation {
   /** Advances the simulated time. */
   run(durationMs: number): void {
     const untilMs = this.queue.nowMs + durationMs
-    inVirtualTime(this.queue, this.random, () => {
+    this.#inVirtualTime(undefined, () => {
       while (this.queue.step(untilMs)) {
         // Each step runs one event.
       }
@@ -76,19 +94,23 @@ export class SwimSimulation {
     while (!reached()) {
       if (this.queue.nowMs - startedMs > deadlineMs)
         throw new Error(`Not within ${deadlineMs} simulated ms: ${what}.\n${this.#views()}\nReplay: ${this.#replay}`)
-      this.run(20)
+      this.run(Math.max(20, this.machines.length / 2))
     }
     return this.queue.nowMs - startedMs
   }
 
   /** Starts the machine with a new id. It announces itself. */
   start(machine: SwimMachine): void {
-    inVirtualTime(this.queue, this.random, () => {
+    this.#inVirtualTime(machine, () => {
       const { address } = machine
       const id = randomHex(this.random, 8)
       const isOurs = () => machine.life === life
       const drops = new Drops()
-      const membership = new SwimMembership({
+      const send = (channel: string) => (to: Address, bytes: Uint8Array) => {
+        machine.processor.spend(costMs.sent)
+        if (isOurs()) this.network.sendPacket(port(channel, address), port(channel, to), bytes)
+      }
+      const membership = new this.#implementation({
         id,
         name: '',
         address,
@@ -96,8 +118,8 @@ export class SwimSimulation {
         slowNetwork: this.machines.indexOf(machine) < this.#slowNodes,
         random: this.random,
         drops,
-        sendSwim: (to, bytes) => isOurs() && this.network.sendPacket(address, to, bytes),
-        sendHello: (to, bytes) => isOurs() && this.network.sendPacket(port(hello, address), port(hello, to), bytes),
+        sendSwim: send(swim),
+        sendHello: send(hello),
         announce: () => isOurs() && this.#announce(machine),
       })
       const life: SwimLife = { membership, id, events: [] }
@@ -109,18 +131,31 @@ export class SwimSimulation {
     })
   }
 
+  /** Sets the slowness of processors, by default of all. */
+  slowDown(slowness: number, machines = this.machines): void {
+    for (const { processor } of machines) processor.slowness = slowness
+  }
+
+  /** Returns how often running members have declared another one dead. */
+  deaths(): number {
+    return this.running.reduce(
+      (sum, { life }) => sum + (life?.events.filter(({ type }) => type === 'down').length ?? 0),
+      0,
+    )
+  }
+
   /** Cuts the power without notifying other members. */
   crash(machine: SwimMachine): void {
     const { life } = machine
     machine.life = null
     for (const channel of channels) this.network.detach(port(channel, machine.address))
     // Stops its timers. The network drops its goodbye.
-    inVirtualTime(this.queue, this.random, () => void life?.membership.leave())
+    this.#inVirtualTime(machine, () => void life?.membership.leave())
   }
 
   /** Leaves the mesh with a goodbye. */
   leave(machine: SwimMachine): void {
-    inVirtualTime(this.queue, this.random, () => void machine.life?.membership.leave())
+    this.#inVirtualTime(machine, () => void machine.life?.membership.leave())
     machine.life = null
   }
 
@@ -159,9 +194,29 @@ export class SwimSimulation {
     )
   }
 
-  #attach({ address }: SwimMachine, { membership }: SwimLife): void {
+  #inVirtualTime(machine: SwimMachine | undefined, run: () => void): void {
+    const after = (delayMs: number, fire: () => void) => {
+      const owner = this.#current as SwimMachine
+      this.queue.after(delayMs, () => owner.processor.onTimer(() => this.#runOn(owner, fire)))
+    }
+    inVirtualTime(this.queue, this.random, () => this.#runOn(machine, run), after)
+  }
+
+  #runOn(machine: SwimMachine | undefined, run: () => void): void {
+    const outer = this.#current
+    this.#current = machine
+    run()
+    this.#current = outer
+  }
+
+  #attach(machine: SwimMachine, life: SwimLife): void {
+    const { address, processor } = machine
+    const { membership } = life
     const hears = (channel: string, onPacket: (from: Address, bytes: Uint8Array) => void) => {
-      const take = (from: Address, bytes: Uint8Array) => onPacket(from.slice(channel.length), bytes)
+      const take = (from: Address, bytes: Uint8Array) =>
+        processor.onDatagram(bytes.length, () => {
+          if (machine.life === life) this.#runOn(machine, () => onPacket(from.slice(channel.length), bytes))
+        })
       this.network.attach(port(channel, address), { onPacket: take, onBulk: () => undefined })
     }
     const hearsHello = (channel: string, to: 'us' | 'group') =>
@@ -186,14 +241,15 @@ export class SwimSimulation {
 
   #announce({ address, life }: SwimMachine): void {
     if (life === null) return
+    const announcement = life.membership.hello()
     for (const to of this.machines) {
       if (to.address === address) continue
-      this.network.sendPacket(port(group, address), port(group, to.address), life.membership.hello())
+      this.network.sendPacket(port(group, address), port(group, to.address), announcement)
     }
   }
 
   #views(): string {
-    const views = this.running.map((observer) => {
+    const views = this.running.slice(0, 20).map((observer) => {
       const others = this.machines.filter((subject) => subject !== observer)
       return `${observer.address}: ${others.map((subject) => this.seen(observer, subject) ?? 'unknown').join(' ')}`
     })

@@ -2,6 +2,7 @@ import { type Random, unit } from '../../src/base/random.ts'
 import type { EventQueue } from './event-queue.ts'
 
 type Callback = (...args: unknown[]) => void
+type After = EventQueue['after']
 
 /** The timer object that a library receives. It supports `clearTimeout` and `unref`. */
 interface VirtualTimer {
@@ -12,14 +13,19 @@ interface VirtualTimer {
 /**
  * Runs a function while the process's timers, monotonic clock and randomness are those of the simulation. `run` must be
  * synchronous, because the originals are restored when it returns. Its timers run when the queue steps within a later
- * call.
+ * call. `after` starts a timer, by default directly in the queue.
  */
-export function inVirtualTime<T>(queue: EventQueue, random: Random, run: () => T): T {
+export function inVirtualTime<T>(
+  queue: EventQueue,
+  random: Random,
+  run: () => T,
+  after: After = queue.after.bind(queue),
+): T {
   const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate } = globalThis
   const timers = { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate, clearImmediate }
   const now = performance.now
   const mathRandom = Math.random
-  Object.assign(globalThis, virtualTimers(queue))
+  Object.assign(globalThis, virtualTimers(after))
   performance.now = () => queue.nowMs
   Math.random = () => unit(random)
   try {
@@ -31,13 +37,13 @@ export function inVirtualTime<T>(queue: EventQueue, random: Random, run: () => T
   }
 }
 
-function virtualTimers(queue: EventQueue) {
+function virtualTimers(after: After) {
   const clear = (timer: VirtualTimer | undefined) => {
     if (timer !== undefined) timer.isCleared = true
   }
   const once = (callback: Callback, delayMs = 0, ...args: unknown[]) => {
     const timer = newTimer()
-    queue.after(delayMs, () => {
+    after(delayMs, () => {
       if (!timer.isCleared) callback(...args)
     })
     return timer
@@ -45,7 +51,7 @@ function virtualTimers(queue: EventQueue) {
   const again = (callback: Callback, gapMs = 0, ...args: unknown[]) => {
     const timer = newTimer()
     const wait = () =>
-      queue.after(Math.max(1, gapMs), () => {
+      after(Math.max(1, gapMs), () => {
         if (timer.isCleared) return
         wait()
         callback(...args)

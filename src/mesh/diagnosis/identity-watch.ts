@@ -7,8 +7,8 @@ const sureAfterMs = 15_000
 const reportedMax = 1_000
 
 export interface IdentityWatchDeps {
-  readonly self: () => MemberView
-  readonly members: () => readonly MemberView[]
+  /** Includes this node. */
+  readonly liveMembers: () => readonly MemberView[]
   readonly logger: MeshLogger
 }
 
@@ -48,8 +48,6 @@ export class IdentityWatch {
   }
 
   #bearersOf(id: NodeId): MemberView[] {
-    return [this.#deps.self(), ...this.#deps.members()].filter(
-      (member) => member.id === id && (member.state === 'alive' || member.state === 'suspect'),
-    )
+    return this.#deps.liveMembers().filter((member) => member.id === id)
   }
 }

@@ -13,7 +13,7 @@ export interface MulticastOptions {
   readonly announcement: () => Uint8Array
   /** The same for nodes of version 0.1.0. */
   readonly namelessAnnouncement: () => Uint8Array
-  /** Number of known members. With more members, each announces itself less often. */
+  /** Number of known members. */
   readonly memberCount: () => number
   readonly onDatagram: (datagram: Uint8Array, from: Endpoint) => void
 }
@@ -22,23 +22,33 @@ export interface MulticastOptions {
 const firstGapsMs = [100, 200, 400, 800, 1_600]
 /** Pause between later announcements, so that a restored network is noticed within seconds. */
 const steadyGapMs = 5_000
-/** In a large mesh, all members together announce twice a second. */
-const steadyGapPerMemberMs = 500
+/**
+ * A node skips an announcement if it has received this many since its last turn (Trickle, RFC 6206). Every node
+ * processes each of them, so their number must not grow with the mesh.
+ */
+const redundantFrom = 6
 /** Announcements stay on the local network. */
 const timeToLive = 1
 
 /**
- * Announces a node to a multicast group and receives the announcements of others. Follows changes of the interfaces. If
- * none can join the group, logs this once, relies on seeds, and tries again before each announcement.
+ * Announces a node to a multicast group and receives the announcements of others. Follows changes of the interfaces.
+ * If an interface cannot join the group, logs this once, and tries again before each announcement.
  */
 export class MulticastDiscovery {
   readonly #options: MulticastOptions
   /** The addresses of the interfaces for which the sockets are open. */
   #interfaces: string | null = null
   #listener: Socket | null = null
-  #senders: Socket[] = []
+  /** The interfaces on which the listener has joined the group. */
+  readonly #joined = new Set<string>()
+  /** By interface. */
+  readonly #senders = new Map<string, Socket>()
+  /** The interfaces whose failure was logged. */
+  readonly #failed = new Set<string>()
   #timer: NodeJS.Timeout | undefined
   #sent = 0
+  /** Announcements of other nodes since the last turn of this one. */
+  #received = 0
   /** Number of members before the first announcement. */
   #membersBefore = 0
   #sending: Promise<void> = Promise.resolve()
@@ -68,6 +78,11 @@ export class MulticastDiscovery {
     this.#sendNext()
   }
 
+  /** Counts an announcement of this mesh. Only those of members make the steady ones of this node redundant. */
+  onAnnouncement(isFromMember: boolean): void {
+    if (isFromMember || this.#sent <= firstGapsMs.length) this.#received++
+  }
+
   /** True from a change of the interfaces until the next announcement. */
   isOutdated(): boolean {
     return this.#options.interfaces().join() !== this.#interfaces
@@ -94,14 +109,16 @@ export class MulticastDiscovery {
     const forms = isSteady
       ? [announcement, namelessAnnouncement]
       : [this.#sent % 2 === 0 ? announcement : namelessAnnouncement]
-    for (const datagram of forms.map((form) => form())) {
-      for (const sender of this.#senders) sender.send(datagram, group.port, group.host, () => {})
+    const isRedundant = this.#sent > 0 && this.#received >= redundantFrom
+    this.#received = 0
+    for (const datagram of isRedundant ? [] : forms.map((form) => form())) {
+      for (const sender of this.#senders.values()) sender.send(datagram, group.port, group.host, () => {})
     }
     // After both forms, members inform the others of this node. When many nodes start together, each of them receives
     // every announcement.
     const isKnown = this.#sent > 0 && memberCount() > this.#membersBefore
     if (isKnown) this.#sent = Math.max(this.#sent, firstGapsMs.length - 1)
-    const gapMs = firstGapsMs[this.#sent++] ?? Math.max(steadyGapMs, steadyGapPerMemberMs * memberCount())
+    const gapMs = firstGapsMs[this.#sent++] ?? steadyGapMs
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.#sendNext(), gapMs * (0.75 + unit(random) / 2))
   }
@@ -110,23 +127,40 @@ export class MulticastDiscovery {
     const { group, interfaces, logger } = this.#options
     const present = interfaces()
     const isChanged = present.join() !== this.#interfaces
-    if (!isChanged && this.#listener) return
     this.#interfaces = present.join()
-    await this.#close()
+    if (isChanged) {
+      this.#failed.clear()
+      await this.#close()
+    }
     try {
-      const listener = await listen(this.#options)
+      const listener = this.#listener ?? (await listen(this.#options))
       this.#listener = listener
-      const joined = present.filter((address) => join(listener, group.host, address))
-      if (joined.length === 0) throw new Error(`no interface of ${present.join(', ') || 'this host'} can join`)
-      for (const address of joined) this.#senders.push(await openSender(address))
+      for (const address of present) if (!this.#senders.has(address)) await this.#open(listener, address)
+      if (this.#senders.size === 0) throw new Error(`no interface of ${present.join(', ') || 'this host'} can join`)
     } catch (error) {
       if (isChanged) logger.warn({ group, error: String(error) }, 'multicast discovery failed')
-      await this.#close()
+    }
+  }
+
+  async #open(listener: Socket, address: string): Promise<void> {
+    const { group, logger } = this.#options
+    try {
+      if (!this.#joined.has(address)) addMembership(listener, group.host, address)
+      this.#joined.add(address)
+      this.#senders.set(address, await openSender(address))
+      if (this.#failed.delete(address))
+        logger.info({ group, interface: address }, 'interface joined the multicast group')
+    } catch (error) {
+      if (!this.#failed.has(address))
+        logger.warn({ group, interface: address, error: String(error) }, 'interface cannot join the multicast group')
+      this.#failed.add(address)
     }
   }
 
   async #close(): Promise<void> {
-    const sockets = [...this.#senders.splice(0), ...(this.#listener === null ? [] : [this.#listener])]
+    const sockets = [...this.#senders.values(), ...(this.#listener === null ? [] : [this.#listener])]
+    this.#senders.clear()
+    this.#joined.clear()
     this.#listener = null
     await Promise.all(sockets.map(close))
   }
@@ -156,9 +190,18 @@ async function listen({ group, onDatagram }: Pick<MulticastOptions, 'group' | 'o
   return socket.on('message', (datagram, { address, port }) => onDatagram(datagram, { host: address, port }))
 }
 
-function join(socket: Socket, group: string, address: string): boolean {
+function addMembership(socket: Socket, group: string, address: string): void {
   try {
     socket.addMembership(group, address)
+  } catch (error) {
+    // The interface has several addresses, and has joined with another one.
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
+  }
+}
+
+function join(socket: Socket, group: string, address: string): boolean {
+  try {
+    addMembership(socket, group, address)
     return true
   } catch {
     // For example a tunnel or an inactive interface. Others may work.

@@ -27,7 +27,7 @@ interface Asked extends Candidate {
 /**
  * Admits a member only after a cookie has returned from its claimed address, because envelopes without encryption can
  * contain any address. Until then, the address receives one small probe and nothing else. Forged senders therefore
- * create no members, and cause no traffic larger than their own.
+ * create no members, and cause no traffic larger than their own. All times are those of `local-health.ts`.
  */
 export class Admission {
   readonly #proof: AddressProof

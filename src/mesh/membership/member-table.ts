@@ -20,7 +20,10 @@ export class MemberTable {
   readonly #known = new Map<Address, Known>()
   /** Addresses of dead members that this node does not contact. */
   readonly #awaited = new Set<Address>()
-  #liveCount = 0
+  /** The members that are dead or have left, in the same order. */
+  readonly #gone = new Map<Address, Known>()
+  /** The result of `live`, until it changes. */
+  #live: readonly Address[] | undefined
   #viewDigest: number
 
   constructor(self: Address) {
@@ -30,6 +33,8 @@ export class MemberTable {
   /** This node continues under another address. The earlier one is listed as departed. */
   move(self: MemberView, to: Address, nowMs: number): void {
     this.#known.delete(to)
+    this.#gone.delete(to)
+    this.#live = undefined
     this.#viewDigest = (this.#viewDigest ^ murmur32(self.address) ^ murmur32(to)) >>> 0
     this.put({ ...self, state: 'left' }, nowMs)
   }
@@ -38,9 +43,14 @@ export class MemberTable {
     return this.#known.has(address) || this.#known.size < membersMax
   }
 
+  /** Number of members, including those that are gone. */
+  get size(): number {
+    return this.#known.size
+  }
+
   /** Number of members that are alive or suspect. */
   get liveCount(): number {
-    return this.#liveCount
+    return this.#known.size - this.#gone.size
   }
 
   /** XOR of the hashes of all live members' addresses, including this node. Equal views have equal digests. */
@@ -52,7 +62,7 @@ export class MemberTable {
   views(nowMs: number): readonly MemberView[] {
     const listed = [...this.#known.values()].filter(
       (known) =>
-        isLive(known) || nowMs - known.sinceMs < goneListedMs || (known.state === 'dead' && this.#liveCount === 0),
+        isLive(known) || nowMs - known.sinceMs < goneListedMs || (known.state === 'dead' && this.liveCount === 0),
     )
     return listed.map(({ sinceMs, ...view }) => ({ ...view, sinceMonotonicMs: sinceMs }))
   }
@@ -69,7 +79,9 @@ export class MemberTable {
 
   /** Marks a dead member as removed, so that it is not listed. */
   forget(dead: Known): void {
-    this.#known.set(dead.address, { ...dead, state: 'left', sinceMs: Number.NEGATIVE_INFINITY })
+    const removed: Known = { ...dead, state: 'left', sinceMs: Number.NEGATIVE_INFINITY }
+    this.#known.set(dead.address, removed)
+    this.#gone.set(dead.address, removed)
   }
 
   get(address: Address): Known | undefined {
@@ -94,16 +106,21 @@ export class MemberTable {
   }
 
   live(): readonly Address[] {
-    return [...this.#known.values()].filter(isLive).map((known) => known.address)
+    this.#live ??= this.liveViews().map((known) => known.address)
+    return this.#live
+  }
+
+  liveViews(): readonly Known[] {
+    return [...this.#known.values()].filter(isLive)
   }
 
   dead(): readonly Address[] {
-    return [...this.#known.values()].filter((known) => known.state === 'dead').map((known) => known.address)
+    return [...this.#gone.values()].filter((known) => known.state === 'dead').map((known) => known.address)
   }
 
   /** Returns the dead members with this id. A node has several after it has changed its address. */
   deadWith(id: NodeId): readonly Known[] {
-    return [...this.#known.values()].filter((known) => known.state === 'dead' && known.id === id)
+    return [...this.#gone.values()].filter((known) => known.state === 'dead' && known.id === id)
   }
 
   /** Returns the dead members that this node tries to reach. */
@@ -118,9 +135,11 @@ export class MemberTable {
     // Deleting first keeps the members in the order of their changes.
     this.#known.delete(view.address)
     this.#known.set(view.address, after)
+    this.#gone.delete(view.address)
     if (isLive(after)) this.#awaited.delete(after.address)
+    else this.#gone.set(view.address, after)
     if (isLive(before) !== isLive(after)) {
-      this.#liveCount += isLive(after) ? 1 : -1
+      this.#live = undefined
       this.#viewDigest = (this.#viewDigest ^ murmur32(after.address)) >>> 0
     }
     return { before, after }
@@ -128,9 +147,11 @@ export class MemberTable {
 
   /** Removes and returns the longest dead members above the limit. */
   forgetLongestDead(): readonly Address[] {
-    const gone = [...this.#known.values()].filter((known) => !isLive(known)).map((known) => known.address)
-    const forgotten = gone.slice(0, Math.max(0, gone.length - deadMembersMax))
-    for (const address of forgotten) this.#known.delete(address)
+    const forgotten = [...this.#gone.keys().take(Math.max(0, this.#gone.size - deadMembersMax))]
+    for (const address of forgotten) {
+      this.#known.delete(address)
+      this.#gone.delete(address)
+    }
     return forgotten
   }
 }

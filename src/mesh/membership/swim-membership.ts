@@ -1,24 +1,37 @@
 import type Swim from 'swim'
 import type { SwimMember, SwimUpdate } from 'swim'
+import { packetBytesMax } from '../../base/limits.ts'
 import { below, type Random, sample } from '../../base/random.ts'
-import type { Address, MemberEvent, MemberState, Membership, MemberView, NodeId } from '../../replica/ports.ts'
+import type { Address, MemberEvent, MemberState, Membership, MemberView, NodeId, Regions } from '../../replica/ports.ts'
 import { ViewComparison } from '../diagnosis/view-comparison.ts'
 import { Backoff } from '../discovery/backoff.ts'
 import { encodeHello, type Hello } from '../discovery/hello.ts'
 import type { KnownPeer } from '../discovery/known-peers.ts'
-import { Budget } from '../transport/budget.ts'
 import type { Drops } from '../transport/drops.ts'
 import { Admission, type Candidate } from './admission.ts'
 import { changeAddress, departed } from './change-address.ts'
+import { Distances } from './distances.ts'
+import { FailureDetector } from './failure-detector.ts'
 import { LegacyMessages } from './legacy-messages.ts'
+import { LocalHealth } from './local-health.ts'
 import { MemberBroadcast } from './member-broadcast.ts'
+import { MemberNews } from './member-news.ts'
 import { eventsOf, isLive, type Known, MemberTable } from './member-table.ts'
-import { notifySuspects } from './notify-suspects.ts'
-import { decodeSwimMessages, encodeSwimMessage, type SwimMessage, swimTypes } from './swim-messages.ts'
-import { createSwimNode, type SwimNodeOptions, suspicionMs } from './swim-node.ts'
-import { replaces } from './update-precedence.ts'
+import { MembershipTimer } from './membership-timer.ts'
+import { Prober } from './prober.ts'
+import { Suspicions } from './suspicions.ts'
+import {
+  decodeSwimMessages,
+  encodeSwimMessage,
+  packSwimMessages,
+  type SwimMessage,
+  swimStates,
+  swimTypes,
+} from './swim-messages.ts'
+import { createSwimNode } from './swim-node.ts'
+import { TrafficBudget } from './traffic-budget.ts'
 
-export interface SwimMembershipOptions extends Pick<SwimNodeOptions, 'slowNetwork'> {
+export interface SwimMembershipOptions {
   /** The display name. */
   readonly name: string
   readonly id: NodeId
@@ -26,6 +39,8 @@ export interface SwimMembershipOptions extends Pick<SwimNodeOptions, 'slowNetwor
   readonly address: Address
   /** The second of the wall clock, so that a restarted node outranks its earlier state. */
   readonly incarnation: number
+  /** True: fewer probes with longer timeouts. Default: false. */
+  readonly slowNetwork?: boolean
   readonly random: Random
   readonly drops: Drops
   readonly sendSwim: (to: Address, bytes: Uint8Array) => void
@@ -34,34 +49,34 @@ export interface SwimMembershipOptions extends Pick<SwimNodeOptions, 'slowNetwor
   readonly announce: () => void
   /** A node has answered the probe with this number. */
   readonly onAnswer?: (from: Address, seq: number) => void
+  /** The membership now runs this many times slower than usual. */
+  readonly onSlowdown?: (slowdown: number) => void
 }
 
-const [alive, suspect, faulty] = [0, 1, 2] as const
+const { alive, suspect, faulty } = swimStates
 const states: readonly MemberState[] = ['alive', 'suspect', 'dead']
 
-/**
- * Interval to notify suspects, contact dead members and detect pauses of the process. Two chances to answer per probe
- * interval.
- */
-const tickMs = 250
-/** A tick with this delay means that the process was paused, so its suspicions may be wrong. */
+/** Interval to notify suspects, to measure distances, and to contact dead members from a node without live ones. */
+const busyTickMs = 250
+/** A tick with this delay means that the process was paused. Its machine can be in another network now. */
 const stallMs = 1_000
 /** Approximate number of members that answer an announcement with a different view. */
 const responsesWanted = 3
+/** With more live members, a node relies on them instead of early announcements, which every node must process. */
+const announcingMembersMax = 16
 /** Dead members contacted per tick by a node without live ones. */
 const redialsAloneMax = 8
 /** Members that receive the final message directly. */
 const goodbyesMax = 64
+/** Approximate number of members in one datagram of a list. */
+const membersPerDatagram = 10
 
 /**
  * The members of the mesh. Uses SWIM (Das, Gupta, Motivala 2002) as implemented by npm `swim` 0.6.0, and adds:
  *
- * - Changes are pushed immediately, not only with probes.
- * - Members notify a suspect twice per interval until it answers (the buddy system of Lifeguard, Dadgar, Phillips,
- *   Currey 2018).
- * - A reported death counts only for long-standing suspects, and starts a suspicion otherwise. The halves of a healed
- *   partition would otherwise declare each other dead again.
- * - A process that was paused restarts its suspicions.
+ * - Changes are pushed immediately, not only with probes (`member-broadcast.ts`).
+ * - The traffic has a budget, which shrinks while the node is in trouble (`traffic-budget.ts`, `local-health.ts`).
+ * - Timeouts follow the distances, the size of the mesh and confirmations (`prober.ts`, `suspicions.ts`).
  * - Members compare digests of their views and contact dead members, so that partitions heal.
  * - A node must prove its address before it becomes a member (`admission.ts`).
  * - A member that leaves differs from a dead one, and both lists are limited.
@@ -69,39 +84,77 @@ const goodbyesMax = 64
 export class SwimMembership implements Membership {
   readonly #options: SwimMembershipOptions
   readonly #swim: Swim
+  readonly #known: MemberTable
+  readonly #health: LocalHealth
+  readonly #budget = new TrafficBudget(() => this.#health.nowMs())
+  readonly #news = new MemberNews(() => this.#known.liveCount + 1)
+  readonly #timer: MembershipTimer
   readonly #admission: Admission
-  readonly #news: MemberBroadcast
+  readonly #broadcast: MemberBroadcast
+  readonly #distances: Distances
+  readonly #prober: Prober
+  readonly #suspicions: Suspicions
+  readonly #detector: FailureDetector
   readonly #redials: Backoff
   readonly #comparison: ViewComparison
-  /** Complete member lists per second. Each takes one packet per ten members, and joining nodes request several. */
-  readonly #syncs = new Budget(2, 1)
-  /** Notifications of dead members that still send. One packet each. */
-  readonly #replies = new Budget(64, 64)
-  readonly #known: MemberTable
   readonly #forms = new LegacyMessages()
   readonly #listeners: ((event: MemberEvent) => void)[] = []
-  #responding: Address | null = null
-  #timer: NodeJS.Timeout | undefined
-  #tickedMs = 0
 
   constructor(options: SwimMembershipOptions) {
-    const { id, name, address, random } = options
-    this.#options = options
-    this.#known = new MemberTable(address)
-    this.#comparison = new ViewComparison(random)
-    const send = (to: Address, datagram: Uint8Array) => {
-      for (const form of this.#forms.ofSwim(to, datagram)) options.sendSwim(to, form)
+    const { id, name, address: host, incarnation, random, slowNetwork = false } = options
+    const [news, budget] = [this.#news, this.#budget]
+    const known = new MemberTable(host)
+    const health = new LocalHealth(options.onSlowdown)
+    const send = this.#send.bind(this)
+    const ping = this.ping.bind(this)
+    const distances = new Distances({ self: () => this.self.address, health, budget, ping, send })
+    const { roundTrips } = distances
+    const local = { host, incarnation, meta: { id, url: '', left: false, name } }
+    const swim = createSwimNode({
+      local,
+      news,
+      send,
+      onPing: (to, seq) => roundTrips.onProbe(to, seq, performance.now()),
+    })
+    // The original lists all members at each call.
+    swim.membership.size = (hasLocal) => known.liveCount + (hasLocal ? 1 : 0)
+    const suspicions = new Suspicions({
+      liveCount: () => known.liveCount,
+      nowMs: () => health.nowMs(),
+      awaitsConfirmations: !slowNetwork,
+    })
+    const onSilent = (member: SwimMember) => {
+      this.#detector.onSilent(member)
+      this.#broadcast.request()
     }
-    this.#swim = createSwimNode({ ...options, meta: { id, url: '', left: false, name }, send })
-    this.#admission = new Admission(random, (to, seq) => this.ping(to, seq))
-    // The original getter lists all members at each change.
-    this.#swim.membership.size = (hasLocal) => this.#known.liveCount + (hasLocal ? 1 : 0)
-    this.#news = new MemberBroadcast({
+    this.#options = options
+    this.#swim = swim
+    this.#known = known
+    this.#health = health
+    this.#distances = distances
+    this.#suspicions = suspicions
+    this.#timer = new MembershipTimer(health, (lateMs) => this.#tick(lateMs))
+    this.#admission = new Admission(random, ping)
+    this.#broadcast = new MemberBroadcast({
       random,
-      audience: () => this.#known.live(),
-      send: (to, updates) => this.#sendUpdates(to, updates),
+      news,
+      suspicions,
+      budget,
+      health,
+      send,
+      audience: () => known.live(),
+    })
+    this.#prober = new Prober({ swim, health, roundTrips, slowNetwork, onSilent })
+    this.#detector = new FailureDetector({
+      swim,
+      suspicions,
+      known,
+      health,
+      budget,
+      sendUpdate: this.#sendUpdate.bind(this),
     })
     this.#redials = new Backoff({ firstMs: 1_000, lastMs: 30_000, random })
+    this.#comparison = new ViewComparison(random)
   }
 
   /**
@@ -112,17 +165,16 @@ export class SwimMembership implements Membership {
     this.#swim.membership.local.meta = { id: this.#options.id, url, left: false, name: this.#options.name }
     this.#swim.on('update', (update: SwimUpdate) => this.#onUpdate(update))
     this.#swim.bootstrap([], () => {})
-    this.#tickedMs = performance.now()
     for (const peer of peers)
-      if (peer.address !== this.self.address) this.#known.restore(peer, contacts, this.#tickedMs)
-    this.#tick()
-    this.#timer = setInterval(() => this.#tick(), tickMs)
+      if (peer.address !== this.self.address) this.#known.restore(peer, contacts, performance.now())
+    this.#timer.start()
   }
 
   /** Continues under another address, because this machine has changed networks. */
   move(address: Address, url: string): void {
     const former = this.self
-    for (const update of changeAddress(this.#swim, address, url)) this.#news.add(update)
+    for (const update of changeAddress(this.#swim, address, url)) this.#spread(update, true)
+    this.#distances.forget(address)
     this.#known.move(former, address, performance.now())
     this.#comparison.restart()
     this.join(sample(this.#options.random, [...this.#known.live(), ...this.#known.dead()], goodbyesMax))
@@ -134,7 +186,18 @@ export class SwimMembership implements Membership {
   }
 
   members(): readonly MemberView[] {
-    return this.#known.views(performance.now())
+    const views = this.#known.views(performance.now())
+    return views.map((view) => (isLive(view) ? Object.assign(view, this.#distances.of(view.address)) : view))
+  }
+
+  /** Returns this node and its live peers, without their distances. Faster than `members`. */
+  liveMembers(): readonly MemberView[] {
+    return [this.self, ...this.#known.liveViews()]
+  }
+
+  /** The region of this node. */
+  get region(): string | undefined {
+    return this.#distances.of(this.self.address).region
   }
 
   /** Returns the member with this address. */
@@ -174,6 +237,10 @@ export class SwimMembership implements Membership {
     this.#listeners.push(listener)
   }
 
+  onRegions(listener: (regions: Regions) => void): void {
+    this.#distances.onRegions(listener)
+  }
+
   join(addresses: readonly Address[]): void {
     for (const address of addresses) {
       if (address === this.self.address) continue
@@ -183,6 +250,7 @@ export class SwimMembership implements Membership {
 
   /** Sends a probe without the news that swim would add. The receiver returns its number. */
   ping(to: Address, seq: number): void {
+    this.#distances.roundTrips.onProbe(to, seq, performance.now())
     this.#options.sendSwim(to, encodeSwimMessage(swimTypes.ping, { seq }))
   }
 
@@ -206,18 +274,18 @@ export class SwimMembership implements Membership {
       if (chosen) this.#consider(from, { update, wantsSync: viewDigest !== this.#known.viewDigest })
       return
     }
-    this.#learn(update)
+    this.#learn(update, from)
     this.#notifyFaulty(from)
     const held = this.#swim.membership.get(from)
     if (held !== undefined && name !== null) this.#rename(held, name)
     if (held !== undefined && (held.meta.id !== id || held.meta.url !== url)) {
       // The node was restarted within a second, or its clock was set back. A suspicion makes it outrank its earlier
       // state.
-      this.#sendUpdates(from, [{ ...held.data(), state: suspect }])
+      if (this.#budget.take('replies')) this.#sendUpdate(from, { ...held.data(), state: suspect })
     }
     if (viewDigest === this.#known.viewDigest) return
     this.#comparison.hasten()
-    if (chosen && this.#syncs.take(performance.now())) this.#swim.membership.sync([from])
+    if (chosen && this.#maySendList()) this.#swim.membership.sync([from])
   }
 
   /** Processes a datagram of swim from the member that advertises `from`. */
@@ -227,23 +295,21 @@ export class SwimMembership implements Membership {
       this.#options.drops.count('malformed')
       return
     }
-    this.#responding = from
     this.#notifyFaulty(from)
     for (const message of messages) {
       const hasUpdate = message.event === 'update' || message.event === 'sync'
       if (hasUpdate) this.#forms.learn(from, message.data.meta.name !== null)
       this.#onMessage(from, hasUpdate ? { ...message, data: this.#known.withName(message.data) } : message)
     }
-    this.#responding = null
   }
 
   async leave(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#news.stop()
+    this.#timer.stop()
+    this.#broadcast.stop()
     const { local } = this.#swim.membership
     local.incarnation++
     const goodbye = { ...local.data(), state: faulty, meta: departed(local) }
-    for (const to of sample(this.#options.random, this.#known.live(), goodbyesMax)) this.#sendUpdates(to, [goodbye])
+    for (const to of sample(this.#options.random, this.#known.live(), goodbyesMax)) this.#sendUpdate(to, goodbye)
     this.#swim.leave()
   }
 
@@ -253,30 +319,39 @@ export class SwimMembership implements Membership {
    */
   #notifyFaulty(address: Address): void {
     const buried = this.#swim.membership.hostToFaulty[address]
-    if (buried !== undefined && this.#replies.take(performance.now())) this.#sendUpdates(address, [buried.data()])
+    if (buried !== undefined && this.#budget.take('replies')) this.#sendUpdate(address, buried.data())
   }
 
   #onMessage(from: Address, message: SwimMessage): void {
+    if (message.event === 'update') this.#learn(message.data, from)
+    else if (message.event === 'sync' && message.data.host !== from) this.#options.drops.count('malformed')
+    else {
+      if (message.event === 'ack') this.#onAnswer(from, message.data.seq)
+      if (this.#isStranger(from)) this.#onStranger(from, message)
+      else this.#onMemberMessage(from, message)
+    }
+  }
+
+  #onMemberMessage(from: Address, message: SwimMessage): void {
     const { membership, net } = this.#swim
-    if (message.event === 'update') {
-      this.#learn(message.data)
-      return
+    switch (message.event) {
+      case 'region':
+        this.#distances.onReport(from, message.data)
+        return
+      case 'confirmation':
+        this.#suspicions.confirm(message.data)
+        this.#broadcast.request()
+        return
+      case 'sync':
+        if (!this.#known.hasRoomFor(from)) return
+        if (this.#maySendList()) break
+        this.#learn(message.data, from)
+        return
+      case 'pingreq':
+        // swim would probe any address on request.
+        if (membership.get(message.data.destination) === undefined) return
+        this.#prober.setTimeouts(message.data.destination)
     }
-    if (message.event === 'sync' && message.data.host !== from) {
-      this.#options.drops.count('malformed')
-      return
-    }
-    if (message.event === 'ack') {
-      this.#options.onAnswer?.(from, message.data.seq)
-      this.#onResponse(from, message.data.seq)
-    }
-    if (this.#isStranger(from)) {
-      this.#onStranger(from, message)
-      return
-    }
-    if (message.event === 'sync' && !this.#known.hasRoomFor(from)) return
-    // swim would probe any address on request.
-    if (message.event === 'pingreq' && membership.get(message.data.destination) === undefined) return
     net.emit(message.event, message.data, from)
   }
 
@@ -297,32 +372,42 @@ export class SwimMembership implements Membership {
   }
 
   #isStranger(address: Address): boolean {
-    return !this.isLive(address) && !this.#admission.isProven(address, performance.now())
+    return !this.isLive(address) && !this.#admission.isProven(address, this.#health.nowMs())
   }
 
   #consider(address: Address, candidate: Candidate): void {
-    if (this.#known.hasRoomFor(address)) this.#admission.consider(address, candidate, performance.now())
+    if (this.#known.hasRoomFor(address)) this.#admission.consider(address, candidate, this.#health.nowMs())
   }
 
-  #onResponse(from: Address, seq: number): void {
-    const candidate = this.#admission.onAnswer(from, seq, performance.now())
-    if (candidate === null) return
-    const { update, wantsSync } = candidate
+  #onAnswer(from: Address, seq: number): void {
+    this.#options.onAnswer?.(from, seq)
+    const candidate = this.#admission.onAnswer(from, seq, this.#health.nowMs())
+    if (candidate !== null) this.#admit(from, candidate)
+    const tookMs = this.#distances.roundTrips.onAnswer(from, seq, performance.now())
+    if (tookMs === undefined || !this.isLive(from)) return
+    this.#prober.onAnswer(from, tookMs)
+    this.#distances.onRoundTrip(from, tookMs)
+  }
+
+  #admit(from: Address, { update, wantsSync }: Candidate): void {
     // The proof shows that the node is alive, regardless of earlier reports.
-    if (update !== null) this.#learn({ ...update, state: alive })
+    if (update !== null) this.#learn({ ...update, state: alive }, from)
     else this.join([from])
-    if (wantsSync && this.#syncs.take(performance.now())) this.#swim.membership.sync([from])
+    if (wantsSync && this.#maySendList()) this.#swim.membership.sync([from])
   }
 
-  #learn(update: SwimUpdate): void {
+  #maySendList(): boolean {
+    return this.#budget.take('lists', Math.ceil((this.#known.size + 1) / membersPerDatagram))
+  }
+
+  #learn(update: SwimUpdate, from: Address): void {
     const { membership, net } = this.#swim
     const { host, state, incarnation } = update
     if (host === membership.local.host) {
-      const declaredDead = state === faulty && incarnation >= membership.local.incarnation
-      net.emit('update', update)
-      if (declaredDead) this.#options.announce()
+      this.#learnOfSelf(update, from)
       return
     }
+    this.#news.onRepeated(update)
     const held = membership.get(host)
     // Most updates, because each arrives with many probes. swim would ignore it too.
     if (state === alive && held !== undefined && incarnation <= held.incarnation) return
@@ -332,12 +417,22 @@ export class SwimMembership implements Membership {
     }
     if (!this.#known.hasRoomFor(host)) return
     if (state === faulty && update.meta.left) this.#forget(update)
-    const isBelieved = update.meta.left || this.#known.suspectForMs(host, performance.now()) >= suspicionMs / 2
-    if (state === faulty && held !== undefined && replaces(update, held) && !isBelieved) {
-      if (membership.hostToSuspectTimeout[host] === undefined) membership.onSuspect(held)
-      return
-    }
-    net.emit('update', update)
+    if (this.#detector.believes(update)) net.emit('update', update)
+  }
+
+  /** Refutes what a peer reports of this node. All members learn of a new incarnation once. */
+  #learnOfSelf(update: SwimUpdate, from: Address): void {
+    const { local } = this.#swim.membership
+    const before = local.incarnation
+    this.#swim.net.emit('update', update)
+    const isRefuted = local.incarnation > before
+    if (isRefuted) this.#spread(local.data(), true)
+    if (isRefuted && update.state === suspect) this.#health.onTrouble()
+    if (isRefuted && update.state === faulty) this.#announce()
+    if ((update.state === alive && !isRefuted) || !this.#budget.take('replies')) return
+    // An unknown peer must admit this node again.
+    if (this.isLive(from)) this.#sendUpdate(from, local.data())
+    else this.join([from])
   }
 
   /** Spreads the removal of a dead member. swim ignores news of members that it considers dead. */
@@ -347,53 +442,65 @@ export class SwimMembership implements Membership {
     if (known?.state !== 'dead' || update.incarnation < (buried?.incarnation ?? 0)) return
     if (buried !== undefined) buried.meta = update.meta
     this.#known.forget(known)
-    this.#news.add(update)
+    this.#spread(update, true)
   }
 
   /** swim has accepted a change of a member or of this node. */
   #onUpdate(update: SwimUpdate): void {
-    if (update.host === this.#swim.membership.local.host) {
-      if (this.#responding !== null) this.#refute(this.#responding, update)
-      this.#news.add(update)
-      return
-    }
     const { host, incarnation, meta } = update
+    if (host === this.#swim.membership.local.host) return
     const state = meta.left && update.state === faulty ? 'left' : states[update.state]!
     const view = { id: meta.id, name: meta.name ?? '', address: host, url: meta.url, state, incarnation }
     const { before, after } = this.#known.put(view, performance.now())
-    this.#onChange(update, before, after)
+    if (state === 'suspect') this.#suspicions.begin(host, incarnation)
+    else this.#suspicions.end(host)
+    // Most suspicions end before they have spread.
+    this.#spread(update, isLive(before) !== isLive(after) || (before?.state === 'suspect' && state === 'alive'))
+    this.#onChange(before, after)
   }
 
-  /** Refutes the death of this node at a peer. Asks an unknown peer to admit it again. */
-  #refute(address: Address, update: SwimUpdate): void {
-    if (this.isLive(address)) this.#sendUpdates(address, [update])
-    else if (this.#replies.take(performance.now())) this.join([address])
-  }
-
-  #onChange(update: SwimUpdate, before: Known | undefined, after: Known): void {
-    const [wasLive, live] = [isLive(before), isLive(after)]
-    if (wasLive !== live || (before?.state === 'suspect' && after.state === 'alive')) this.#news.add(update)
+  #onChange(before: Known | undefined, after: Known): void {
+    if (after.state !== 'alive') this.#timer.hasten(this.#health.nowMs() + busyTickMs)
+    if (isLive(before) !== isLive(after)) this.#timer.hasten(this.#comparison.onChange(this.#health.nowMs()))
     for (const event of eventsOf(before, after)) for (const listener of this.#listeners) listener(event)
     // A node that returns under another address is not missing under the earlier one.
-    const isBack = live ? !wasLive : this.#known.live().some((one) => this.#known.get(one)?.id === after.id)
+    const isBack = isLive(after) ? !isLive(before) : this.#known.liveViews().some(({ id }) => id === after.id)
     if (isBack) this.forget(after.id, 0)
-    if (!live) this.#forms.forget(after.address)
-    if (!live) for (const gone of this.#known.forgetLongestDead()) delete this.#swim.membership.hostToFaulty[gone]
+    if (isLive(after)) return
+    for (const part of [this.#forms, this.#distances, this.#prober]) part.forget(after.address)
+    for (const gone of this.#known.forgetLongestDead()) delete this.#swim.membership.hostToFaulty[gone]
   }
 
-  #tick(): void {
-    const nowMs = performance.now()
-    const stalled = nowMs - this.#tickedMs > stallMs
-    this.#tickedMs = nowMs
-    if (stalled) this.#options.announce()
-    notifySuspects(this.#swim, stalled, (to, updates) => this.#sendUpdates(to, updates))
-    this.join(this.#redials.due(nowMs, this.#known.contacted(), this.liveCount === 0 ? redialsAloneMax : 1))
+  /** Returns the time of the next tick. */
+  #tick(lateMs: number): number {
+    const nowMs = this.#health.nowMs()
+    if (lateMs > stallMs) this.#announce()
+    this.#prober.probeIfDue()
+    this.#detector.tick()
+    const redials = this.#redials.due(nowMs, this.#known.contacted(), this.liveCount === 0 ? redialsAloneMax : 1)
     // Equal views cost one small datagram.
-    if (this.#comparison.isDue(nowMs)) this.join(sample(this.#options.random, this.#known.live(), 1))
+    const compared = this.#comparison.isDue(nowMs) ? sample(this.#options.random, this.#known.live(), 1) : []
+    this.join([...compared, ...redials].filter(() => this.#budget.take('inquiries')))
+    this.#distances.tick()
+    const isBusy = this.#suspicions.size > 0 || this.#distances.isUnsure || redials.length > 0
+    return Math.min(this.#prober.dueMs, this.#comparison.dueMs, isBusy ? nowMs + busyTickMs : Number.POSITIVE_INFINITY)
   }
 
-  #sendUpdates(to: Address, updates: readonly SwimUpdate[]): void {
-    const messages = updates.map((data) => ({ type: swimTypes.update, data }))
-    this.#swim.net.sendMessages(messages, to)
+  #announce(): void {
+    if (this.liveCount <= announcingMembersMax) this.#options.announce()
+  }
+
+  #spread(update: SwimUpdate, isUrgent: boolean): void {
+    this.#news.add(update, isUrgent)
+    this.#broadcast.request()
+  }
+
+  #sendUpdate(to: Address, update: SwimUpdate): void {
+    this.#send(to, [encodeSwimMessage(swimTypes.update, update)])
+  }
+
+  #send(to: Address, messages: readonly Buffer[]): void {
+    for (const datagram of packSwimMessages(messages, packetBytesMax))
+      for (const form of this.#forms.ofSwim(to, datagram)) this.#options.sendSwim(to, form)
   }
 }

@@ -2,34 +2,62 @@ import type { SwimState, SwimUpdate } from 'swim'
 import type { Address } from '../../replica/ports.ts'
 import { isAddress, isCount, isId, isIncarnation, isName, isUrl, parseFields } from '../transport/fields.ts'
 
-/** Message types of swim 0.6.0. */
-export const swimTypes = { compound: 0, ping: 10, pingreq: 11, sync: 12, ack: 13, update: 14 } as const
+/** Message types of swim 0.6.0, and ours from 20. The first two releases drop a datagram that contains one of ours. */
+export const swimTypes = {
+  compound: 0,
+  ping: 10,
+  pingreq: 11,
+  sync: 12,
+  ack: 13,
+  update: 14,
+  confirmation: 20,
+  region: 21,
+} as const
+
+/** The states of a member in an update. */
+export const swimStates = { alive: 0, suspect: 1, faulty: 2 } as const
+
+/** Members whose probes of a suspect have failed too. */
+export interface Confirmation {
+  readonly host: Address
+  readonly incarnation: number
+  /** Hashes of their addresses. */
+  readonly confirmers: readonly number[]
+}
+
+/** The region of the sender. */
+export interface RegionReport {
+  readonly region: Address
+  /** True if the sender asks for the region of the receiver. */
+  readonly isQuestion: boolean
+}
 
 /** A message as swim's own transport would emit it. */
 export type SwimMessage =
   | { readonly event: 'ping' | 'ack'; readonly data: { readonly seq: number } }
   | { readonly event: 'pingreq'; readonly data: { readonly seq: number; readonly destination: Address } }
   | { readonly event: 'sync' | 'update'; readonly data: SwimUpdate }
+  | { readonly event: 'confirmation'; readonly data: Confirmation }
+  | { readonly event: 'region'; readonly data: RegionReport }
 
 /**
  * Encodes a message: type 1 | a JSON array, because JSON cannot contain a wrong length. `decodeSwimMessages` expects
  * the same order.
  */
 export function encodeSwimMessage(type: number, data: unknown): Buffer {
-  const fields = isUpdate(data) ? updateFields(data) : probeFields(data)
-  return Buffer.from(String.fromCharCode(type) + JSON.stringify(fields))
+  return Buffer.from(String.fromCharCode(type) + JSON.stringify(fieldsOf(type, data)))
 }
 
 /** Length prefix of a message in a compound. */
 const lengthBytes = 2
 /** Type and count. */
-const compoundHeaderBytes = 3
+export const compoundHeaderBytes = 3
 /** Fields of an update before the name. */
 const namelessFields = 6
 
-/** Returns the space for further messages, including their lengths, in a datagram of `bytesMax`. */
-export function bytesLeftBeside(message: Buffer, bytesMax: number): number {
-  return bytesMax - compoundHeaderBytes - lengthBytes - message.length
+/** Returns the space that a message takes in a datagram with others. */
+export function bytesInCompound(message: Buffer): number {
+  return lengthBytes + message.length
 }
 
 /** Packs messages into as few datagrams of at most `bytesMax` as their order allows. */
@@ -61,8 +89,15 @@ function compoundOf(messages: readonly Buffer[]): Buffer {
   return Buffer.concat([header, ...parts])
 }
 
-function isUpdate(data: unknown): data is SwimUpdate {
-  return typeof data === 'object' && data !== null && 'incarnation' in data
+function fieldsOf(type: number, data: unknown): unknown[] {
+  if (type === swimTypes.update || type === swimTypes.sync) return updateFields(data as SwimUpdate)
+  if (type === swimTypes.region) {
+    const { region, isQuestion } = data as RegionReport
+    return [region, isQuestion ? 1 : 0]
+  }
+  if (type !== swimTypes.confirmation) return probeFields(data)
+  const { host, incarnation, confirmers } = data as Confirmation
+  return [host, incarnation, confirmers]
 }
 
 function updateFields({ host, state, incarnation, meta }: SwimUpdate): unknown[] {
@@ -134,6 +169,10 @@ function decodeMessage(buffer: Buffer): SwimMessage | 'unknown' | null {
       return decodeUpdate('sync', fields)
     case swimTypes.update:
       return decodeUpdate('update', fields)
+    case swimTypes.confirmation:
+      return decodeConfirmation(fields)
+    case swimTypes.region:
+      return decodeRegion(fields)
     default:
       return 'unknown'
   }
@@ -156,6 +195,15 @@ function decodeUpdate(event: 'sync' | 'update', fields: readonly unknown[]): Swi
   if (!isId(id) || !isUrl(url) || (left !== 0 && left !== 1)) return null
   if (name !== null && !isName(name)) return null
   return { event, data: { host, state, incarnation, meta: { id, url, left: left === 1, name } } }
+}
+
+function decodeConfirmation([host, incarnation, confirmers]: readonly unknown[]): SwimMessage | null {
+  if (!isAddress(host) || !isIncarnation(incarnation) || !Array.isArray(confirmers)) return null
+  return confirmers.every(isCount) ? { event: 'confirmation', data: { host, incarnation, confirmers } } : null
+}
+
+function decodeRegion([region, question]: readonly unknown[]): SwimMessage | null {
+  return isAddress(region) ? { event: 'region', data: { region, isQuestion: question === 1 } } : null
 }
 
 function isState(value: unknown): value is SwimState {

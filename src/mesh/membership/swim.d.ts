@@ -29,13 +29,7 @@ declare module 'swim' {
 
   interface SwimOptions {
     readonly local: { readonly host: string; readonly meta: SwimUpdate['meta']; readonly incarnation: number }
-    readonly interval: number
-    readonly pingTimeout: number
-    readonly pingReqTimeout: number
-    readonly suspectTimeout: number
     readonly preferCurrentMeta: boolean
-    /** Each change is sent with factor * log10(members) messages. */
-    readonly disseminationFactor: number
     readonly codec: 'json' | 'msgpack'
   }
 
@@ -53,30 +47,34 @@ declare module 'swim' {
     sendMessages(messages: readonly SwimMessage[], host: string): void
   }
 
-  interface SwimDisseminator {
-    /** Returns the least sent news, encoded, up to this total size including lengths. */
-    getUpdatesUpTo(bytes: number): readonly Buffer[]
-    serializeUpdate(update: SwimUpdate): Buffer
+  interface SwimFailureDetector {
+    /** Milliseconds for a direct answer. Read at the start of each probe. */
+    pingTimeout: number
+    /** Milliseconds for an indirect answer. Read when a direct probe has failed. */
+    pingReqTimeout: number
+    /** Starts the timer of the probes. */
+    tick(): void
+    pingMember(member: SwimMember): void
   }
 
   interface SwimMembership {
     readonly local: SwimMember & { host: string }
     readonly hostToFaulty: Record<string, SwimMember>
-    readonly hostToSuspectTimeout: Record<string, unknown>
     /** Sends the complete member list to these hosts and requests theirs. */
     sync(hosts: readonly string[]): void
     get(host: string): SwimMember | undefined
+    /** Returns the next member to probe. Each round visits all in a random order. */
+    next(): SwimMember | undefined
     size(hasLocal: boolean): number
-    /** Called after a failed probe. Defaults to `onSuspect` unless replaced before `bootstrap`. */
+    /** Called after a failed probe, if it is set before `bootstrap`. */
     suspectListener: (member: SwimMember) => void
-    /** Starts or restarts a suspicion. */
-    onSuspect(member: SwimMember): void
   }
 
   export default class Swim extends EventEmitter {
     constructor(options: SwimOptions)
     readonly net: SwimNet
-    readonly disseminator: SwimDisseminator
+    readonly disseminator: { start(): void }
+    readonly failureDetector: SwimFailureDetector
     readonly membership: SwimMembership
     bootstrap(hosts: readonly string[], callback: () => void): void
     leave(): void

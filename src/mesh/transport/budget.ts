@@ -3,7 +3,7 @@ export class Budget {
   readonly #capacity: number
   readonly #perSecond: number
   #tokens: number
-  #filledMs = 0
+  #filledMs = Number.NEGATIVE_INFINITY
 
   constructor(capacity: number, perSecond: number) {
     this.#capacity = capacity
@@ -11,13 +11,13 @@ export class Budget {
     this.#tokens = capacity
   }
 
-  /** Takes a token. Returns false if there is none. `nowMs` is monotonic. */
-  take(nowMs: number): boolean {
+  /** Takes tokens, on credit if there are too few. Returns false if there is none. `nowMs` is monotonic. */
+  take(nowMs: number, tokens = 1): boolean {
     const earned = ((nowMs - this.#filledMs) / 1_000) * this.#perSecond
     this.#tokens = Math.min(this.#capacity, this.#tokens + earned)
     this.#filledMs = nowMs
     if (this.#tokens < 1) return false
-    this.#tokens--
+    this.#tokens -= tokens
     return true
   }
 }

@@ -10,7 +10,7 @@ const firstContactJitterMs = 100
 const syncHintJitterMs = 50
 /** An older root is requested again before a session starts. */
 const freshMs = 200
-/** Time until another peer is asked if one does not answer. */
+/** Time until another peer is asked if one does not answer, in addition to the round trip. */
 const responseMs = 400
 /** Peers asked in parallel when a reader waits. */
 const urgentProbes = 16
@@ -41,7 +41,8 @@ export class SyncSchedule {
 
   onProbeTimer(now: Now): void {
     this.#deps.effects.setTimer({ kind: 'probe' }, this.#deps.profile.probeMs)
-    this.#probe(now, this.#deps.peers.pick(this.#deps.random, 1))
+    const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
+    if (peer !== undefined) this.#probe(now, [peer])
   }
 
   onRoutineTimer(now: Now): void {
@@ -49,7 +50,7 @@ export class SyncSchedule {
       { kind: 'sync-routine' },
       this.#deps.profile.routineMs * (0.75 + unit(this.#deps.random) / 2),
     )
-    const [peer] = this.#deps.peers.pick(this.#deps.random, 1)
+    const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
     if (peer !== undefined && !this.#deps.antiEntropy.isBusy) this.#deps.antiEntropy.open(now, peer.address)
   }
 
@@ -72,7 +73,7 @@ export class SyncSchedule {
     }
     if (peer.differsSinceMs === null) {
       peer.differsSinceMs = now.monotonicMs
-      peer.syncDueMs = now.monotonicMs + this.#timeoutMs(isFirst)
+      peer.syncDueMs = now.monotonicMs + this.#timeoutMs(isFirst) + this.#deps.peers.distanceMs(peer)
     }
     if (syncHint) this.#hasten(peer, now.monotonicMs + unit(this.#deps.random) * syncHintJitterMs)
     if (now.monotonicMs < this.#urgentUntilMs) this.#hasten(peer, now.monotonicMs)
@@ -97,14 +98,16 @@ export class SyncSchedule {
       return
     }
     const due = this.#differing().filter((peer) => whenMs(peer) <= now.monotonicMs)
-    const peer = due[below(this.#deps.random, due.length)]
+    const near = due.filter((peer) => this.#deps.peers.distanceMs(peer) === 0)
+    const preferred = near.length > 0 ? near : due
+    const peer = preferred[below(this.#deps.random, preferred.length)]
     if (peer !== undefined && now.monotonicMs - peer.lastHeardMs <= freshMs) {
       this.#deps.antiEntropy.open(now, peer.address)
       return
     }
     if (peer !== undefined) {
       peer.awaitsAnswer = true
-      peer.syncNotBeforeMs = now.monotonicMs + responseMs
+      peer.syncNotBeforeMs = now.monotonicMs + responseMs + this.#deps.peers.distanceMs(peer)
       this.#probe(now, [peer])
     }
     this.#armNext(now)

@@ -9,6 +9,8 @@ export interface GossipProfile {
   readonly tickMs: number
   /** Size from which a record is announced, so that nodes fetch it once instead of receiving it several times. */
   readonly inlineBytesMax: number
+  /** Peers in each distant region that receive a change from its writer. */
+  readonly regionFanout: number
   /** Maximum peers that greet a new member. Otherwise N nodes that start together would send N * N packets. */
   readonly greetedMax: number
   /** Interval in which a node asks a random peer for its root. */
@@ -36,6 +38,7 @@ export const lanProfile: GossipProfile = {
   isEager: true,
   tickMs: 100,
   inlineBytesMax: Number.POSITIVE_INFINITY,
+  regionFanout: 3,
   greetedMax: 8,
   probeMs: 1_000,
   routineMs: 30_000,
@@ -57,6 +60,7 @@ export const countersProfile: GossipProfile = {
   isEager: false,
   tickMs: 2_000,
   inlineBytesMax: 128,
+  regionFanout: 1,
   greetedMax: 2,
   probeMs: 10_000,
   routineMs: 300_000,

@@ -16,8 +16,10 @@ const pushIntervalMs = 10
  * ones wait for `pushIntervalMs` and spread like rumors from peers, which limits the datagrams of the writer.
  */
 const writeBurst = 20
-/** Random peers of a local write. In a mesh of up to 33 nodes, it needs a single hop. */
+/** Random near peers of a local write. In a mesh of up to 33 nodes, it needs a single hop. */
 const writeFanout = 30
+/** Round trips to a distant neighbor that pass before it receives a rumor again. */
+const distantRepeatTrips = 1.5
 /** Records of a delta that gossip carries. Larger deltas are cheaper over the bulk channel. */
 const deltaRecordsMax = 64
 /** Records per push or tick and peer. Others wait for the next one. */
@@ -29,6 +31,10 @@ interface Queued {
   readonly holders: Set<Address>
   /** Number of times that this node has sent the rumor, or received it again. */
   transmits: number
+  /** True for a change of this node that it has not sent yet. */
+  isUnsent: boolean
+  /** The time at which this node has received the rumor, or last sent it. */
+  activeMs: number
 }
 
 /** How a rumor arrived. */
@@ -52,6 +58,9 @@ export const publishedAtOnceMax = 64
  * and no repeats are needed without losses. A neighbor can be dead, so a node stops after it has sent
  * or received the rumor 4 * ceil(log10(N + 1)) times (Demers et al., "Epidemic Algorithms for Replicated Database
  * Maintenance", 1987: feedback and counter; the number is memberlist's). Anti-entropy repairs what gossip misses.
+ *
+ * The writer also sends a rumor to a few peers in each distant region. All other random peers are near, and the ring
+ * enters each region once. So the number of long links that a rumor takes does not depend on the size of the regions.
  */
 export class Gossip {
   readonly #deps: GossipDeps
@@ -77,11 +86,15 @@ export class Gossip {
   spread(now: Now, rumors: readonly Rumor[], arrival?: Arrival): void {
     if (rumors.length === 0 || this.#deps.peers.size === 0) return
     const from = arrival?.from
-    const isKnown = arrival?.toAll === true && this.#deps.profile.isEager
+    // After a long link, a neighbor that missed the rumor must not wait for an announcement and a request.
+    const isKnown =
+      arrival?.toAll === true &&
+      this.#deps.profile.isEager &&
+      this.#deps.peers.distanceMs({ address: arrival.from }) === 0
     if (rumors.length > deltaRecordsMax) {
       if (!this.#deps.profile.isEager) return
       // There are too many changes for gossip, so peers synchronize.
-      const to = this.#select(this.#randomFanout(), (peer) => peer === from)
+      const to = this.#select(this.#randomFanout(), (peer) => peer === from, from === undefined)
       this.#deps.outbox.sendPacket(now, to, { syncHint: true })
       this.#deps.counters.add('nudges_sent', to.length)
       return
@@ -89,7 +102,8 @@ export class Gossip {
     for (const rumor of rumors) {
       const { key } = rumor.record
       this.#drop(key)
-      this.#queue.set(key, { rumor, holders: new Set(from === undefined ? [] : [from]), transmits: 0 })
+      const holders = new Set(from === undefined ? [] : [from])
+      this.#queue.set(key, { rumor, holders, transmits: 0, isUnsent: from === undefined, activeMs: now.monotonicMs })
       if (isKnown) this.#known.add(key)
       else this.#fresh.add(key)
       if (this.#queue.size <= rumorsMax) continue
@@ -139,14 +153,16 @@ export class Gossip {
     if (dueMs !== this.#tickDueMs) return
     this.#tickDueMs = null
     const neighbours = this.#deps.peers.neighbours(this.#deps.self)
-    for (const [key, { holders }] of this.#queue) {
-      const isMissing = neighbours.some((peer) => this.#lacks(peer, (address) => holders.has(address)))
-      if (!isMissing && !this.#fresh.has(key) && !this.#known.has(key)) this.#drop(key)
+    const due: string[] = []
+    for (const [key, { holders, activeMs }] of this.#queue) {
+      if (this.#known.has(key)) continue
+      const missing = neighbours.filter((peer) => this.#lacks(peer, (address) => holders.has(address)))
+      const isOverdue = (peer: Peer) =>
+        now.monotonicMs - activeMs >= distantRepeatTrips * this.#deps.peers.distanceMs(peer)
+      if (this.#fresh.has(key) || missing.some(isOverdue)) due.push(key)
+      else if (missing.length === 0) this.#drop(key)
     }
-    this.#send(
-      now,
-      this.#queue.keys().filter((key) => !this.#known.has(key)),
-    )
+    this.#send(now, due)
     this.#armTick(now, this.#deps.profile.tickMs)
   }
 
@@ -167,9 +183,10 @@ export class Gossip {
   /** Sends one burst to the selected peers. Requeues each rumor until it reaches `transmitsMax`. */
   #send(now: Now, keys: Iterable<string>, fanoutMin = 0): void {
     const burst = Array.from(Iterator.from(keys).take(burstRecordsMax), (key) => this.#queue.get(key) as Queued)
-    const to = this.#select(Math.max(fanoutMin, this.#randomFanout()), (peer) =>
-      burst.every(({ holders }) => holders.has(peer)),
-    )
+    if (burst.length === 0) return
+    const isHolder = (peer: Address) => burst.every(({ holders }) => holders.has(peer))
+    const isOwn = burst.some(({ isUnsent }) => isUnsent)
+    const to = this.#select(Math.max(fanoutMin, this.#randomFanout()), isHolder, isOwn)
     const sendPackets = (queued: readonly Queued[], receivers: readonly Address[]) => {
       const rumors = queued.map(({ rumor }) => rumor)
       for (const packet of packetsOf(rumors, this.#deps.profile.inlineBytesMax))
@@ -190,20 +207,25 @@ export class Gossip {
       const { key } = queued.rumor.record
       this.#drop(key)
       queued.transmits += to.length
+      queued.isUnsent = false
+      queued.activeMs = now.monotonicMs
       if (to.length > 0 && queued.transmits < transmitsMax(this.#deps.peers.size + 1)) this.#queue.set(key, queued)
     }
   }
 
-  /** Returns both neighbors in the ring and `count` random peers, without those that need nothing. */
-  #select(count: number, isHolder: (peer: Address) => boolean): readonly Address[] {
-    const neighbours = this.#deps.peers.neighbours(this.#deps.self)
+  /**
+   * Returns both neighbors in the ring and `count` random near peers, without those that need nothing. Adds peers in
+   * each distant region for a change of this node.
+   */
+  #select(count: number, isHolder: (peer: Address) => boolean, isOwn: boolean): readonly Address[] {
+    const { peers, random, profile } = this.#deps
+    const neighbours = peers.neighbours(this.#deps.self)
     const isWanted = (peer: Peer) => this.#lacks(peer, isHolder)
-    const others = this.#deps.peers.pick(
-      this.#deps.random,
-      count,
-      (peer) => !neighbours.includes(peer) && isWanted(peer),
-    )
-    return [...neighbours.filter(isWanted), ...others].map(({ address }) => address)
+    const isOther = (peer: Peer) => !neighbours.includes(peer) && isWanted(peer)
+    // The distant peers come first, because their datagrams take longest.
+    const distant = isOwn ? peers.pickDistant(random, profile.regionFanout, isOther) : []
+    const near = peers.pickNear(random, count, isOther)
+    return [...distant, ...neighbours.filter(isWanted), ...near].map(({ address }) => address)
   }
 
   /** Peers with the same root have every rumor. */
@@ -213,9 +235,10 @@ export class Gossip {
 
   /**
    * Random peers per push and tick: 1 in a mesh that a local write reaches in a single hop, and more with the logarithm
-   * of its size.
+   * of its size. Changes without urgency take fewer peers, because each opens a connection to fetch them.
    */
   #randomFanout(): number {
+    if (!this.#deps.profile.isEager) return 1
     return 1 + Math.max(0, Math.ceil(Math.log((this.#deps.peers.size + 1) / (writeFanout + 3))))
   }
 

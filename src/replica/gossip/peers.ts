@@ -1,8 +1,11 @@
 import { below, type Random, sample } from '../../base/random.ts'
-import type { Address, NodeId, PeerView } from '../ports.ts'
+import type { Address, NodeId, PeerView, Regions } from '../ports.ts'
 
 /** Random attempts per selected peer in a large mesh. */
 const drawsPerPick = 8
+
+/** One in this many selections of `pickMostlyNear` is a distant peer. */
+const distantEvery = 4
 
 /** A live peer that has the collection. Changed only by `PeerTable` and `SyncSchedule`. */
 export interface Peer {
@@ -28,8 +31,9 @@ export class PeerTable {
   readonly #byAddress = new Map<Address, Peer>()
   readonly #order: Peer[] = []
   readonly #places = new Map<Address, number>()
-  /** All addresses in order. Every node sees the same ring. */
+  /** All addresses, ordered by region and address. Every node sees the same ring, which enters each region once. */
   readonly #ring: Address[] = []
+  #regions: Regions = { own: '', distant: new Map() }
 
   get size(): number {
     return this.#order.length
@@ -76,6 +80,41 @@ export class PeerTable {
     this.#places.set(last.address, place)
   }
 
+  setRegions(regions: Regions): void {
+    this.#regions = regions
+    this.#ring.sort((a, b) => (this.#precedes(a, b) ? -1 : 1))
+  }
+
+  /** Returns the round trip to a peer in another region, and 0 for a near one. */
+  distanceMs({ address }: Pick<Peer, 'address'>): number {
+    return this.#regions.distant.get(address)?.roundTripMs ?? 0
+  }
+
+  /** Selects up to `count` peers in each other region. */
+  pickDistant(random: Random, count: number, isWanted: (peer: Peer) => boolean = () => true): Peer[] {
+    const { distant } = this.#regions
+    const peers = [...distant.keys()].flatMap((address) => this.get(address) ?? []).filter(isWanted)
+    const regions = Map.groupBy(peers, ({ address }) => distant.get(address)?.region)
+    return [...regions.values()].flatMap((members) => sample(random, members, count))
+  }
+
+  /** Selects up to `count` peers of this region. See `pick`. */
+  pickNear(random: Random, count: number, isWanted: (peer: Peer) => boolean = () => true): Peer[] {
+    if (this.#regions.distant.size === 0) return this.pick(random, count, isWanted)
+    return sample(
+      random,
+      this.#order.filter((peer) => this.distanceMs(peer) === 0 && isWanted(peer)),
+      count,
+    )
+  }
+
+  /** Selects a near peer, and regularly a distant one. Returns undefined without peers. */
+  pickMostlyNear(random: Random): Peer | undefined {
+    const wantsNear = this.#regions.distant.size === 0 || below(random, distantEvery) > 0
+    const [peer] = wantsNear ? this.pickNear(random, 1) : this.pick(random, 1, (one) => this.distanceMs(one) > 0)
+    return peer ?? this.pick(random, 1)[0]
+  }
+
   /**
    * Selects up to `count` different peers uniformly. In a large mesh with few matching peers, it can find fewer than
    * exist, because the number of attempts is limited.
@@ -103,10 +142,17 @@ export class PeerTable {
     let [low, high] = [0, this.#ring.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.#ring[middle] as Address) < address) low = middle + 1
+      if (this.#precedes(this.#ring[middle] as Address, address)) low = middle + 1
       else high = middle
     }
     return low
+  }
+
+  #precedes(one: Address, other: Address): boolean {
+    const { own, distant } = this.#regions
+    const region = distant.get(one)?.region ?? own
+    const otherRegion = distant.get(other)?.region ?? own
+    return region === otherRegion ? one < other : region < otherRegion
   }
 
   views(ownRoot: string): Omit<PeerView, 'clockOffsetMs'>[] {

@@ -58,3 +58,28 @@ test('a node without flags and network waits for both, unless its machine has on
   for (const node of waiting)
     expect(await until('it is ready', async () => readyLineOf(node) ?? null)).toMatchObject({ root })
 })
+
+test('a node joins the multicast group on an interface that has failed while another one worked', async () => {
+  const [first, second] = mesh.hosts as [Host, Host]
+  const allowMemberships = (count: number) =>
+    execFileSync('ip', [
+      'netns',
+      'exec',
+      first.name,
+      'sh',
+      '-c',
+      `echo ${count} >/proc/sys/net/ipv4/igmp_max_memberships`,
+    ])
+  // Its index is lower than that of eth0, so it joins first.
+  ip(first, 'link', 'add', 'spare', 'index', '10', 'type', 'veth', 'peer', 'name', 'spare-end')
+  ip(first, 'addr', 'add', '192.0.2.1/24', 'dev', 'spare')
+  for (const name of ['spare', 'spare-end']) ip(first, 'link', 'set', name, 'up')
+  allowMemberships(1)
+  const node = await startEmpty(first, '--advertise', first.address)
+  const logged = (message: string) => until(message, async () => node.log.find(({ msg }) => msg === message) ?? null)
+  expect(await logged('interface cannot join the multicast group')).toMatchObject({ interface: first.address })
+  allowMemberships(20)
+  await mesh.start(second)
+  await logged('interface joined the multicast group')
+  await logged('member up')
+})

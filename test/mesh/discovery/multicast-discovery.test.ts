@@ -39,6 +39,44 @@ test('a node that has met a member announces itself less often', async (context)
   expect(third - second).toBeGreaterThan(1_000)
 })
 
+test('a node skips its announcements while it receives enough of others', async (context) => {
+  let [turns, announcements] = [0, 0]
+  const announce = () => new Uint8Array(++announcements)
+  let discovery: MulticastDiscovery | undefined
+  discovery = await start({
+    // Called at the beginning of each turn.
+    interfaces() {
+      for (let i = 0; i < 6; i++) discovery?.onAnnouncement(false)
+      turns++
+      return ['127.0.0.1']
+    },
+    announcement: announce,
+    namelessAnnouncement: announce,
+  })
+  context.onTestFinished(() => discovery.stop())
+  await until('three turns', () => Promise.resolve(turns >= 3 || null))
+  expect(announcements).toBe(1)
+})
+
+test('an interface that cannot join the group is logged once, also if another one has joined', async (context) => {
+  const warnings: object[] = []
+  let announcements = 0
+  const announce = () => {
+    announcements++
+    return new Uint8Array(1)
+  }
+  const discovery = await start({
+    // No interface has the second address.
+    interfaces: () => ['127.0.0.1', '192.0.2.1'],
+    logger: { info: () => {}, warn: (details: object) => warnings.push(details), debug: () => {} },
+    announcement: announce,
+    namelessAnnouncement: announce,
+  })
+  context.onTestFinished(() => discovery.stop())
+  await until('three announcements', () => Promise.resolve(announcements >= 3 || null))
+  expect(warnings).toMatchObject([{ interface: '192.0.2.1' }])
+})
+
 test('a node that cannot join the group reports this once, and joins as soon as it can', async (context) => {
   const group = { host: '239.255.70.71', port: await freeUdpPort() }
   const other = createSocket('udp4').bind(group.port, group.host)

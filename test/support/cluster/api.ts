@@ -33,6 +33,8 @@ export async function ask(
 }
 
 export interface MeshMember {
+  readonly region?: string | null
+  readonly roundTripMs?: number | null
   readonly id: string
   readonly address: string
   readonly url: string

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { connectWithDelay } from './long-link.ts'
 
 /** A network namespace with one address on the wire. */
 export interface Host {
@@ -44,6 +45,10 @@ export class VirtualNetwork {
   /** For each sender, the hosts that do not receive its packets. */
   readonly #cuts = new Map<Host, Set<Host>>()
   readonly #throttled = new Set<Host>()
+  /** The interface that connects the region of a host to the bridge. */
+  readonly #uplinks = new Map<Host, string>()
+  /** Removes the regions. */
+  readonly #cleanUps: (() => void)[] = []
   #lossPercent = 0
   #blocksTcp = false
   #packetBytesMax = Number.POSITIVE_INFINITY
@@ -79,6 +84,27 @@ export class VirtualNetwork {
   /** Returns the command that runs its remaining arguments on this host. */
   within(host: Host): readonly string[] {
     return ['ip', 'netns', 'exec', host.name]
+  }
+
+  /**
+   * Moves hosts behind a link with this delay in each direction. Faults then apply to the region as a whole. Needs
+   * `canDelay`.
+   */
+  async addRegion(hosts: readonly Host[], delayMs: number): Promise<void> {
+    const bridge = `${this.#bridge}r${this.#cleanUps.length}`
+    const [inner, uplink] = [`${bridge}i`, `${bridge}u`]
+    let disconnect = () => {}
+    this.#cleanUps.push(() => {
+      disconnect()
+      for (const name of [inner, uplink, bridge]) tryRun('ip', ['link', 'del', name])
+    })
+    run('ip', ['link', 'add', bridge, 'up', 'type', 'bridge', 'mcast_snooping', '0'])
+    for (const tap of [inner, uplink]) run('ip', ['tuntap', 'add', tap, 'mode', 'tap'])
+    run('ip', ['link', 'set', uplink, 'master', this.#bridge, 'up'])
+    for (const port of [inner, ...hosts.map((host) => this.#plug(this.hosts.indexOf(host)))])
+      run('ip', ['link', 'set', port, 'master', bridge, 'up'])
+    for (const host of hosts) this.#uplinks.set(host, uplink)
+    disconnect = await connectWithDelay(inner, uplink, delayMs)
   }
 
   /** Drops all packets from `from` to `to`. The other direction keeps working. */
@@ -140,6 +166,7 @@ export class VirtualNetwork {
   }
 
   stop(): void {
+    for (const cleanUp of this.#cleanUps.splice(0)) cleanUp()
     // A namespace and its interface exist until its last process has ended.
     for (const i of this.hosts.keys()) tryRun('ip', ['link', 'del', this.#plug(i)])
     for (const { name } of this.hosts) tryRun('ip', ['netns', 'del', name])
@@ -192,7 +219,8 @@ export class VirtualNetwork {
   }
 
   #plugs(hosts: readonly Host[]): string {
-    return `{ ${hosts.map((host) => `"${this.#plug(this.hosts.indexOf(host))}"`).join(', ')} }`
+    const plugs = new Set(hosts.map((host) => this.#uplinks.get(host) ?? this.#plug(this.hosts.indexOf(host))))
+    return `{ ${[...plugs].map((plug) => `"${plug}"`).join(', ')} }`
   }
 
   #counted(): number {
