@@ -4,8 +4,10 @@ import { decodePeers, encodePeers } from '../mesh/discovery/known-peers.ts'
 import type { Mesh } from '../mesh/mesh.ts'
 import { OriginalFile } from '../storage/original-file.ts'
 
-/** Interval of the checks for changed members. A change is one small write. */
-const checkMs = 1_000
+/** Time to collect changes of the members, for one small write. */
+const collectMs = 1_000
+/** Interval of the checks for changes without an event, such as the removal of a dead member, and for retries. */
+const checkMs = 10_000
 
 /**
  * Joins the mesh, also through the peers of the last run, and stores its members in the data directory for the next
@@ -33,8 +35,18 @@ export async function joinMesh(
       })
   }
   const timer = setInterval(save, checkMs).unref()
+  let collecting: NodeJS.Timeout | undefined
+  function saveSoon(): void {
+    collecting ??= setTimeout(() => {
+      collecting = undefined
+      save()
+    }, collectMs).unref()
+  }
+  mesh.membership.onMember(saveSoon)
+  saveSoon()
   return async () => {
     clearInterval(timer)
+    clearTimeout(collecting)
     save()
     await saving
     await mesh.stop()

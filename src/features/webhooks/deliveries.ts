@@ -75,6 +75,7 @@ export class Deliveries {
   readonly #pausedUntilMs = new Map<string, number>()
   /** Webhooks that lose messages, until none waits. The log names each once. */
   readonly #overflowing = new Set<string>()
+  #isRunning = false
   #timer: NodeJS.Timeout | undefined
   readonly counters = { delivered: 0, failed: 0, dropped: 0 }
 
@@ -83,17 +84,30 @@ export class Deliveries {
   }
 
   start(): void {
-    this.#timer = setInterval(() => {
-      this.#deps.marks.flush()
-      for (const webhook of this.#waiting.keys()) {
-        if (this.#working.has(webhook)) continue
-        this.#working.add(webhook)
-        void this.#work(webhook).finally(() => this.#working.delete(webhook))
-      }
-    }, lookEveryMs).unref()
+    this.#isRunning = true
+    this.#wake()
+  }
+
+  /** Starts the timer, which runs only while there is something to send or to publish. */
+  #wake(): void {
+    if (this.#isRunning) this.#timer ??= setInterval(() => this.#look(), lookEveryMs).unref()
+  }
+
+  #look(): void {
+    const { marks } = this.#deps
+    marks.flush()
+    for (const webhook of this.#waiting.keys()) {
+      if (this.#working.has(webhook)) continue
+      this.#working.add(webhook)
+      void this.#work(webhook).finally(() => this.#working.delete(webhook))
+    }
+    if (this.#waiting.size > 0 || !marks.isFlushed) return
+    clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   stop(): void {
+    this.#isRunning = false
     clearInterval(this.#timer)
     for (const webhook of this.#working) this.#deps.marks.publishFinished(webhook)
     this.#deps.marks.flush(true)
@@ -136,6 +150,7 @@ export class Deliveries {
     // A repeated message must not start its retries again.
     if (queue.has(id)) return
     this.#waiting.set(webhook.id, queue.set(id, { id, body, offeredMs, tries: 0, dueMs }))
+    this.#wake()
     if (queue.size <= deliveriesMax) return
     const [oldest = ''] = queue.keys()
     queue.delete(oldest)
@@ -199,6 +214,7 @@ export class Deliveries {
     const response = await post(message, allowPrivate).catch((error: Error) => error)
     const result = resultOf(response)
     const { delivered } = result
+    this.#wake()
     const said = response instanceof Error ? response.message : String(response.status)
     marks.attempted(stored.hook.id, { ...listedOf(id, body), at: instant(nodeTime.wallMs()), delivered, answer: said })
     if (delivered) {

@@ -99,6 +99,10 @@ export class DeliveryMarks {
     this.#roomAtMs = deps.monotonicMs()
   }
 
+  get isFlushed(): boolean {
+    return this.#outbox.size === 0
+  }
+
   /** Publishes what waits, as far as the limit permits. Call it each second, and with `all` at the end. */
   flush(all = false): void {
     const nowMs = this.#deps.monotonicMs()

@@ -1,5 +1,6 @@
 import { readingAll } from '../access/access.ts'
 import { refreshCounters } from '../metrics.ts'
+import { processMetrics } from '../process-metrics.ts'
 import type { RouteServices } from '../services.ts'
 import { yieldEvery } from '../transport/yield-every.ts'
 import type { App } from '../types.ts'
@@ -23,7 +24,9 @@ export function metricsRoutes(
     async handler(_request, reply) {
       await yieldEvery(catalog.ruleset.findInvalid())
       refreshCounters(registry, node.counters())
-      return reply.header('content-type', registry.contentType).send(await registry.metrics())
+      return reply
+        .header('content-type', registry.contentType)
+        .send(`${await processMetrics().metrics()}\n${await registry.metrics()}`)
     },
   })
 }
