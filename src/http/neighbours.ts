@@ -1,30 +1,59 @@
 import { neighboursToldMax } from '../base/limits.ts'
-import type { NodeView } from './ports.ts'
+import { groupByRegion } from '../base/regions.ts'
+import type { MeshMember, NodeView } from './ports.ts'
 
 /** Milliseconds to cache the members, because thousands of clients can connect in a short time. */
 const rememberedMs = 1_000
 
+/** Nodes of other regions that a response names at least, if there are as many. */
+const distantMin = 3
+
+/** The headers that name other nodes, as lists of URLs. */
+export type NodeHeaders = {
+  /** The near nodes come first. */
+  readonly 'flags-nodes': string
+  /** The part of them in other regions. Missing if there is none. */
+  readonly 'flags-distant-nodes'?: string
+}
+
 /**
- * Returns the header `Flags-Nodes`, which lists other nodes for clients that lose this one. It contains only URLs of
- * live members, so keys with the role evaluate may see it. Chooses a random part of a long list to distribute the
- * clients.
+ * Returns the headers that list other nodes for clients that lose this one. They contain only URLs of live members, so
+ * keys with the role evaluate may see them. Chooses a random part of a long list to distribute the clients.
  */
-export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): () => string {
+export function neighbours({ id, members }: Pick<NodeView, 'id' | 'members'>): () => NodeHeaders {
   const living = remembered(() => {
     const all = members()
-    const own = all.find((member) => member.id === id)?.publicUrl
+    const self = all.find((member) => member.id === id)
+    const own = self?.publicUrl
+    const peers = all.filter((member) => member !== self && member.state === 'alive')
+    const seen = new Set([own])
     // If clients need a public URL for this node, they need one for every node.
-    const urls = all.flatMap((member) =>
-      member.id !== id && member.state === 'alive' ? (member.publicUrl ?? (own ? [] : member.url)) : [],
-    )
-    return [...new Set(urls)].filter((url) => url !== own)
+    const urlsOf = ({ publicUrl, url }: MeshMember) => {
+      const named = publicUrl ?? own ?? url
+      if (seen.has(named)) return []
+      seen.add(named)
+      return named
+    }
+    return groupByRegion(peers, self?.region).map(({ isOwn, members }) => ({ isOwn, urls: members.flatMap(urlsOf) }))
   })
   return () => {
-    const urls = living()
-    if (urls.length <= neighboursToldMax) return urls.join(', ')
-    const start = Math.floor(Math.random() * urls.length)
-    return Array.from({ length: neighboursToldMax }, (_, i) => urls[(start + i) % urls.length]).join(', ')
+    const regions = living().map(({ isOwn, urls }) => ({ isOwn, urls: someOf(urls) }))
+    const near = regions.find(({ isOwn }) => isOwn)?.urls ?? []
+    // One node of each region, then a second one of each.
+    const others = regions.flatMap(({ isOwn, urls }) => (isOwn ? [] : urls.map((url, turn) => ({ url, turn }))))
+    const distant = others
+      .sort((a, b) => a.turn - b.turn)
+      .slice(0, Math.max(distantMin, neighboursToldMax - near.length))
+      .map(({ url }) => url)
+    const all = [...near.slice(0, neighboursToldMax - distant.length), ...distant]
+    return { 'flags-nodes': all.join(', '), ...(distant.length > 0 && { 'flags-distant-nodes': distant.join(', ') }) }
   }
+}
+
+function someOf(urls: readonly string[]): readonly string[] {
+  if (urls.length <= neighboursToldMax) return urls
+  const start = Math.floor(Math.random() * urls.length)
+  return Array.from({ length: neighboursToldMax }, (_, i) => urls[(start + i) % urls.length] as string)
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Translations } from './compat/translations.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { EvaluationMeter } from './metering/evaluation-meter.ts'
 import type { Claim, ReportedSequences } from './metering/repeated-reports.ts'
+import type { NodeHeaders } from './neighbours.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
 import type { Scope } from './schemas.ts'
@@ -140,7 +141,7 @@ export interface RouteServices extends NodeApi {
   /** True if all peers are gone, so that answers may be outdated. */
   readonly isolated: () => boolean
   /** See neighbours.ts. */
-  readonly nodes: () => string
+  readonly nodes: () => NodeHeaders
   readonly recent: RecentChanges
   readonly changes: ChangeRounds
   readonly frames: Frames

@@ -23,7 +23,6 @@ import { ChangeRounds } from './stream/change-rounds.ts'
 import { ConnectedClients } from './stream/clients.ts'
 import { FlagTimes } from './stream/flag-times.ts'
 import { createFrames } from './stream/frames.ts'
-import { watchIsolation } from './stream/isolation-watch.ts'
 import { receiptHere } from './stream/receipt.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
@@ -78,7 +77,7 @@ export function createSharedDeps(
   // After `recent`, which collects the changes that readers have missed, and after `flagTimes`, because clients confirm
   // the time at which a round started.
   const changes = new ChangeRounds(catalog)
-  const stopWatching = watchIsolation(node.isolated, () => changes.notify())
+  node.onIsolated(() => changes.notify())
   const reachParts = { catalog, census: deps.census, clients: new ConnectedClients(() => changes.notify()), flagTimes }
   deps.census?.feedFrom(() => reachParts.clients.groups())
   const callers = callersOf(deps)
@@ -126,7 +125,6 @@ export function createSharedDeps(
     rateLimitPerMinute: settings.rateLimitPerMinute ?? 0,
     stop() {
       stopReviewing()
-      stopWatching()
       streams.close()
       changes.stop()
       reachParts.flagTimes.stop()

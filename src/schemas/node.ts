@@ -35,6 +35,12 @@ export const mesh = z.object({
         .number()
         .nullable()
         .describe('Difference of its clock to the clock of this node, including the network latency'),
+      roundTripMs: z.number().nullable().optional().describe('The shortest of the last round trips from this node'),
+      region: z
+        .string()
+        .nullable()
+        .optional()
+        .describe('Equal for live members that are near each other: the lowest address among them'),
       version: z
         .string()
         .nullable()

@@ -13,7 +13,22 @@ test.each([
   ['behind a proxy, nodes with a public URL alone', [self('https://a.example'), peer, proxied], 'https://c.example/ff'],
   ['behind one load balancer, no others', [self('https://c.example/ff'), peer, proxied], ''],
 ])('clients are notified of %s', (_what, members, expected) => {
-  expect(neighbours(loneNode({ id, members: () => members }))()).toBe(expected)
+  expect(neighbours(loneNode({ id, members: () => members }))()).toEqual({ 'flags-nodes': expected })
+})
+
+test('clients learn of near nodes first, and of each other region', () => {
+  const inRegion = (region: string, roundTripMs: number) =>
+    Array.from({ length: 20 }, (_, i) => livePeer({ url: `http://${region}-${i}`, region, roundTripMs }))
+  const members = [
+    ...inRegion('asia', 200),
+    ...inRegion('us', 90),
+    ...inRegion('eu', 1),
+    livePeer({ id, region: 'eu' }),
+  ]
+  const headers = neighbours(loneNode({ id, members: () => members }))()
+  const regionsIn = (list = '') => list.match(/eu|us|asia/g)
+  expect(regionsIn(headers['flags-nodes'])).toEqual(['eu', 'eu', 'eu', 'eu', 'eu', 'us', 'asia', 'us'])
+  expect(regionsIn(headers['flags-distant-nodes'])).toEqual(['us', 'asia', 'us'])
 })
 
 test('a page that came by a public URL is one of the mesh', () => {

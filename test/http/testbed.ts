@@ -170,6 +170,16 @@ function nodeView(state: Testbed['node'], replica: MemoryReplica): NodeView {
     notReady: () => state.ready,
     storageFailure: () => state.storage,
     isolated: () => state.isolated,
+    onIsolated(listener) {
+      let { isolated } = state
+      Object.defineProperty(state, 'isolated', {
+        get: () => isolated,
+        set(value: boolean) {
+          isolated = value
+          if (isolated) listener()
+        },
+      })
+    },
     onPropagated: (listener) => {
       state.arrived = listener
     },

@@ -72,3 +72,19 @@ test('clients of a mesh whose nodes are restarted one after the other are soon f
   expect(gapsMs.length).toBeGreaterThan(3)
   expect(Math.max(...gapsMs)).toBeLessThan(3_000)
 })
+
+test('a client continues at a near node, and in another region if its own is lost', () => {
+  for (const drawn of [0, 0.3, 0.6, 0.9]) {
+    const plan = new Plan({ nodes: ['eu-1'], pollMs: 30_000, hasRuleset: true, random: () => drawn })
+    const regionOf = (step: ReturnType<Plan['next']>) => (step.do === 'wait' ? 'none' : step.node.slice(0, 2))
+    plan.start(0)
+    plan.learn(['eu-2', 'eu-3', 'eu-4', 'eu-5', 'us-1', 'us-2'], ['us-1', 'us-2'])
+    plan.next({ what: 'ended', livedMs: 60_000 }, 60_000)
+    const tried = (['waited', 'failed', 'failed'] as const).map((what) => regionOf(plan.next({ what }, 61_000)))
+    expect(tried).toEqual(['eu', 'eu', 'us'])
+    // The distant node calls the client's region distant. The client returns there with its next stream.
+    plan.learn(['us-1', 'us-2', 'eu-1'], ['eu-1'])
+    plan.next({ what: 'ended', livedMs: 600_000 }, 700_000)
+    expect(regionOf(plan.next({ what: 'waited' }, 701_000))).toBe('eu')
+  }
+})

@@ -15,13 +15,13 @@ const builtPage = join(dirname(findPackageJSON('.', import.meta.url) ?? ''), 'di
 /**
  * The page loads everything from this node. It connects only to this node and those that replace it after a failure.
  */
-function policyOf(nodes: () => string): PagePolicy {
+function policyOf(nodes: RouteServices['nodes']): PagePolicy {
   return {
     useDefaults: false,
     directives: {
       defaultSrc: ["'none'"],
       baseUri: ["'none'"],
-      connectSrc: ["'self'", () => nodes().replaceAll(',', '')],
+      connectSrc: ["'self'", () => nodes()['flags-nodes'].replaceAll(',', '')],
       formAction: ["'none'"],
       frameAncestors: ["'none'"],
       imgSrc: ["'self'"],

@@ -5,6 +5,9 @@ import { pause } from './idle-timeout.ts'
 import type { NodeApi, NodeRequest } from './node-api.ts'
 import type { Outcome, Plan, Step } from './plan.ts'
 
+/** The header that names the nodes in other regions. */
+const distantNodes = 'flags-distant-nodes'
+
 /** Milliseconds to block a stream after an oversized event. */
 const tooLargeMs = 5 * 60_000
 /** Average milliseconds between checks while the node is isolated, or lacks versions that the client has. */
@@ -93,7 +96,7 @@ export class Follower {
   async #load(node: string, api = this.#deps.api): Promise<void> {
     const { plan, load } = this.#deps
     const headers = await load(api, node)
-    plan.learn(api.nodesIn(headers))
+    plan.learn(api.nodesIn(headers), api.nodesIn(headers, distantNodes))
     // Behind a load balancer, the stream can come from another node than this response.
     this.#isIsolated = headers.has('flags-stale') || (this.#isIsolated && this.#endStream !== undefined)
     this.#alive(node)
@@ -152,7 +155,7 @@ export class Follower {
     }
     try {
       const { events, headers, end } = await api.follow(node, root() ?? '', streamed, signs)
-      plan.learn(api.nodesIn(headers))
+      plan.learn(api.nodesIn(headers), api.nodesIn(headers, distantNodes))
       this.#isIsolated = headers.has('flags-stale')
       this.#endStream = end
       for await (const { event, data = '' } of events) await this.#hear(node, event, data)

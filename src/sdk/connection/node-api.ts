@@ -122,10 +122,10 @@ export class NodeApi {
   }
 
   /** Returns the other nodes that a response names, or undefined if it does not name any or the client ignores them. */
-  nodesIn(headers: Headers): string[] | undefined {
+  nodesIn(headers: Headers, name = 'flags-nodes'): string[] | undefined {
     const { discover, isSecure } = this.#options
     const allowed = isSecure ? 'https:' : 'http'
-    const named = discover ? headers.get('flags-nodes')?.split(',') : undefined
+    const named = discover ? headers.get(name)?.split(',') : undefined
     return named?.map((url) => url.trim()).filter((url) => url.startsWith(allowed))
   }
 

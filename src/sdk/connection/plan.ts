@@ -37,6 +37,8 @@ const blockedMs = { first: 10_000, last: 5 * 60_000 }
  * can end a few streams early.
  */
 const shortLivedMs = 5_000
+/** Consecutive failures after which the region of the client seems to be lost. */
+const nearFailuresMax = 2
 /** Delays after consecutive failures in milliseconds. They double from `first` to `last`. */
 const backoffMs = { first: 250, last: 30_000 }
 /** The same after rejected keys, which only a person can replace. */
@@ -44,6 +46,8 @@ const rejectedMs = { first: 2_000, last: 5 * 60_000 }
 
 interface NodeNotes {
   configured: boolean
+  /** True if the node is in another region than the client's first nodes. */
+  isDistant?: boolean
   /** The client prefers other nodes until then. */
   restsUntilMs: number
   /** The client does not use the node until then, because the node has asked for it. */
@@ -93,13 +97,19 @@ export class Plan {
 
   /**
    * Adds the nodes that a node names. Removes those that are no longer named, except the configured ones. undefined
-   * changes nothing.
+   * changes nothing. `distant` are those in other regions than that node.
    */
-  learn(nodes: readonly string[] | undefined): void {
+  learn(nodes: readonly string[] | undefined, distant: readonly string[] = []): void {
     if (!nodes) return
     for (const [node, { configured }] of this.#nodes)
       if (!configured && node !== this.#current && !nodes.includes(node)) this.#nodes.delete(node)
-    for (const node of nodes) if (!this.#nodes.has(node)) this.#nodes.set(node, notesOf(false))
+    const isAway = this.#nodes.get(this.#current)?.isDistant
+    for (const node of nodes) {
+      const notes = this.#nodes.get(node) ?? { ...notesOf(false), isDistant: true }
+      // A distant node does not know what is near the client.
+      if (!isAway) notes.isDistant = distant.includes(node)
+      this.#nodes.set(node, notes)
+    }
   }
 
   /** Sets the milliseconds over which clients spread after losing their stream. */
@@ -173,9 +183,13 @@ export class Plan {
     return { do: follows ? 'follow' : 'load', node }
   }
 
-  /** Returns the current node if it is in the list, otherwise a random one. */
+  /** Returns the current node if it is in the list, otherwise a random one: first a near one, later a distant one. */
   #choose(nodes: readonly string[]): string | undefined {
-    return nodes.includes(this.#current) ? this.#current : nodes[Math.floor(this.#random() * nodes.length)]
+    if (nodes.includes(this.#current)) return this.#current
+    const wantsNear = this.#failures < nearFailuresMax
+    const preferred = nodes.filter((node) => !this.#nodes.get(node)?.isDistant === wantsNear)
+    const choices = preferred.length > 0 ? preferred : nodes
+    return choices[Math.floor(this.#random() * choices.length)]
   }
 
   #rested(nowMs: number): string[] {

@@ -37,6 +37,7 @@ export function loneNode(more: Partial<NodeView> = {}): NodeView {
     storageNotice: null,
     outdated: () => [],
     isolated: () => false,
+    onIsolated: () => undefined,
     lacksSeeds: () => false,
     stampLeadMs: () => 0,
     forget: () => false,

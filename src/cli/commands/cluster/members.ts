@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { groupByRegion, roundTripText } from '../../../base/regions.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { type Start, talking } from '../../connection/session.ts'
@@ -34,33 +35,39 @@ export function addMemberCommands(program: Command, start: Start): void {
   )
 }
 
+/** Lists this node, then the others. With several regions, near nodes follow each other, and the nearest come first. */
 function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
-  const others = members.filter(({ id }) => id !== self.id)
+  const own = members.find(({ id }) => id === self.id)
+  const regions = groupByRegion(
+    members.filter((member) => member !== own),
+    own?.region,
+  )
+  const hasRegions = regions.some(({ isOwn }) => !isOwn)
+  const withRegion = (row: readonly string[], region: string | null | undefined) =>
+    hasRegions ? [...row, region ?? ''] : row
+  const heading = ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'VERSION', 'ROUND TRIP']
   return formatTable([
-    ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'VERSION'],
-    [
-      self.id,
-      self.name ?? '',
-      self.address,
-      self.url,
-      'self',
-      root,
-      '',
-      '',
-      members.find(({ id }) => id === self.id)?.version ?? '',
-    ],
-    ...others.map(
-      ({ id, name = '', address, url, state = '', root: theirs = '', lastSeenMs, clockOffsetMs, version }) => [
-        id,
-        name,
-        address,
-        url,
-        state,
-        theirs === root ? 'the same' : theirs || 'not yet known',
-        lastSeenMs == null ? 'never' : ago(lastSeenMs),
-        clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
-        version ?? '',
-      ],
+    withRegion(heading, 'REGION'),
+    withRegion(
+      [self.id, self.name ?? '', self.address, self.url, 'self', root, '', '', own?.version ?? '', ''],
+      own?.region,
     ),
+    ...regions.flatMap((region) => region.members).map((member) => withRegion(rowOf(member, root), member.region)),
   ])
+}
+
+function rowOf(member: MeshResponse['members'][number], ownRoot: string): readonly string[] {
+  const { id, name = '', address, url, state = '', root = '', lastSeenMs, clockOffsetMs, version, roundTripMs } = member
+  return [
+    id,
+    name,
+    address,
+    url,
+    state,
+    root === ownRoot ? 'the same' : root || 'not yet known',
+    lastSeenMs == null ? 'never' : ago(lastSeenMs),
+    clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
+    version ?? '',
+    roundTripMs == null ? '' : roundTripText(roundTripMs),
+  ]
 }

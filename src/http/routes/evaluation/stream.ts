@@ -2,6 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { evaluating, streaming, streamingOfrep } from '../../access/access.ts'
 import { usualConfirmation } from '../../fast-path/confirmations.ts'
+import type { NodeHeaders } from '../../neighbours.ts'
 import { eventStream } from '../../openapi/operation.ts'
 import { privately, scopeFields, scopeQuery, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
@@ -168,9 +169,9 @@ function kindOf({ headers }: FastifyRequest, { dialect }: Reader): ClientKind | 
   return headers.accept?.startsWith('text/event-stream') ? 'FlagsClient' : undefined
 }
 
-function writeHead(reply: FastifyReply, root: string, nodes: string | undefined): void {
+function writeHead(reply: FastifyReply, root: string, nodes: NodeHeaders | undefined): void {
   reply.header('flags-version', root)
-  if (nodes !== undefined) reply.header('flags-nodes', nodes)
+  if (nodes !== undefined) reply.headers(nodes)
   if (wantsQuickHeartbeat(reply.request)) reply.header('flags-heartbeat', quickHeartbeatMs)
   startEventStream(reply)
 }

@@ -67,11 +67,7 @@ export function rulesetRoute(
       }
       const root = catalog.root()
       const etag = weakEtagOf(root)
-      reply
-        .header('etag', etag)
-        .header('flags-version', root)
-        .header('flags-nodes', nodes())
-        .headers(peerAgreement(node))
+      reply.header('etag', etag).header('flags-version', root).headers(nodes()).headers(peerAgreement(node))
       warnOfScope(reply, meter, scope, ruleset)
       warnOfSelection(reply, ruleset, namespace, viewed.selection)
       if (knows(request, etag)) return reply.code(304).send()
