@@ -28,6 +28,7 @@ const all = [
   'cold-node',
   'heal',
   'membership',
+  'crowd',
   'revocation',
   'statistics',
   'client',

@@ -3,7 +3,7 @@ import { clientSizesTable } from './client-sizes.ts'
 import { faultsTable } from './faults.ts'
 import { evaluationTable, nodeTable, peersTable } from './performance.ts'
 import { allFigures, readmeFigures } from './readme.ts'
-import { regionsTable, scaleTable } from './scale.ts'
+import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { smallTable, wearTable } from './small.ts'
 import { testedClientsTable } from './tested-clients.ts'
 
@@ -15,6 +15,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/performance.md', name: 'peers', text: peersTable },
   { path: 'docs/performance.md', name: 'node', text: nodeTable },
   { path: 'docs/performance.md', name: 'artifacts', text: artifactsTable },
+  { path: 'docs/performance.md', name: 'crowd', text: crowdTable },
   { path: 'docs/performance.md', name: 'scale', text: scaleTable },
   { path: 'docs/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/performance.md', name: 'client sizes', text: clientSizesTable },

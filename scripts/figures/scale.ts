@@ -1,3 +1,4 @@
+import crowd from '../../bench/results/crowd.json' with { type: 'json' }
 import scale from '../../bench/results/scale.json' with { type: 'json' }
 import { count, ms, seconds, tableOf } from './markdown.ts'
 
@@ -23,13 +24,28 @@ export function scaleTable(): string {
 }
 
 export function regionsTable(): string {
-  const { nodes, regions, apartMs, lossRate, visibleMs, packetsPerNodeAndWrite, bytesPerNodeAndWrite } = scale.regions
   return tableOf([
-    ['Mesh', 'Write visible on all, p50; p99; max', 'Per node and write'],
-    [
+    ['Mesh', 'Write visible on all, p50', 'p99', 'Datagrams between regions per write'],
+    ...scale.regions.map(({ nodes, regions, apartMs, lossRate, visibleMs, crossingsPerWrite }) => [
       `${nodes} nodes in ${regions} regions, ${apartMs} ms apart, ${100 * lossRate} % packet loss`,
-      `${ms(visibleMs.p50)}; ${ms(visibleMs.p99)}; ${ms(visibleMs.max)}`,
-      `${packetsPerNodeAndWrite} packets, ${count(bytesPerNodeAndWrite)} bytes`,
-    ],
+      ms(visibleMs.p50),
+      ms(visibleMs.p99),
+      `${crossingsPerWrite}`,
+    ]),
+  ])
+}
+
+export function crowdTable(): string {
+  const row = (label: string, name: keyof typeof crowd.flags, unit: string) => [
+    label,
+    ...[crowd.flags, crowd.serf].map((result) => `${result[name]}${unit}`),
+  ]
+  return tableOf([
+    [`${crowd.nodes} processes on ${crowd.cores} cores`, 'Flags', 'Serf'],
+    row('All have started after', 'startedSeconds', ' s'),
+    row('All see each other after', 'formedSeconds', ' s'),
+    row('Live nodes declared dead', 'falseDeaths', ''),
+    row('Share of the machine when idle', 'idlePercent', ' %'),
+    row('Half of them stand still for 15 s. All see each other again after', 'recoveredSeconds', ' s'),
   ])
 }
