@@ -69,8 +69,8 @@ export async function waitForMesh(
 }
 
 /**
- * Checks the nodes one after another, the `complete` ones last. Stops at the first that is not ready, because the starting nodes need the
- * processors.
+ * Checks the nodes one after another, the `complete` ones last. Stops at the first that is not ready, because the
+ * starting nodes need the processors.
  */
 async function firstMissing(
   nodes: readonly LocalNode[],

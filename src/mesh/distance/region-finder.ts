@@ -50,7 +50,7 @@ export class RegionFinder {
     return this.#far.values().some(({ questions }) => questions > 0)
   }
 
-  /** Records a round trip. `shortestMs` is the shortest of the last ones. A node that is behind passes only short ones. */
+  /** Records a round trip. `shortestMs` is the shortest of the last ones. */
   onRoundTrip(peer: Address, shortestMs: number, nowMs: number): void {
     if (shortestMs <= nearMsMax) {
       if (this.#near.has(peer)) return

@@ -155,7 +155,8 @@ test('a freeze names the flags that a schedule changes in its period', async () 
 test('a freeze rejects the undo of a rename, instead of leaving a part of it', async () => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'old', enabled: true })
-  const { version } = (await send('POST', '/flags/old/rename', { to: 'new' })).json as { readonly version: string }
+  await send('POST', '/flags/old/rename', { to: 'new' })
+  const { version } = (await send('GET', '/flags/new')).json as { readonly version: string }
   await send('PUT', '/freezes/default', { until: '2099-01-01T00:00:00Z' })
   expect((await send('POST', '/undo', { version })).json).toMatchObject({ code: 'ENVIRONMENT_FROZEN' })
 })
