@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import { parse } from 'node:querystring'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { largeResponseBytesMin, responseStalledMs } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
@@ -124,7 +125,7 @@ const emptyBody = Buffer.alloc(0)
 export class FastRouter {
   readonly #routes: Route[] = []
   /** Keyed by method and URL. GET URLs have no query here, because it differs for each subject. */
-  readonly #targets: { GET?: Map<string, Target | null>; POST?: Map<string, Target | null> } = {}
+  readonly #targets: { GET?: BoundedCache<string, Target | null>; POST?: BoundedCache<string, Target | null> } = {}
   #deps: FastHandlerDeps | undefined
   #unreadBytes = 0
 
@@ -137,7 +138,7 @@ export class FastRouter {
     if (this.#routes.some(({ method, url }) => method === route.method && url === route.url)) return
     const [stem = '', tail] = route.url.split(':key')
     this.#routes.push({ ...route, stem, tail })
-    this.#targets[route.method] = new Map()
+    this.#targets[route.method] = new BoundedCache(urlsMax)
   }
 
   /** Disables the fast handlers. Fastify then answers every request. */
@@ -258,7 +259,6 @@ export class FastRouter {
     let target = targets.get(asked)
     if (target === undefined) {
       target = this.#read(isGet ? 'GET' : 'POST', asked)
-      if (targets.size === urlsMax) targets.clear()
       if (asked.length <= urlCharactersMax) targets.set(asked, target)
     }
     if (target === null || queryAt < 0) return target

@@ -75,7 +75,9 @@ export class ClientAddresses {
 
   #noteUnlisted(address: string): void {
     if (address === '') return
-    if (this.#unlisted.size >= unlistedMax && !this.#unlisted.has(address)) this.#unlisted.clear()
+    // The least recent address comes first.
+    this.#unlisted.delete(address)
+    if (this.#unlisted.size >= unlistedMax) this.#unlisted.delete(this.#unlisted.keys().next().value as string)
     this.#unlisted.set(address, performance.now())
   }
 }

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { headerBytesMax } from './limits.ts'
 
 export interface ReadRequest {
@@ -20,7 +21,7 @@ const headerLine = /^([!#$%&'*+.^_`|~\w-]+): ?((?:[!-~](?:[ -~\t]*[!-~])?)?)$/
 const headersMax = 100
 /** Maximum cached header blocks, and characters of each. Clients repeat theirs with every request. */
 const [blocksMax, blockCharactersMax] = [1_000, 1_000]
-const blocks = new Map<string, Headers | null>()
+const blocks = new BoundedCache<string, Headers | null>(blocksMax)
 const emptyBody = Buffer.alloc(0)
 
 /**
@@ -40,7 +41,6 @@ export function readRequest(bytes: Buffer): ReadRequest | undefined {
     // A copy, because a part of a string keeps all of it in memory.
     const copy = Buffer.from(block, 'latin1').toString('latin1')
     headers = readHeaders(copy)
-    if (blocks.size >= blocksMax) blocks.clear()
     if (copy.length <= blockCharactersMax) blocks.set(copy, headers)
   }
   // nginx uses HTTP/1.0 by default, with one request for each connection.

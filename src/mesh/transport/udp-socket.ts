@@ -2,6 +2,7 @@ import { createSocket, type Socket, type SocketOptions } from 'node:dgram'
 import { lookup, V4MAPPED } from 'node:dns'
 import { isIPv4 } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Address } from '../../replica/ports.ts'
 import { type Endpoint, isLiteral, parseAddress } from './address.ts'
 
@@ -125,7 +126,7 @@ type LookupResult = Parameters<Parameters<Lookup>[2]>
 
 /** Caches name lookups for a short time, including failed ones. Addresses need none. */
 function cachedLookup(): Lookup {
-  const responses = new Map<string, { readonly answer: LookupResult; readonly untilMs: number }>()
+  const responses = new BoundedCache<string, { readonly answer: LookupResult; readonly untilMs: number }>(lookupsMax)
   return (host, options, callback) => {
     // Node.js passes the family of the socket as a number, unlike its documentation.
     const family = options as unknown as 4 | 6
@@ -139,7 +140,6 @@ function cachedLookup(): Lookup {
       return
     }
     lookup(host, { family, all: false, hints: family === 6 ? V4MAPPED : 0 }, (...answer: LookupResult) => {
-      if (responses.size >= lookupsMax) responses.clear()
       responses.set(host, { answer, untilMs: performance.now() + lookupBelievedMs })
       callback(...answer)
     })

@@ -70,8 +70,9 @@ function findKnown(condition: Condition, at: string): KnownCondition | undefined
   return compiled
 }
 
-/** Removing an entry does not affect flags that already use it. */
+/** Drops the oldest entry, which does not affect flags that already use it. */
 function remember<Value>(values: Map<string, Value>, key: string, value: Value): void {
-  if (values.size >= knownMax) values.clear()
+  values.delete(key)
+  if (values.size >= knownMax) values.delete(values.keys().next().value as string)
   values.set(key, value)
 }

@@ -97,7 +97,8 @@ export function windowChanges(window: TimeWindow, nowMs: number): readonly numbe
   if (known && known.fromMs <= nowMs && nowMs < (known.changes[0] ?? 0)) return known.changes
   const ofWeek = changesWithin(8, window, nowMs)
   const changes = ofWeek.length > 0 ? ofWeek : changesWithin(15, window, nowMs)
-  if (knownChanges.size >= knownChangesMax) knownChanges.clear()
+  knownChanges.delete(name)
+  if (knownChanges.size >= knownChangesMax) knownChanges.delete(knownChanges.keys().next().value as string)
   knownChanges.set(name, { fromMs: nowMs, changes })
   return changes
 }
