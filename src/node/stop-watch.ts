@@ -53,9 +53,14 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
 
   function* searchAll(): Generator<undefined, void> {
     const { ruleset } = catalog
-    const flags = ruleset.namespaces().flatMap((namespace) => ruleset.flags(namespace))
-    for (const { namespace, key } of [...flags, ...ruleset.allStops()]) {
-      take(namespace, key)
+    for (const namespace of ruleset.namespaces()) {
+      for (const { key } of ruleset.flags(namespace)) {
+        take(namespace, key)
+        yield
+      }
+    }
+    for (const { namespace, key } of ruleset.allStops()) {
+      if (!ruleset.flag(namespace, key)) take(namespace, key)
       yield
     }
   }

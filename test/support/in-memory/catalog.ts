@@ -7,7 +7,9 @@ import { createMemoryReplica, type MemoryReplica } from './replica.ts'
 
 /** Creates the real catalog on a replica without mesh and disk. */
 export function createMemoryCatalog(
-  settings: Partial<Pick<CatalogDeps, 'fittingBytesMax' | 'logLimits' | 'rulesetBytesMax' | 'serverNamespaces'>> = {},
+  settings: Partial<
+    Pick<CatalogDeps, 'compression' | 'fittingBytesMax' | 'logLimits' | 'rulesetBytesMax' | 'serverNamespaces'>
+  > = {},
 ): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
   const replica = createMemoryReplica((event) => catalog.onReplicaEvent(event))
   const catalog = createCatalog({
