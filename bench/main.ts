@@ -37,6 +37,7 @@ const all = [
   'failover',
   'unleash',
   'peers',
+  'growth',
 ] as const
 /** Benchmarks that support `--compare`. */
 const comparing = ['http-limit', 'new-connections']

@@ -1,6 +1,7 @@
 import { artifactsTable } from './artifacts.ts'
 import { clientSizesTable } from './client-sizes.ts'
 import { faultsTable } from './faults.ts'
+import { growthTable, sizingTable } from './growth.ts'
 import { evaluationTable, nodeTable, peersTable } from './performance.ts'
 import { allFigures, readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
@@ -16,6 +17,8 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/performance.md', name: 'node', text: nodeTable },
   { path: 'docs/performance.md', name: 'artifacts', text: artifactsTable },
   { path: 'docs/performance.md', name: 'crowd', text: crowdTable },
+  { path: 'docs/performance.md', name: 'sizing', text: sizingTable },
+  { path: 'docs/performance.md', name: 'growth', text: growthTable },
   { path: 'docs/performance.md', name: 'scale', text: scaleTable },
   { path: 'docs/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/performance.md', name: 'client sizes', text: clientSizesTable },

@@ -37,15 +37,14 @@ export const resourceSettings = {
     (text) => atLeast(90, readWhole(text, 3_650)),
   ),
   /**
-   * Size as JSON, in millions of bytes. Prevents a key with the role write from filling the memory of all nodes.
-   * The default allows 100,000 flags of 1 KB, which take 1.4 GB of memory with the audit log. A node accepts larger
-   * rulesets from its peers.
+   * Size of the registers, in millions of bytes. Prevents a key with the role write from filling the memory of all
+   * nodes. The default allows about 50,000 flags with five environments. A node accepts larger rulesets from its peers.
    */
   rulesetMbMax: setting(
     {
       value: 'MB',
       default: '100',
-      help: 'Maximum size of all flags and segments; a node needs 14 times as much memory.',
+      help: 'Maximum stored size of all flags and segments. A node needs 20 times as much memory, or accepts less.',
     },
     'a whole number from 1 to 100000',
     (text) => atLeast(1, readWhole(text, 100_000)),
