@@ -82,7 +82,7 @@ function fasterThanTheJob(size: (typeof grown)[number]): readonly string[] {
   return [...ofActions, ...ofMemory].map((text) => `${size}: ${text}`)
 }
 
-/** Returns how much an action may cost with ten times a size. A change or a poll is the same job in a larger company. */
+/** Returns the allowed factor for ten times a size. A change or a poll is the same job in a larger company. */
 function factorOf(size: (typeof grown)[number], action: string): number {
   const hasMoreClients =
     action === 'change, all scopes' ? size === 'environments' || size === 'namespaces' : size === 'clients'

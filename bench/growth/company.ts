@@ -1,4 +1,4 @@
-import { type UsualCompany, usualSizes } from '../../test/generators/usual-company.ts'
+import { type UsualCompany, usualSizes } from '../../test/support/usual-company.ts'
 import { medians } from '../support/report.ts'
 import { type Follower, followers, received, type Scope } from './clients.ts'
 import type { Cost, ProbedNode } from './probed-node.ts'

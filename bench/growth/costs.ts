@@ -1,4 +1,4 @@
-import { usualCompany } from '../../test/generators/usual-company.ts'
+import { usualCompany } from '../../test/support/usual-company.ts'
 import { followers, received } from './clients.ts'
 import {
   connect,

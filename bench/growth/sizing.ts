@@ -1,4 +1,4 @@
-import { usualCompany } from '../../test/generators/usual-company.ts'
+import { usualCompany } from '../../test/support/usual-company.ts'
 import { SmallMachine } from '../support/small-machine.ts'
 import { type Follower, followers } from './clients.ts'
 import { connect, costOfChange, polls, store } from './company.ts'

@@ -116,7 +116,7 @@ export function splitUp(body: SegmentBody, read: ReadSegment): readonly [Segment
   return [withParts(body, parts.length), ...parts]
 }
 
-/** Returns a segment that includes this number of parts, in place of its own users and its previous parts. */
+/** Returns a segment that includes this number of parts, instead of its own users and its previous parts. */
 export function withParts(segment: SegmentBody, count: number): SegmentBody {
   const { included: _, if: condition, ...rest } = withoutParts(segment)
   const parts = Array.from({ length: count }, (_, index) => ({ segment: partKeyOf(segment.key, index) }))

@@ -3,7 +3,7 @@ import { settingsIn } from '../model/effective-settings.ts'
 import type { AssembledFlag } from './assemble-flag.ts'
 import type { SharedForms } from './environment-rules.ts'
 
-/** Compiles the default rules of a flag once for all environments that turn it on, and once for those that turn it off. */
+/** Compiles the default rules of a flag once for all environments in which it is on, and once for the others. */
 export class InheritedForms implements SharedForms {
   readonly #flag: (key: string) => AssembledFlag | undefined
   readonly #on: Map<string, CompiledFlag>
@@ -35,7 +35,7 @@ export class InheritedForms implements SharedForms {
     this.#off.delete(key)
   }
 
-  /** Call it when an environment is removed, which may be the only one that knows what a form depends on. */
+  /** Call it when an environment is removed, because no other may know what a form depends on. */
   clear(): void {
     this.#on.clear()
     this.#off.clear()

@@ -150,7 +150,7 @@ class FlagdDefinitions {
 
 const noFlags = Buffer.from('"flags":{}}')
 
-/** Encodes the message `Definitions` once for all streams: the tag of its text, the length as a varint, and the text. */
+/** Encodes the message `Definitions` for all streams: the tag of its text, the length as a varint, and the text. */
 function encodeDefinitions(json: Buffer): Buffer {
   const head = [0x0a]
   let length = json.length

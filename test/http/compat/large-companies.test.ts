@@ -7,8 +7,8 @@ import { unleashFormat } from '../../../src/features/unleash/sdk-format.ts'
 import { oversizedFlags } from '../../../src/http/compat/oversized-flags.ts'
 import { TranslationCache } from '../../../src/http/compat/translation-cache.ts'
 import { createUnleashClient } from '../../conformance/unleash/unleash-twin.ts'
-import { usualCompany } from '../../generators/usual-company.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { usualCompany } from '../../support/usual-company.ts'
 import { createTestbed } from '../testbed.ts'
 
 const options = { actor: { id: 'test', name: 'test', from: '' } }

@@ -40,7 +40,7 @@ export class SharedLists {
     }
   }
 
-  /** Returns the constraints of a strategy, with ids in place of long lists. */
+  /** Returns the constraints of a strategy, with ids instead of long lists. */
   replace(constraints: readonly UnleashConstraint[]): { constraints: UnleashConstraint[]; segments?: number[] } {
     const lists = new Set(constraints.flatMap((constraint) => this.#lists.get(constraint) ?? []))
     for (const { id, text } of lists) this.used.set(String(id), text)
