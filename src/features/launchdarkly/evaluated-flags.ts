@@ -20,7 +20,7 @@ export interface EvaluatedDeps {
 export function evaluatedDocument(deps: EvaluatedDeps): EvaluatedDocument {
   return {
     ...formatWith('launchdarkly', deps, (key, flag) => `${key}:${flag}`),
-    wrap: (items) => `{${items}}`,
+    envelope: ['{', '}'],
   }
 }
 

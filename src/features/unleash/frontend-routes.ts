@@ -50,7 +50,7 @@ export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void
         const { impressionData } = notesOf(ruleset.flag(namespace, key)?.tags)
         return JSON.stringify({ ...toggleOf(key, response), impressionData })
       },
-      wrap: (toggles) => `{"toggles":[${toggles}]}`,
+      envelope: ['{"toggles":[', ']}'],
     }
   }
 

@@ -5,12 +5,14 @@ import { scopeOfRequest } from '../access/scope.ts'
 import { type BulkFormat, bulkEvaluation, whenCompiled } from '../evaluation/bulk-evaluation.ts'
 import { sendForApps } from '../evaluation/compress-for-apps.ts'
 import { requesterOf } from '../evaluation/flag-responses.ts'
+import type { Envelope } from '../evaluation/item-texts.ts'
 import { openBulk } from '../evaluation/ofrep-bulk.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
 import type { EvaluationRequest } from '../metering/evaluation-meter.ts'
 import type { Scope } from '../schemas.ts'
 import { revalidated } from '../server/cache-control.ts'
 import type { RouteServices } from '../services.ts'
+import { takeText } from '../transport/body-buffers.ts'
 import { knows } from '../writes/writing.ts'
 
 export type EvaluateAllDeps = Pick<RouteServices, 'anonymous' | 'catalog' | 'meter'>
@@ -22,8 +24,7 @@ export interface EvaluatedFormat extends BulkFormat {
 }
 
 export interface EvaluatedDocument extends EvaluatedFormat {
-  /** Returns the JSON of the response. `items` has commas between the flags. */
-  wrap(items: string): string
+  readonly envelope: Envelope
 }
 
 type Asked = EvaluationRequest & { readonly scope: Scope }
@@ -67,10 +68,10 @@ export async function evaluatedJson(
 ): Promise<string> {
   const { anonymous, meter } = deps
   const enrolling = { count: meter.enroll, countAll: meter.enrollAll }
-  const items = bulkEvaluation(format.ruleset, asked.scope).items(format, asked, enrolling)
-  if (items === undefined) return format.wrap((await evaluateAll(format, deps, request, asked)).join())
+  const json = bulkEvaluation(format.ruleset, asked.scope).document(format, format.envelope, asked, enrolling)
+  if (!json) return format.envelope.join((await evaluateAll(format, deps, request, asked)).join())
   anonymous.note(asked.scope, asked.context, asked.nowMs)
-  return format.wrap(items)
+  return takeText(json)
 }
 
 /** Responds with all flags for a context, or with 304 if nothing has changed. */

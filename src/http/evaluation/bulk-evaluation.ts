@@ -7,7 +7,7 @@ import type { EvaluationMeter, EvaluationRequest } from '../metering/evaluation-
 import type { Scope } from '../schemas.ts'
 import { yieldEvery } from '../transport/yield-every.ts'
 import { type Selection, selects } from '../views/selection.ts'
-import { ItemTexts } from './item-texts.ts'
+import { type Envelope, ItemTexts } from './item-texts.ts'
 
 /** Limits for evaluating without a pause: about 500 µs. */
 const stepsMax = 50_000
@@ -97,14 +97,15 @@ export class BulkEvaluation {
   }
 
   /**
-   * Evaluates and counts the flags, and returns their items. Returns undefined, without counting anything, if they need
-   * too much work or too many bytes for one pass. The caller must then evaluate `flags` with pauses.
+   * Evaluates and counts the flags, and returns the document in a borrowed buffer. Returns undefined, without counting
+   * anything, if they need too much work or too many bytes for one pass. The caller must then evaluate with pauses.
    */
-  items(
+  document(
     format: BulkFormat,
+    envelope: Envelope,
     request: EvaluationRequest,
     meter: Pick<EvaluationMeter, 'count' | 'countAll'>,
-  ): string | undefined {
+  ): Buffer | undefined {
     if (!this.#hasOnePass) return undefined
     this.#prepared ??= prepare(this.flags)
     const { table, counts, texts, special } = this.#prepared
@@ -113,13 +114,13 @@ export class BulkEvaluation {
     const evaluationAt = (index: number) =>
       table.answers[numbers[index] as number]?.evaluation ??
       (this.flags[index] as CompiledFlag).evaluate(context, nowMs)
-    const items = texts
+    const joined = texts
       .getOrInsertComputed(format.name, () => new ItemTexts())
-      .join(numbers, (index) => {
+      .join(numbers, envelope, (index) => {
         const flag = this.flags[index] as CompiledFlag
         return { text: format.textOf(flag, evaluationAt(index), request), isReusable: !format.readsRequest?.(flag) }
       })
-    if (items === undefined) return undefined
+    if (!joined) return undefined
     for (let i = numbers.indexOf(unknownResult); i >= 0; i = numbers.indexOf(unknownResult, i + 1))
       meter.count(this.flags[i] as CompiledFlag, evaluationAt(i), request)
     for (const i of special) {
@@ -130,7 +131,7 @@ export class BulkEvaluation {
       numbers[i] = unknownResult
     }
     meter.countAll(counts, numbers, request)
-    return items
+    return joined
   }
 }
 

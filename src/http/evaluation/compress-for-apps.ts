@@ -17,8 +17,8 @@ const charactersMax = 1024 * 1024
  */
 const brotliOptions = { params: { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 16 } }
 const encoders = {
-  br: (json: string) => brotliCompressSync(json, brotliOptions),
-  gzip: (json: string) => gzipSync(json, { level: 1 }),
+  br: (json: string | Buffer) => brotliCompressSync(json, brotliOptions),
+  gzip: (json: string | Buffer) => gzipSync(json, { level: 1 }),
 }
 
 /** A compressed body, and the headers that describe it. */
@@ -33,7 +33,7 @@ interface Compressed {
  */
 export function compressForApps(
   request: { readonly headers: IncomingHttpHeaders; readonly caller: Caller | null },
-  json: string,
+  json: string | Buffer,
   vary: unknown,
 ): Compressed | undefined {
   const isApp = request.caller?.browser || request.headers.origin !== undefined

@@ -1,9 +1,12 @@
+import { borrowBuffer } from '../transport/body-buffers.ts'
+
 /** Maximum bytes of the items that are joined without a pause. */
 const joinedBytesMax = 256 * 1024
-/** All lists of a thread are joined in this buffer. */
-const joined = Buffer.allocUnsafeSlow(joinedBytesMax)
 
 const unwritten = -1
+
+/** The texts of a document before and after its items. The head is not empty. */
+export type Envelope = readonly [head: string, tail: string]
 
 /** The text of an item. `text` is undefined for an omitted item. */
 interface Item {
@@ -24,27 +27,40 @@ export class ItemTexts {
   #spans = new Int32Array()
 
   /**
-   * Returns the texts of these numbers with commas between them, or undefined if they are too long. Calls `itemAt` for
-   * the index of a new number, and always for that of a negative one.
+   * Returns the texts of these numbers with commas between them, in a borrowed buffer. Returns undefined if they are too
+   * long. Calls `itemAt` for the index of a new number, and always for that of a negative one.
    */
-  join(numbers: Int32Array, itemAt: (index: number) => Item): string | undefined {
-    /** The bytes in `joined`, and the run that follows them. */
-    let [length, runStart, runEnd] = [0, 0, 0]
+  join(numbers: Int32Array, [head, tail]: Envelope, itemAt: (index: number) => Item): Buffer | undefined {
+    /** The start and the end of each run. A run that starts at `unwritten` is the next one of `singles`. */
+    const runs: number[] = []
+    const singles: string[] = []
+    let length = 0
     for (let i = 0; i < numbers.length; i++) {
       const number = numbers[i] as number
       const single = this.#has(number) ? undefined : this.#add(number, itemAt(i))
-      const start = single === undefined ? (this.#spans[2 * number] as number) : unwritten
-      if (start !== runEnd) {
-        length += this.#bytes.copy(joined, length, runStart, runEnd)
-        if (single !== undefined) length += joined.write(single, length)
-        runStart = Math.max(start, 0)
+      if (single === undefined) {
+        const start = this.#spans[2 * number] as number
+        const end = this.#spans[2 * number + 1] as number
+        if (runs.length > 0 && runs[runs.length - 1] === start) runs[runs.length - 1] = end
+        else runs.push(start, end)
+        length += end - start
+      } else {
+        runs.push(unwritten, unwritten)
+        singles.push(single)
+        length += Buffer.byteLength(single)
       }
-      runEnd = single === undefined ? (this.#spans[2 * number + 1] as number) : runStart
-      // A full buffer has cut a text, possibly before a character of four bytes.
-      if (length + runEnd - runStart > joinedBytesMax - 4) return undefined
+      if (length > joinedBytesMax) return undefined
     }
-    length += this.#bytes.copy(joined, length, runStart, runEnd)
-    return joined.toString('utf8', 1, length)
+    // The head is written last, and replaces the first comma.
+    let at = Buffer.byteLength(head) - Math.min(length, 1)
+    const joined = borrowBuffer(at + length + Buffer.byteLength(tail))
+    for (let i = 0, single = 0; i < runs.length; i += 2) {
+      if (runs[i] === unwritten) at += joined.write(singles[single++] as string, at)
+      else at += this.#bytes.copy(joined, at, runs[i], runs[i + 1])
+    }
+    joined.write(tail, at)
+    joined.write(head)
+    return joined
   }
 
   #has(number: number): boolean {

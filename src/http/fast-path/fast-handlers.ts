@@ -17,6 +17,7 @@ import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import { single } from '../query.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
+import { returnBuffer } from '../transport/body-buffers.ts'
 import { selectionOf } from '../views/selection.ts'
 import { knows } from '../writes/writing.ts'
 import { type FastHandler, hasOnlyScope } from './fast-router.ts'
@@ -89,6 +90,8 @@ export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
     headers.etag = etag
     Object.assign(headers, deps.headersForPages(usual.headers.origin), flagConfigEtag === '' && deps.peerHeaders())
     const compressed = json === null ? undefined : compressForApps(usual, json, headers.vary)
-    return { json: compressed?.body ?? json, headers: Object.assign(headers, compressed?.headers) }
+    if (!json || !compressed) return { json, headers }
+    returnBuffer(json)
+    return { json: compressed.body, headers: Object.assign(headers, compressed.headers) }
   }
 }

@@ -17,6 +17,7 @@ import { key as scopeName } from '../schemas.ts'
 import { uncached } from '../server/cache-control.ts'
 import { parseJson } from '../server/json-body.ts'
 import { wholeBody } from '../server/read-body.ts'
+import { returnBuffer, takeText } from '../transport/body-buffers.ts'
 import type { ClientAddresses } from '../transport/client-addresses.ts'
 import { encodingOf, type RawResponse } from '../transport/held-responses.ts'
 import { pathSegmentCharactersMax } from '../transport/limits.ts'
@@ -47,7 +48,7 @@ export interface UsualRequest extends Requester {
 export interface FastResponse {
   /** Default: 200, or 304 if `json` is null. */
   readonly status?: FlagResponse['status']
-  /** A buffer if it is compressed. */
+  /** The router returns a borrowed buffer after sending it. */
   readonly json: string | Buffer | null
   /** A new object for each response, so the router can add headers. */
   readonly headers: Record<string, string>
@@ -231,23 +232,14 @@ export class FastRouter {
     const length = Buffer.byteLength(json)
     headers['content-type'] ??= 'application/json; charset=utf-8'
     headers['content-length'] = String(length)
-    return {
-      status,
-      headers,
-      body: typeof json === 'string' ? json : json.toString('latin1'),
-      onRead: this.#hold(length),
-    }
-  }
-
-  /**
-   * Counts a large response. Returns the function to call when the client has read it, or undefined for a small one.
-   */
-  #hold(length: number): (() => void) | undefined {
-    if (length < largeResponseBytesMin) return undefined
+    if (length < largeResponseBytesMin)
+      return { status, headers, body: typeof json === 'string' ? json : takeText(json, 'latin1') }
     this.#unreadBytes += length
-    return () => {
+    const onRead = () => {
       this.#unreadBytes -= length
+      if (typeof json !== 'string') returnBuffer(json)
     }
+    return { status, headers, body: json, onRead }
   }
 
   #find({ method, url = '' }: Pick<IncomingMessage, 'method' | 'url'>): Target | null {

@@ -10,8 +10,8 @@ import { forEachYielding } from './yield-every.ts'
 export interface RawResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string | number>>
-  /** Text in UTF-8, or one character for each byte if `content-length` equals its length. */
-  readonly body: string
+  /** A string has one character for each byte if `content-length` equals its length, and is otherwise sent in UTF-8. */
+  readonly body: string | Buffer
   /** True to close the connection afterwards. */
   readonly isLast?: true
   /** Set for a large body. Must be called when the client has read it, or the connection has closed. */
@@ -73,17 +73,28 @@ function write(socket: Socket, response: RawResponse, keepAliveMs: number): void
   let text = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n`
   for (const name in headers) text += `${name}: ${headers[name]}\r\n`
   const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${Math.floor(keepAliveMs / 1_000)}`
-  text += `Date: ${dateNow()}\r\nConnection: ${connection}\r\n\r\n${body}`
+  text += `Date: ${dateNow()}\r\nConnection: ${connection}\r\n\r\n`
   const encoding = encodingOf(response)
-  if (onRead) {
-    const idleMs = socket.timeout ?? 0
-    socket.setTimeout(responseStalledMs)
-    socket.write(text, encoding, () => {
-      onRead()
-      socket.setTimeout(idleMs)
-    })
-  } else socket.write(text, encoding)
+  const onSent = onRead && limitStalling(socket, onRead)
+  if (typeof body === 'string') socket.write(text + body, encoding, onSent)
+  else {
+    // One system call for both.
+    socket.cork()
+    socket.write(text, 'latin1')
+    socket.write(body, onSent)
+    socket.uncork()
+  }
   if (isLast) closeWhenSent(socket)
+}
+
+/** Shortens the timeout of a connection until the returned function is called. */
+function limitStalling(socket: Socket, onRead: () => void): () => void {
+  const idleMs = socket.timeout ?? 0
+  socket.setTimeout(responseStalledMs)
+  return () => {
+    onRead()
+    socket.setTimeout(idleMs)
+  }
 }
 
 let [dateSecond, date] = [0, '']

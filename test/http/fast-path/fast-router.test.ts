@@ -273,6 +273,17 @@ test('pages and apps receive many flags compressed, and services do not', async 
   }
 })
 
+test('large responses for different users arrive whole while other connections receive theirs', async () => {
+  const bed = await createTestbed({}, { instrument: undefined })
+  const flags = Array.from({ length: 300 }, (_, i) => ({ key: `f-${i}`, rolloutPercentage: 50, metadata: { a: 'é' } }))
+  await bed.send('POST', '/import', { flags })
+  await ask(bed, { url: one })
+  const bodies = Array.from({ length: 20 }, (_, i) => ({ context: { targetingKey: `user-${i}` } }))
+  const responses = await Promise.all(bodies.map((body) => ask(bed, { url: one, body })))
+  expect(responses.every(({ short }) => short)).toBe(true)
+  for (const [i, body] of bodies.entries()) expect(responses[i]?.text).toBe((await bed.send('POST', one, body)).text)
+})
+
 test('a body that comes in pieces goes the long way, whole', async () => {
   const shop = await createShop()
   const tooLarge = { context: { ...context, note: 'x'.repeat(90_000) } }

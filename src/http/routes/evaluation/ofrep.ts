@@ -17,6 +17,7 @@ import * as examples from '../../openapi/examples.ts'
 import { peerAgreement } from '../../peer-agreement.ts'
 import { environment, keyParams, keyWithSlash, namespace, subject } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
+import { takeText } from '../../transport/body-buffers.ts'
 import type { App } from '../../types.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
 import { knows } from '../../writes/writing.ts'
@@ -141,8 +142,8 @@ function allFlagsRoutes(app: App, deps: OfrepDeps): void {
     if (flagConfigEtag === '') reply.headers(peerHeaders())
     if (question !== undefined) reply.raw.once('finish', () => clients.answer(question))
     if (knows(request, etag)) return reply.code(304).send()
-    const json =
-      bulkResponse(flags, bulk, meter) ?? (await bulkResponseWithPauses(flags, bulk, meter, new WorkBudget(request)))
-    return sendForApps(reply, json)
+    const json = bulkResponse(flags, bulk, meter)
+    if (json) return sendForApps(reply, takeText(json))
+    return sendForApps(reply, await bulkResponseWithPauses(flags, bulk, meter, new WorkBudget(request)))
   }
 }

@@ -1,0 +1,28 @@
+/*
+ * Buffers for large responses. New memory for each response takes longer than filling it, so a sent response leaves its
+ * buffer to the next one. The garbage collector takes buffers that are not returned.
+ */
+
+const lent = new WeakSet<ArrayBufferLike>()
+let spare: ArrayBufferLike | undefined
+
+/** Returns a buffer with arbitrary content. */
+export function borrowBuffer(length: number): Buffer {
+  // A slow reader must not keep much more memory than its response has.
+  const fits = spare !== undefined && spare.byteLength >= length && spare.byteLength <= 2 * length
+  const memory = spare && fits ? spare : Buffer.allocUnsafeSlow(Math.ceil(1.25 * length)).buffer
+  if (fits) spare = undefined
+  else lent.add(memory)
+  return Buffer.from(memory, 0, length)
+}
+
+/** Ends the use of a buffer. Ignores those that `borrowBuffer` has not returned. */
+export function returnBuffer({ buffer }: Buffer): void {
+  if (lent.has(buffer)) spare = buffer
+}
+
+/** Decodes and returns a buffer. */
+export function takeText(bytes: Buffer, encoding: 'utf8' | 'latin1' = 'utf8'): string {
+  returnBuffer(bytes)
+  return bytes.toString(encoding)
+}
