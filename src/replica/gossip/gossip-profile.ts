@@ -59,7 +59,8 @@ export const slowNetworkProfile: GossipProfile = { ...lanProfile, probeMs: 10_00
 export const countersProfile: GossipProfile = {
   isEager: false,
   tickMs: 2_000,
-  inlineBytesMax: 128,
+  // Fits the version and load of a node. Fetching them would connect every node with every other one.
+  inlineBytesMax: 400,
   regionFanout: 1,
   greetedMax: 2,
   probeMs: 10_000,
