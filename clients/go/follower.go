@@ -35,6 +35,10 @@ const (
 	// roundMin is the number of attempts in a round with one URL. A load balancer selects another node for each.
 	roundMin      = 3
 	eventBytesMax = 1 << 20
+	// failuresPerSide is the number of consecutive failures after which the client changes between near and distant nodes.
+	failuresPerSide = 2
+	// rest is the time for which a node that has failed comes last, even if it is near.
+	rest = 10 * time.Second
 )
 
 // contact is the state of a follower that other goroutines can read.
@@ -56,6 +60,7 @@ type follower struct {
 	store             *store
 	transport         *transport
 	failedAt          map[string]time.Time // Has all known nodes.
+	distant           []string             // The nodes in other regions.
 	failures          int
 	hasLoaded         bool
 	saved             *snapshot
@@ -99,11 +104,23 @@ func (f *follower) patience() time.Duration { return min(firstPatience<<f.rounds
 
 func (f *follower) loadTimeout() time.Duration { return min(4*f.patience(), patienceMax) }
 
-// candidates returns the nodes in random order, but those that have failed last.
+// candidates returns the nodes in random order, but near ones first, and those that have failed last.
 func (f *follower) candidates() []string {
 	nodes := slices.Collect(maps.Keys(f.failedAt))
 	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	slices.SortStableFunc(nodes, func(a, b string) int { return f.failedAt[a].Compare(f.failedAt[b]) })
+	wantsNear := (f.failures-1)%(2*failuresPerSide) < failuresPerSide
+	rank := func(node string) (rank int) {
+		if time.Since(f.failedAt[node]) < rest {
+			rank += 2
+		}
+		if slices.Contains(f.distant, node) == wantsNear {
+			rank++
+		}
+		return rank
+	}
+	slices.SortStableFunc(nodes, func(a, b string) int {
+		return cmp.Or(rank(a)-rank(b), f.failedAt[a].Compare(f.failedAt[b]))
+	})
 	return nodes
 }
 
@@ -272,6 +289,16 @@ func (f *follower) learn(header http.Header) {
 		if node = strings.TrimSpace(node); isNodeURL(node) && (isSecure(node) || !slices.ContainsFunc(f.options.URLs, isSecure)) {
 			nodes = append(nodes, node)
 		}
+	}
+	if slices.Contains(f.distant, f.node) {
+		// A distant node does not know what is near the client.
+		isNear := func(node string) bool {
+			_, isKnown := f.failedAt[node]
+			return isKnown && !slices.Contains(f.distant, node)
+		}
+		f.distant = slices.DeleteFunc(slices.Clone(nodes), isNear)
+	} else {
+		f.distant = strings.Fields(strings.ReplaceAll(header.Get("Flags-Distant-Nodes"), ",", " "))
 	}
 	f.know(nodes)
 }

@@ -37,8 +37,8 @@ const blockedMs = { first: 10_000, last: 5 * 60_000 }
  * can end a few streams early.
  */
 const shortLivedMs = 5_000
-/** Consecutive failures after which the region of the client seems to be lost. */
-const nearFailuresMax = 2
+/** Consecutive failures after which the client changes between near and distant nodes. */
+const failuresPerSide = 2
 /** Delays after consecutive failures in milliseconds. They double from `first` to `last`. */
 const backoffMs = { first: 250, last: 30_000 }
 /** The same after rejected keys, which only a person can replace. */
@@ -183,10 +183,10 @@ export class Plan {
     return { do: follows ? 'follow' : 'load', node }
   }
 
-  /** Returns the current node if it is in the list, otherwise a random one: first a near one, later a distant one. */
+  /** Returns the current node if it is in the list, otherwise a random one: first a near one, then a distant one. */
   #choose(nodes: readonly string[]): string | undefined {
     if (nodes.includes(this.#current)) return this.#current
-    const wantsNear = this.#failures < nearFailuresMax
+    const wantsNear = this.#failures % (2 * failuresPerSide) < failuresPerSide
     const preferred = nodes.filter((node) => !this.#nodes.get(node)?.isDistant === wantsNear)
     const choices = preferred.length > 0 ? preferred : nodes
     return choices[Math.floor(this.#random() * choices.length)]

@@ -28,6 +28,10 @@ _RECHECK: Final = 5
 _STALE_AFTER: Final = 5
 _ROUND_MIN: Final = 3
 """Attempts in a round, also with one URL, because a load balancer selects another node for each."""
+_FAILURES_PER_SIDE: Final = 2
+"""Consecutive failures after which the client changes between near and distant nodes."""
+_REST: Final = 10
+"""Time for which a node that has failed comes last, even if it is near."""
 
 
 class Follower:
@@ -45,6 +49,7 @@ class Follower:
         """Set when the client has flags of a node, or when waiting for them is useless."""
         self._stopped = Event()
         self._failed_at: dict[str, float] = dict(earlier._failed_at) if earlier else dict.fromkeys(settings.urls, 0)
+        self._distant: frozenset[str] = earlier._distant if earlier else frozenset()
         self._failures = 0
         self._fresh_until: float = earlier._fresh_until if earlier else -math.inf
         self._has_loaded: bool = earlier._has_loaded if earlier else False
@@ -99,10 +104,17 @@ class Follower:
             self.error = error
         if is_refused or (self._store.root is not None and self._failures >= len(self._failed_at)):
             self.settled.set()
-        self.node = min(self._failed_at, key=lambda node: (self._failed_at[node], random.random()))
+        self.node = min(self._failed_at, key=self._rank)
         delay = _DELAY_MAX if is_refused else min(0.15 * 2**self._rounds, _DELAY_MAX)
         requested = min(error.retry_after, 60) if self._rounds > 0 else 0
         self._stopped.wait(requested + delay * random.uniform(0.2, 1))
+
+    def _rank(self, node: str) -> tuple[bool, bool, float, float]:
+        """Orders the nodes for the next attempt. The smallest result comes first."""
+        failed_at = self._failed_at[node]
+        is_resting = failed_at > 0 and time.monotonic() - failed_at < _REST
+        wants_near = (self._failures - 1) % (2 * _FAILURES_PER_SIDE) < _FAILURES_PER_SIDE
+        return is_resting, (node in self._distant) == wants_near, failed_at, random.random()
 
     def _load(self, is_whole: bool = False) -> None:
         # The cache can contain versions that the mesh has lost, so the first request is for all flags.
@@ -196,6 +208,11 @@ class Follower:
         # A client with HTTPS never sends its key unencrypted.
         scheme = "https:" if any(url.startswith("https:") for url in self._settings.urls) else "http"
         others = [url for url in map(str.strip, named.split(",")) if url.startswith(scheme) and is_node_url(url)]
+        if self.node in self._distant:
+            # A distant node does not know what is near the client.
+            self._distant |= set(others) - set(self._failed_at)
+        else:
+            self._distant = frozenset(map(str.strip, headers.get("flags-distant-nodes", "").split(",")))
         self._failed_at = {node: self._failed_at.get(node, 0) for node in (*self._settings.urls, self.node, *others)}
 
     def _note_contact(self, fresh_for: float) -> None:
