@@ -4,7 +4,7 @@ import { changeVerb, environmentSentence, scheduledSentences } from '../../evalu
 import { isolated } from '../../evaluation/model/description/words.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
-import { differences } from '../changes/lines.ts'
+import { type Difference, differences } from '../changes/lines.ts'
 import { remedyOf } from '../changes/undo-request.ts'
 import { Button } from '../components/button.tsx'
 import { dayOrTime, exactTime, now } from '../components/format.ts'
@@ -33,7 +33,7 @@ interface EntryProps {
 /** Shows a change with its author, reason and time, and a button to undo it. */
 export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const changed = differences(entry.before, entry.after, entry.at)
-  const [first, ...more] = changed.length > 0 ? changed : scheduledSentences(entry)
+  const [first, ...more] = changed.length > 0 ? withReleaseJoined(changed) : scheduledSentences(entry)
   const remedy = remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
   const sentence = entry.kind === 'grant' ? grantText(entry) : environmentSentence(entry, exactTime)
@@ -72,6 +72,14 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
       )}
     </li>
   )
+}
+
+/** Joins a switch and the percentages of the same environment, because a release or its stop changes both. */
+function withReleaseJoined(changed: readonly Difference[]): readonly Difference[] {
+  const [first, second, ...others] = changed
+  if (first?.name !== 'enabled' || second?.name !== 'fallthrough' || first.environment !== second.environment)
+    return changed
+  return [{ ...first, summary: `${first.summary}. ${second.summary}` }, ...others]
 }
 
 /** Authors can undo turning off a flag for some minutes. Otherwise, an undo requires approval like other changes. */

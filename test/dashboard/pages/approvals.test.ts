@@ -59,6 +59,15 @@ test('the menu lists the proposals of a mesh with approvals, and remembers it fo
   expect(document.querySelector('nav')?.textContent).not.toContain('Proposals')
 })
 
+test('a proposal by an API key explains why it needs one more approval', async () => {
+  const node = await createNode()
+  const { json } = await node.as(adminKey, 'PATCH', '/flags/checkout?environment=production&propose=true', {
+    fallthrough: split(75),
+  })
+  const page = await openPage(node, `/ui/proposals/${(json as { id: string }).id}`, node.session('bob'))
+  await page.text(/0 of 2.*A change by an API key needs one more approval/)
+})
+
 test('the last approval says that it releases, and the link then shows the decision and its comment', async () => {
   const node = await createNode()
   const path = await propose(node, { fallthrough: split(75) })

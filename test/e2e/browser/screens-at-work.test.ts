@@ -18,7 +18,7 @@ test('Environments finds differences, and copies several flags as one change', a
   await page.getByText(/^\d+ of 22 flags differ$/).waitFor()
   await page.getByLabel('Filter by key').fill('gift')
   await page.getByText(/^1 of \d+ differences$/).waitFor()
-  await page.getByRole('row', { name: /gift-cards on 20% off/ }).waitFor()
+  await page.getByRole('row', { name: /gift-cards On for 20% Off/ }).waitFor()
   await page.getByLabel('Filter by key').fill('')
   await page.getByRole('checkbox', { name: 'Select gift-cards' }).check()
   await page.getByRole('checkbox', { name: 'Select express-pay' }).check()
@@ -53,7 +53,7 @@ test('an experiment and a guard start from forms, and the code names the event',
   const dialog = page.getByRole('dialog', { name: 'Add guard' })
   await dialog.getByLabel('Event', { exact: true }).fill('error')
   await dialog.getByRole('button', { name: 'Add guard' }).click()
-  await page.getByText('Pause the rollout if error is more frequent than with off').waitFor()
+  await page.getByText('Turn off if error events increase', { exact: true }).waitFor()
   expect(await mesh.call(0, 'GET', '/flags/new-checkout?environment=production')).toMatchObject({
     experiment: { control: 'off', events: [{ name: 'order-paid', kind: 'conversion', better: 'up' }] },
     fallthrough: { rollout: { guards: [{ event: 'error', against: 'off' }] } },

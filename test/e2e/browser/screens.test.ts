@@ -198,7 +198,7 @@ test('whoever has a key for one namespace sees only that, until the key is revok
     expect(await page.getByRole('switch').first().getAttribute('aria-disabled')).toBe('true')
 
     await page.getByRole('button', { name: 'reader' }).click()
-    await page.getByText('Read', { exact: true }).waitFor()
+    await page.getByText('read', { exact: true }).waitFor()
     await page.getByRole('button', { name: 'Log out' }).click()
     await login(page, secret)
     await page.getByRole('link', { name: 'dark-mode' }).waitFor()

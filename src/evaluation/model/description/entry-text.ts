@@ -15,11 +15,12 @@ export interface LoggedChange {
   readonly after: object | null
 }
 
-/** What the log stores of approvals, freezes and key patterns, which share the kind `protection`. */
+/** What the log stores of approvals, freezes and the settings of namespaces, which share the kind `protection`. */
 interface Protection {
   readonly approvals?: number
   readonly frozen?: { readonly from: string; readonly until: string }
   readonly keyPattern?: string
+  readonly defaultAlgorithm?: string
 }
 
 const verbs = {
@@ -38,7 +39,7 @@ export function changeVerb({ change, beforeVersion, after }: LoggedChange): stri
 
 /** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */
 export function environmentOfEntry({ kind, namespace, key }: LoggedChange): string | undefined {
-  // The key of a key pattern is its namespace.
+  // The key of a setting of a namespace is that namespace.
   return (kind === 'protection' || kind === 'environment') && namespace ? key : undefined
 }
 
@@ -48,7 +49,8 @@ export function environmentSentence(entry: LoggedChange, time: TimeText): string
   const environment = environmentOfEntry(entry)
   const place = entry.namespace === 'default' ? environment : `${environment} of ${entry.namespace}`
   if (entry.kind === 'environment') return `Environment ${place} ${changeVerb(entry)}`
-  const { approvals, frozen, keyPattern } = (entry.after ?? {}) as Protection
+  const { approvals, frozen, keyPattern, defaultAlgorithm } = (entry.after ?? {}) as Protection
+  if (defaultAlgorithm) return `New percentages in ${entry.key} use the algorithm ${defaultAlgorithm}`
   if (environment === undefined)
     return `New keys in ${entry.key} ${keyPattern === undefined ? 'need no pattern' : `must match ${keyPattern}`}`
   if (frozen) return `${place} is frozen from ${time(frozen.from)} until ${time(frozen.until)}`

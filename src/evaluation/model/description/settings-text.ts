@@ -67,10 +67,14 @@ function audienceOf(flag: Flag, environment: string, atMs: number) {
   const share = shareOfOn(flag, weights)
   const targets = Object.values(overrides).reduce((sum, values) => sum + Object.keys(values).length, 0)
   const counts = { prerequisite: prerequisites.length, target: targets, rule: rules.length }
-  const first = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? counted(count, noun) : []))
+  const [first, second] = Object.entries(counts).filter(([, count]) => count > 0)
   const rest = restText(flag, fallthrough, weights)
-  if (first.length === 0) return { text: rest, isShare: share !== undefined }
-  return { text: `${first.join(', ')}, ${share === 0 ? 'otherwise off' : `then ${rest}`}`, isShare: false }
+  if (!first) return { text: rest, isShare: share !== undefined }
+  // Lists have space for one number.
+  const before = second
+    ? counted(prerequisites.length + targets + rules.length, 'condition')
+    : counted(first[1], first[0])
+  return { text: `${before}, ${share === 0 ? 'otherwise off' : `then ${rest}`}`, isShare: false }
 }
 
 /** Describes what users without a matching rule get. */

@@ -1,5 +1,5 @@
 import { partsOf } from '../edits/parts.ts'
-import type { FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../model.ts'
+import type { Experiment, FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../model.ts'
 import { bucketsCount } from '../names.ts'
 import { weightsOf } from '../served.ts'
 import { sameJson } from '../values/same-json.ts'
@@ -9,6 +9,7 @@ import { describeGuard } from './guard-text.ts'
 import { fallthroughLabel, partLabel } from './part-labels.ts'
 import { describeShares } from './settings-text.ts'
 import { nameText } from './value-text.ts'
+import { listed } from './words.ts'
 
 /** A changed setting in the words of users. */
 export interface SummarizedChange extends ChangedSetting {
@@ -43,13 +44,12 @@ export function summarizeChanges(
     const flag = (after ?? before) as FlagDefinition
     const label = name === 'fallthrough' ? attempt(() => fallthroughLabel(flag, environment)) : undefined
     const named = { ...change, label: label ?? partLabel(name) }
-    const serves = [left, right].map((parts) => (parts.get(path) ?? parts.get(name)) as Serve | undefined)
-    const sentences =
-      name === 'fallthrough'
-        ? attempt(() => serveSentences(flag, named.label, serves, options))
-        : name === 'rules'
-          ? ruleSentences(change, options)
-          : []
+    const values = [left, right].map((parts) => parts.get(path) ?? parts.get(name))
+    const sentences = attempt(() => {
+      if (name === 'fallthrough') return serveSentences(flag, named.label, values as (Serve | undefined)[], options)
+      if (name === 'experiment') return experimentSentences(values as (Experiment | undefined)[], options)
+      return name === 'rules' ? ruleSentences(change, options) : []
+    })
     return { ...named, summary: sentences?.join('. ') || linesSummary(named, options) }
   })
 }
@@ -94,6 +94,17 @@ function ruleSentences({ removed, added }: ChangedSetting, { isolate = String }:
     return is ? `Added rule ${number}: ${is}` : `Removed rule ${number}: ${was}`
   })
   return shortened(sentences)
+}
+
+function experimentSentences(
+  [before, after]: readonly (Experiment | undefined)[],
+  { isolate = String }: SummaryOptions,
+) {
+  if (!after) return ['Ended the experiment']
+  const events = isolate(listed(after.events.map(({ name }) => nameText(name))))
+  return [
+    `${before ? 'Changed the' : 'Started an'} experiment: it measures ${events}, compared with ${isolate(nameText(after.control))}`,
+  ]
 }
 
 /** Describes what changes immediately, then the schedule, the guards and the other settings of a rollout. */

@@ -37,7 +37,7 @@ import { releaseTexts as t } from './texts.ts'
 export function Release({ flag }: FlagProps) {
   const main = mainVariation(flag)
   const isReleased = main !== undefined && currentPercentage(flag, selected.value, main, now.value) === 100
-  return isReleased ? null : <ReleaseButton flag={flag} environment={selected.value} label={t.release} look="primary" />
+  return isReleased ? null : <ReleaseButton flag={flag} environment={selected.value} label={t.release} />
 }
 
 /** Releases a stopped flag again. */
@@ -50,14 +50,12 @@ interface ReleaseProps {
   readonly environment: string
 }
 
-function ReleaseButton({ label, look, ...release }: ReleaseProps & { readonly label: string; readonly look?: string }) {
+function ReleaseButton({ label, ...release }: ReleaseProps & { readonly label: string }) {
   const [isOpen, setOpen] = useState(false)
   if (!may('write')) return null
   return (
     <>
-      <Button look={look} onClick={() => setOpen(true)}>
-        {label}
-      </Button>
+      <Button onClick={() => setOpen(true)}>{label}</Button>
       {isOpen && <ReleaseDialog {...release} onClose={() => setOpen(false)} />}
     </>
   )

@@ -11,7 +11,7 @@ export const experimentTexts = {
   },
   resultWith: (result: string, variation: string) => `${result} with ${variation}`,
   difference: (difference: string, low: string, high: string) =>
-    `Difference: ${difference}, between ${low} and ${high}.`,
+    `Difference: ${difference} (between ${low} and ${high}).`,
   differenceHead: 'Difference',
   points: 'points',
   wait: 'Wait for a full week, because behavior depends on the day.',

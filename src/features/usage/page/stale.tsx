@@ -2,13 +2,12 @@ import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { Filter, FilterBar } from '../../../dashboard/components/filter-bar.tsx'
-import { ago, dayOrTime, now } from '../../../dashboard/components/format.ts'
+import { ago, dayOrTime } from '../../../dashboard/components/format.ts'
 import { KeyLink } from '../../../dashboard/components/item-table.tsx'
 import { Screen } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
 import { SelectAll, SelectionBar, SelectRow, useSelection } from '../../../dashboard/components/selection.tsx'
 import { Empty, ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
-import { Ago } from '../../../dashboard/components/time.tsx'
 import { useGrowing } from '../../../dashboard/components/use-growing.ts'
 import { DeleteFlags } from '../../../dashboard/flags/delete-flags.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
@@ -17,6 +16,7 @@ import { flags as existing, may } from '../../../dashboard/state/scope.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import type { StaleFlag } from '../schemas.ts'
+import { LastEvaluation } from './last-evaluation.tsx'
 import { staleTexts as t } from './texts.ts'
 import { useStale } from './use-usage.ts'
 
@@ -151,11 +151,6 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
       </td>
     </>
   )
-}
-
-/** Nodes know only the minute of an evaluation. */
-function LastEvaluation({ at }: { readonly at: string }) {
-  return now.value - Date.parse(at) < 60_000 ? <time dateTime={at}>{t.lastMinute}</time> : <Ago at={at} />
 }
 
 /** Returns the flags and segments that refer to the flag, and the services that use it. */

@@ -5,7 +5,8 @@ import { counted } from '../../../evaluation/model/description/words.ts'
 export const usageTexts = {
   ...texts.usage,
   span: (hours: number) => (hours === 24 ? '24 h' : `${hours / 24} days`),
-  last: 'last',
+  last: 'the latest',
+  lastMinute: 'in the last minute',
   answers: 'Variations served',
   askedBy: 'Used by',
   byHour: 'Evaluations by hour',
@@ -26,7 +27,6 @@ export const staleTexts = {
   why: 'Reason',
   lastAsked: 'Last evaluated',
   notSince: (time: string) => `Never (data since ${time})`,
-  lastMinute: 'in the last minute',
   remove: (key: string) => `Delete ${key}`,
   blockedBy: 'Blocked by',
   nothing: '–',

@@ -5,13 +5,13 @@ import { count, now } from '../../../dashboard/components/format.ts'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { Segmented } from '../../../dashboard/components/segmented.tsx'
 import { Empty, ErrorMessage } from '../../../dashboard/components/states.tsx'
-import { Ago } from '../../../dashboard/components/time.tsx'
 import { lookOf } from '../../../dashboard/flags/look.ts'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
 import { flagPath } from '../../../dashboard/screens/paths.ts'
 import { environment, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { LastEvaluation } from './last-evaluation.tsx'
 import { usageTexts as t } from './texts.ts'
 import { type Bar, barsOf, boundariesOf, type Counted } from './usage-bars.ts'
 import { UsageChart } from './usage-chart.tsx'
@@ -46,7 +46,7 @@ export function Usage({ flag }: { readonly flag: Flag }) {
           <>
             {body.lastEvaluatedAt && (
               <span class="quiet">
-                {t.last} <Ago at={body.lastEvaluatedAt} />
+                {t.last} <LastEvaluation at={body.lastEvaluatedAt} />
               </span>
             )}
             <span class="grow" />

@@ -31,6 +31,7 @@ test.each([
   ['On: 2 rules, then 25%', { rules: [rule, rule], fallthrough: { rollout: { weights: share(2_500) } } }],
   ['On: 1 target, otherwise off', { overrides: { targetingKey: { ann: 'on' } }, fallthrough: { variation: 'off' } }],
   ['On: 1 prerequisite, then everyone', { prerequisites: [{ flag: 'cart', variations: ['on'] }] }],
+  ['On: 2 conditions, then everyone', { rules: [rule], overrides: { targetingKey: { ann: 'off' } } }],
   ['On: large (40)', { ...sizes, fallthrough: { variation: 'large' } }],
   ['On: 50% small, 50% large', { ...sizes, fallthrough: { rollout: { weights: halves } } }],
   ['On: no value', { fallthrough: undefined }],

@@ -71,6 +71,10 @@ test.each([
     { namespace: 'shop', after: { frozen: { from: '2027-01-01', until: '2027-01-03' } } },
   ],
   ['New keys in shop must match [a-z]+', { namespace: '', key: 'shop', after: { keyPattern: '[a-z]+' } }],
+  [
+    'New percentages in shop use the algorithm flagd',
+    { namespace: '', key: 'shop', after: { defaultAlgorithm: 'flagd' } },
+  ],
   ['Environment production created', { kind: 'environment', after: {} }],
 ])('the audit log says "%s"', (sentence, parts) => {
   expect(environmentSentence({ ...entry, ...parts }, time)).toBe(sentence)
