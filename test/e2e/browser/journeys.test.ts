@@ -218,5 +218,5 @@ test('the page of a flag shows its evaluations by variation', async () => {
   await row.getByRole('link', { name: 'dark-mode' }).click()
   await page.getByRole('link', { name: 'Usage' }).click()
   await page.getByText('3 evaluations').waitFor()
-  await page.getByText('Clients').waitFor()
+  await page.getByText('Used by').waitFor()
 })

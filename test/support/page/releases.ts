@@ -8,7 +8,7 @@ const share = (percentage: number) => [
 
 /** Starts two guarded releases in the production of the shop, and waits until a guard has stopped `express-pay`. */
 export async function startReleases(mesh: PageMesh): Promise<void> {
-  await release(mesh, 'gift-cards', { steps: [5, 25, 50, 100], event: 'error', failing: { on: 1, off: 2 } })
+  await release(mesh, 'gift-cards', { steps: [5, 25, 50, 100], event: 'error', failing: { on: 0, off: 1 } })
   await release(mesh, 'express-pay', { steps: [25, 50, 100], event: 'payment-failed', failing: { on: 23, off: 3 } })
   await until('a guard stops express-pay', async () => {
     const { stops } = (await mesh.call(0, 'GET', '/stops?key=express-pay&held=true')) as { stops: readonly object[] }
