@@ -166,7 +166,7 @@ class FlagsClient:
     def track(self, event: str, context: Context, value: float | None = None) -> None:
         """Records an event for experiments and guards. The client sends it in the background."""
         if session := self._own_session():
-            session.reporter.add({"event": event, "context": context} | ({} if value is None else {"value": value}))
+            session.reporter.add({"event": event} if value is None else {"event": event, "value": value}, context)
 
     def on_change(self, listener: Callable[[list[str]], object]) -> Callable[[], None]:
         """Calls `listener` in a background thread with the keys of changed flags. Returns a function that ends this."""

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from ._engine.flags import Flag
-from ._engine.values import to_json
+from ._engine.values import context_json
 from ._evaluation import Context, Evaluation, failure
 from ._store import log
 from ._transport import NodeError, Request, Transport
@@ -36,8 +36,7 @@ class RemoteEvaluator:
         self.error: NodeError | None = None
 
     def evaluate(self, flag: Flag, context: Context) -> Evaluation:
-        attributes = {name: value for name, value in to_json(context).items() if value is not None}
-        body = json.dumps({"flagKey": flag.key, "context": attributes}, sort_keys=True)
+        body = json.dumps({"flagKey": flag.key, "context": context_json(context)}, sort_keys=True)
         last, node, now = self._results.get(body), self._node(), time.monotonic()
         is_fresh = last is not None and last.flag is flag and now < last.fresh_until
         is_paused = node == self._paused[0] and now < self._paused[1]

@@ -8,7 +8,7 @@ from threading import Event, Lock
 from typing import Any, Final
 
 from ._engine.outcomes import Tallies
-from ._engine.values import to_json
+from ._engine.values import context_json, to_json
 from ._evaluation import Context
 from ._store import log
 from ._transport import NodeError, Request, Transport
@@ -48,11 +48,11 @@ class Reporter:
         if len(self._exposures) >= _REMEMBERED_EXPOSURES_MAX:
             self._exposures.clear()
         self._exposures.add(name)
-        self.add({"event": "flags.exposure", "exposure": {"flag": flag, "variation": variation}, "context": context})
+        self.add({"event": "flags.exposure", "exposure": {"flag": flag, "variation": variation}}, context)
 
-    def add(self, event: dict[str, Any]) -> None:
+    def add(self, event: dict[str, Any], context: Context) -> None:
         try:
-            text = json.dumps(to_json(event), separators=(",", ":"))
+            text = json.dumps(to_json(event) | {"context": context_json(context)}, separators=(",", ":"))
         except Exception as error:
             log.warning("dropped an event with an unreadable context: %r", error)
             return

@@ -42,18 +42,25 @@ def compile_buckets(bucketing: dict[str, Any], flag_key: str, clock: Clock) -> B
 
 
 def own_buckets(bucketing: dict[str, Any], flag_key: str, seed: int) -> Buckets:
-    names = bucketing.get("bucketBy", "targetingKey")
+    bucket_by = bucketing.get("bucketBy", "targetingKey")
+    names = [bucket_by] if isinstance(bucket_by, str) else bucket_by
+    first, reads = names[0], [compile_attribute(name) for name in names]
     suffix = f":{bucketing.get('salt', flag_key)}"
-    reads = [compile_attribute(name) for name in ([names] if isinstance(names, str) else names)]
 
     def subject(context: Context) -> str | None:
+        usual = context.get(first)
+        if type(usual) is str and usual:
+            return usual
         for read in reads:
-            value = read(context)
-            if text := value if type(value) is str else subject_text(value):
+            if text := subject_text(read(context)):
                 return text
         return None
 
-    return Buckets(subject, lambda text: murmur32(utf8(text + suffix), seed) % BUCKETS, "last")
+    def bucket(text: str) -> float:
+        text += suffix
+        return murmur32(text.encode() if text.isascii() else utf8(text), seed) % BUCKETS
+
+    return Buckets(subject, bucket, "last")
 
 
 def _flagd(bucketing: dict[str, Any], flag_key: str) -> Buckets:

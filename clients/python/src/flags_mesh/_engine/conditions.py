@@ -5,7 +5,7 @@ from zoneinfo import ZoneInfo
 
 from .._evaluation import Context
 from .buckets import compile_buckets
-from .operators import OPERATORS, Clock, Operands, items_of
+from .operators import OPERATORS, Clock, Operands, items_of, text_shortcut
 from .outcomes import InvalidFlagError, Memo, NeedsNodeError, Test, raising
 from .values import compile_attribute, subject_text
 
@@ -112,16 +112,15 @@ class Segment:
 
 def _comparison(name: str, op: str, operands: Operands) -> Test:
     read, compare = compile_attribute(name), OPERATORS[op](operands)
-    if op not in ("eq", "in") or operands.ignores_case or any(type(value) is not str for value in operands.values):
+    holds_for_text = text_shortcut(op, operands)
+    if holds_for_text is None:
         return lambda context, _memo: compare(read(context))
-    texts = frozenset(operands.values)
 
-    # The most common condition needs no further call.
-    def is_one_of_texts(context: Context, _memo: Memo) -> bool:
+    def holds(context: Context, _memo: Memo) -> bool:
         value = context.get(name)
-        return value in texts if type(value) is str else compare(read(context))
+        return holds_for_text(value) if type(value) is str else compare(read(context))
 
-    return is_one_of_texts
+    return holds
 
 
 # Loops take a third of the time of `all` and `any` with a generator.

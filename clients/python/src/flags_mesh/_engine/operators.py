@@ -44,6 +44,15 @@ def required(value: _T | None) -> _T:
     return value
 
 
+def text_shortcut(op: str, operands: Operands) -> Compare | None:
+    """Returns the test of a string for the most common conditions. It is built in, and so saves four calls."""
+    if operands.ignores_case or any(type(value) is not str for value in operands.values):
+        return None
+    if op in ("startsWith", "endsWith"):
+        return operator.methodcaller(op.lower(), tuple(operands.values))
+    return frozenset(operands.values).__contains__ if op in ("eq", "in") else None
+
+
 def _any_item(holds: Compare) -> Compare:
     return lambda actual: any(map(holds, actual)) if type(actual) is list else holds(actual)
 

@@ -48,6 +48,11 @@ def to_json(value: Any) -> Any:
     return str(value) if isinstance(value, str | date | Decimal | UUID) else None
 
 
+def context_json(context: Context) -> dict[str, Any]:
+    """Returns a context for a request. Omits missing attributes, because nodes reject a `targetingKey` of null."""
+    return {name: value for name, value in to_json(context).items() if value is not None}
+
+
 def compile_attribute(name: str) -> Read:
     """Compiles a name, which is first an attribute and then a path such as `device.os`."""
     steps = name.split(".")
