@@ -10,7 +10,7 @@ const archives = [
 
 const blockBytes = 512
 
-/** Writes `client-python.tar.gz` and `client-go.tar.gz`. Equal sources have equal archives, for lock files. */
+/** Writes `python.tar.gz` and `go.tar.gz`. Equal sources have equal archives, for lock files. */
 export function writeSourceArchives(root: string, dist: string): void {
   for (const { language, folder, files } of archives) {
     const cwd = join(root, 'clients', language)
@@ -20,7 +20,7 @@ export function writeSourceArchives(root: string, dist: string): void {
       tarEntry(`${folder}/LICENSE`, readFileSync(join(root, 'LICENSE'))),
     ]
     const archive = Buffer.concat([...entries, Buffer.alloc(2 * blockBytes)])
-    writeFileSync(join(dist, `client-${language}.tar.gz`), gzipSync(archive))
+    writeFileSync(join(dist, `${language}.tar.gz`), gzipSync(archive))
   }
 }
 

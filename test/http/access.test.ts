@@ -41,9 +41,9 @@ test('only the listed routes are open, and only evaluations and their reports ac
   const named = (isMeant: (row: Row) => boolean) => rows.filter(isMeant).map(({ name }) => name)
   expect(named(({ access }) => access.role === 'open').sort()).toEqual(
     [
-      'GET /client-go.tar.gz',
-      'GET /client-python.tar.gz',
       'GET /client.tgz',
+      'GET /clients/go.tar.gz',
+      'GET /clients/python.tar.gz',
       'GET /docs',
       'GET /docs/:asset',
       'GET /health',

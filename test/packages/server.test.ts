@@ -39,6 +39,11 @@ test('the packed server starts in an empty project, keeps flags on its disk, and
   const page = await fetch(node.url, { headers: { accept: 'text/html' } })
   expect(page.headers.get('content-type')).toContain('text/html')
 
+  for (const language of ['python', 'go']) {
+    const archive = await fetch(`${node.url}/clients/${language}.tar.gz`)
+    expect(archive.headers.get('content-type')).toBe('application/gzip')
+  }
+
   const program = emptyProject()
   await install(context, program, `${node.url}/client.tgz`)
   const use = `import { FlagsClient } from 'flags-mesh-client'

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { findPackageJSON } from 'node:module'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { FlagsError } from '../../base/errors.ts'
 import { open } from '../access/access.ts'
@@ -12,24 +12,27 @@ import type { App } from '../types.ts'
 /** The folder of package.json, in a checkout, a package and the container. */
 const home = dirname(findPackageJSON('.', import.meta.url) ?? '')
 
-/** The files in `dist/client`, with the programs that install them. */
-const packages = { 'client.tgz': 'npm', 'client-python.tar.gz': 'pip', 'client-go.tar.gz': 'Go' }
+/**
+ * The URLs of the files in `dist/client`, with the programs that install them. pip reads a hyphen in a file name as the
+ * start of a version, and would reuse its cached build after an upgrade of the node.
+ */
+const packages = { '/client.tgz': 'npm', '/clients/python.tar.gz': 'pip', '/clients/go.tar.gz': 'Go' }
 
 /** Adds the packages of the clients of this version, as for `npm install http://NODE/client.tgz`. */
 export function clientPackageRoutes(
   app: App,
   { readClientPackage: read = (file) => readClientPackage(home, file) }: Pick<RouteServices, 'readClientPackage'>,
 ): void {
-  for (const [file, installer] of Object.entries(packages)) {
+  for (const [url, installer] of Object.entries(packages)) {
     /** Shared by all responses, because the route requires no key. */
     let content: Promise<Buffer> | undefined
 
     app.route({
       method: 'GET',
-      url: `/${file}`,
+      url,
       config: { access: open, undocumented: `for ${installer}` },
       async handler(_request, reply) {
-        content ??= read(file)
+        content ??= read(basename(url))
         const headers = { 'cache-control': 'no-cache', 'content-type': 'application/gzip' }
         return reply.headers(headers).send(await content)
       },
