@@ -40,6 +40,7 @@ test('each way to create a percentage uses the algorithm of its namespace', asyn
   await send('POST', '/flags?namespace=shop', { key: 'other', rolloutPercentage: 25 })
   expect(await algorithmsOf('other?namespace=shop')).toEqual(['flags'])
   expect((await run('default-algorithm')).out).toMatch(/default +launchdarkly/)
+  expect((await run('audit')).out).toContain('New percentages in default use the algorithm launchdarkly')
 })
 
 test('a preview shows the users that the write then selects', async () => {
