@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # rehearsal.sh [PROXY...]: plays a company behind each of these proxies: nginx, nginx-prefix, haproxy, caddy or traefik.
 # Installs Traefik with micromamba, and needs the Debian packages of the others. Without an argument, uses nginx, and
-# skips the test if it is missing.
+# skips the test if it is missing. The services in Python and Go take part if their packages can be installed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 PATH="$PATH:/usr/sbin"
@@ -15,6 +15,10 @@ fi
 
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
+. scripts/ci/toolchains.sh
+. scripts/ci/client-services.sh
+install_client_services test/clients/requirements.txt
+
 for proxy; do
   if [ "$proxy" = traefik ] && ! command -v traefik >/dev/null; then
     micromamba create --yes --quiet --prefix "$work/traefik" --channel conda-forge traefik=3.7

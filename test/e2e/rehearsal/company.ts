@@ -61,6 +61,8 @@ export async function startCompany(proxyName: string, whenOver: (end: () => unkn
     proxy,
     adminKey,
     running,
+    /** The addresses of the nodes behind the proxy. */
+    urls: ports.map((port) => `http://127.0.0.1:${port}`),
 
     async endNode(index: number, signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null | undefined> {
       const node = nodes[index]

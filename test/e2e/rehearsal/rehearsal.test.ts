@@ -2,11 +2,13 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { convergence } from '../../support/cluster/api.ts'
+import { type ClientService, installedLanguages, startService } from '../../clients/client-service.ts'
+import { ask, convergence } from '../../support/cluster/api.ts'
 import { makeDirectory } from '../../support/cluster/node-process.ts'
+import { until, untilTrue } from '../../support/cluster/until.ts'
 import { type Company, startCompany } from './company.ts'
-import { flagsService, launchDarklyService, unleashService } from './services.ts'
-import { ValueWatch } from './value-watch.ts'
+import { flagsService, launchDarklyService, processService, unleashService } from './services.ts'
+import { slackMs, ValueWatch } from './value-watch.ts'
 
 /*
  * A company from its first flag to the replacement of all nodes, behind a real proxy. The tests are its steps, and each
@@ -25,6 +27,9 @@ let company: Company
 let watch: ValueWatch
 let browserKey: string
 let killed = 0
+/** The services in Python and Go. */
+const processes: ClientService[] = []
+const failedEvaluations: string[] = []
 
 const share = (percentage: number) => [
   { variation: 'on', weight: 100 * percentage },
@@ -82,6 +87,7 @@ async function visitCheckout(first: number, end: number, event?: string): Promis
 /** Fails the step for services that were wrong for too long. The step continues, and shows its own faults too. */
 async function checkServices(): Promise<void> {
   expect.soft((await watch.late()).join(), 'services with wrong values').toBe('')
+  expect.soft(failedEvaluations.splice(0), 'failed evaluations').toEqual([])
 }
 
 /** Changes a flag that all services use, so that each must prove that it still follows the nodes. */
@@ -110,7 +116,15 @@ beforeAll(async () => {
   await apply()
   browserKey = await createKey('page', true)
   const { url, plainUrl } = company.proxy
+  // The proxy sends each address to one node, also while this node hangs.
+  for (const language of installedLanguages) {
+    const options = { urls: company.urls, apiKey: await createKey(language), discover: false, workers: 2 }
+    processes.push(await startService(language, options, whenOver))
+  }
+  for (const service of processes)
+    await until('the service is ready', async () => (await service.status()).state === 'ready' || null)
   const services = [
+    ...processes.map((service) => processService(service, failedEvaluations)),
     await flagsService('FlagsClient', url, await createKey('shop')),
     launchDarklyService('LaunchDarkly', url, await createKey('cart')),
     launchDarklyService('LaunchDarkly with the defaults of the proxy', plainUrl, await createKey('orders')),
@@ -168,7 +182,10 @@ test('a guard counts every visitor of a release in steps, and stops it when they
 })
 
 test('the person on call turns another flag off, and gets the receipt of all nodes and services', async () => {
-  expect(await run('off', 'search', ...production, '--wait')).toMatch(/3 of 3 nodes.* 5 of 5 connected clients/s)
+  const clients = processes.reduce((sum, service) => sum + service.clients, 5)
+  expect(await run('off', 'search', ...production, '--wait', '--timeout', '90s')).toMatch(
+    new RegExp(`3 of 3 nodes.* ${clients} of ${clients} connected clients`, 's'),
+  )
 })
 
 test('applying the files from git leaves the stopped release off', async () => {
@@ -211,4 +228,39 @@ test('all nodes are replaced in turn by nodes with empty disks, and the release 
     await switchBanner(step === 1)
   }
   expect((await company.call('GET', '/mesh'))?.body.hints).not.toContainEqual(expect.stringContaining('--trust-proxy'))
+})
+
+const faults = installedLanguages.flatMap((language) =>
+  (['SIGSTOP', 'SIGKILL'] as const).map((signal) => ({ language, signal })),
+)
+
+test.for(faults)('a switch-off reaches each worker in $language after $signal to its node', async (fault) => {
+  const { language, signal } = fault
+  const service = processes.find((one) => one.language === language) as ClientService
+  const key = `${language}-${signal.toLowerCase()}-export`
+  const switched = (enabled: boolean) => ({ environments: { production: { enabled } } })
+  await expect.poll(() => company.call('PUT', `/flags/${key}`, switched(true))).toHaveProperty('body.key', key)
+  await convergence(company.running(), company.adminKey)
+  await untilTrue('each worker has the flag', () => service.processesWith(key, true) === service.clients)
+
+  const index = company.urls.indexOf((await service.status()).node)
+  const [own, other] = [index, (index + 1) % 3].map((place) => company.running()[place])
+  if (!own || !other) throw new Error('The service follows none of the nodes.')
+  if (signal === 'SIGKILL') await company.endNode(index, signal)
+  else process.kill(own.pid, signal)
+  try {
+    const turnOff = () => ask(other, 'PATCH', `/flags/${key}`, switched(false), company.adminKey)
+    await expect.poll(turnOff).toMatchObject({ status: 200 })
+    const writtenMs = performance.now()
+    const isOff = async () => {
+      expect((await service.evaluate(key)).errorCode).toBeFalsy()
+      return service.processesWith(key, false) === service.clients || null
+    }
+    await until('each worker has the switch-off', isOff, 2_000 + slackMs)
+    console.log(`${language}, ${signal}: the switch-off took ${Math.round(performance.now() - writtenMs)} ms.`)
+  } finally {
+    if (signal === 'SIGKILL') await company.addNode(index)
+    else process.kill(own.pid, 'SIGCONT')
+  }
+  await convergence(company.running(), company.adminKey)
 })

@@ -2,6 +2,7 @@ import { init } from '@launchdarkly/node-server-sdk'
 import { InMemStorageProvider, Unleash } from 'unleash-client'
 import { ignoreLateErrors } from '../../../scripts/unleash/sdk.ts'
 import { FlagsClient } from '../../../src/sdk/index.ts'
+import type { ClientService } from '../../clients/client-service.ts'
 
 /** A program of the company, which evaluates in process. */
 export interface Service {
@@ -23,6 +24,24 @@ export async function flagsService(name: string, url: string, apiKey: string): P
     intervalMs: 1_000,
     isOn: (flag, targetingKey) => client.isEnabled(flag, { targetingKey }),
     close: () => client.close(),
+  }
+}
+
+/** A service in Python or Go. `failures` receives its evaluations that fail. */
+export function processService(service: ClientService, failures: string[]): Service {
+  return {
+    name: service.language,
+    flags: ['checkout', 'search', 'banner'],
+    intervalMs: 2_000,
+    async isOn(flag, targetingKey) {
+      const { value, errorCode } = await service.evaluate(flag, { targetingKey }).catch((error: unknown) => ({
+        value: false,
+        errorCode: String(error),
+      }))
+      if (errorCode) failures.push(`${service.language}, ${flag}: ${errorCode}`)
+      return value === true
+    },
+    close: service.stop,
   }
 }
 

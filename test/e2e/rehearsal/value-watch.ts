@@ -8,7 +8,7 @@ import type { Service } from './services.ts'
 const users = Array.from({ length: 8 }, (_, i) => `customer-${i}`)
 const lookEveryMs = 200
 /** Time that a busy machine can add to the interval of a service. */
-const slackMs = 5_000
+export const slackMs = 5_000
 
 /** Compares the values of all services with those of a node, continuously. */
 export class ValueWatch {
