@@ -45,7 +45,8 @@ const calls: Readonly<Record<FlagType, Readonly<Record<Language, string>>>> = {
 
 /** Examples for OpenFeature. `test/conformance/providers` runs the providers with a node. */
 export function openFeature(use: Use): readonly Snippet[] {
-  return [node(use), react(use), python(use), go(use), java(use), dotnet(use), ruby(use)]
+  const remote = [python, go, java, dotnet, ruby].map((snippetOf) => ({ ...snippetOf(use), asksOneAddress: true }))
+  return [node(use), react(use), ...remote]
 }
 
 function node(use: Use): Snippet {
@@ -100,7 +101,7 @@ function python({ url, key, type, headers }: Use): Snippet {
 from openfeature.contrib.provider.ofrep import OFREPProvider
 from openfeature.evaluation_context import EvaluationContext
 
-api.set_provider(OFREPProvider(${double(url)}${factory}))
+api.set_provider(OFREPProvider(${double(url)}${factory}, timeout=1))
 
 value = api.get_client().${call(calls[type].python, double(key), 'EvaluationContext("user-7")')}`,
   }
@@ -110,12 +111,14 @@ function go({ url, key, type, headers }: Use): Snippet {
   const options = headers.map(
     ([name, value]) => `\n\tofrep.WithHeaderProvider(func() (string, string) { return "${name}", ${double(value)} }),`,
   )
-  const list = options.length > 0 ? `\n\t${double(url)},${options.join('')}\n` : double(url)
   return {
     group: 'OpenFeature',
     name: 'Go',
     install: 'go get github.com/open-feature/go-sdk github.com/open-feature/go-sdk-contrib/providers/ofrep',
-    code: `provider := ofrep.NewProvider(${list})
+    code: `provider := ofrep.NewProvider(
+	${double(url)},${options.join('')}
+	ofrep.WithTimeout(time.Second),
+)
 if err := openfeature.SetProviderAndWait(provider); err != nil {
 	panic(err)
 }
@@ -134,6 +137,8 @@ function java({ url, key, type, headers }: Use): Snippet {
     install: 'dev.openfeature:sdk:1.22.0\ndev.openfeature.contrib.providers:ofrep:0.0.1',
     code: `var options = OfrepProviderOptions.builder()
     .baseUrl(${double(url)})${named}
+    .connectTimeout(Duration.ofSeconds(2))
+    .requestTimeout(Duration.ofSeconds(2))
     .build();
 OpenFeatureAPI.getInstance().setProviderAndWait(OfrepProvider.constructProvider(options));
 
@@ -144,7 +149,7 @@ var value = OpenFeatureAPI.getInstance().getClient()
 
 function dotnet({ url, key, type, headers }: Use): Snippet {
   const pairs = headers.map(([name, value]) => `["${name}"] = ${double(value)}`).join(', ')
-  const named = headers.length > 0 ? ` { Headers = { ${pairs} } }` : ''
+  const named = headers.length > 0 ? `, Headers = { ${pairs} }` : ''
   return {
     group: 'OpenFeature',
     name: '.NET',
@@ -154,7 +159,7 @@ using OpenFeature.Model;
 using OpenFeature.Providers.Ofrep;
 using OpenFeature.Providers.Ofrep.Configuration;
 
-var options = new OfrepOptions(${double(url)})${named};
+var options = new OfrepOptions(${double(url)}) { Timeout = TimeSpan.FromSeconds(1)${named} };
 await Api.Instance.SetProviderAsync(new OfrepProvider(options));
 
 var user = EvaluationContext.Builder().SetTargetingKey("user-7").Build();
@@ -173,7 +178,8 @@ function ruby({ url, key, type, headers }: Use): Snippet {
 require 'openfeature/ofrep/provider'
 
 configuration = OpenFeature::OFREP::Configuration.new(
-  base_url: ${single(url)}${named}
+  base_url: ${single(url)}${named},
+  timeout: 1
 )
 OpenFeature::SDK.configure { |sdk| sdk.set_provider(OpenFeature::OFREP::Provider.new(configuration: configuration)) }
 

@@ -6,15 +6,20 @@ export interface Snippet {
   /** The commands or packages to install. */
   readonly install?: string
   readonly code: string
+  /** True for OFREP, whose evaluations depend on this address. */
+  readonly asksOneAddress?: boolean
 }
 
 /** What a snippet names. */
 export interface Use {
   readonly url: string
+  /** `url` and those of the other nodes. Pages of another origin do not discover them. */
+  readonly urls: readonly string[]
   readonly key: string
   readonly type: FlagType
   /** The namespace and environment, unless they are `default`. */
   readonly scope: readonly Header[]
+  readonly isKeyed: boolean
   /** The headers that select them, and `X-API-Key` if the node requires a key. */
   readonly headers: readonly Header[]
 }
@@ -22,10 +27,13 @@ export interface Use {
 export type Header = readonly [name: string, value: string]
 
 /** Returns the options of our client and its OpenFeature providers. */
-export function clientOptions({ url, scope, headers }: Use): string {
-  const isKeyed = headers.some(([name]) => name === 'X-API-Key')
+export function clientOptions({ urls, scope, isKeyed }: Use): string {
   const named = scope.map(([name, value]) => `${name}: ${single(value)}`)
-  return ['{', [`urls: [${single(url)}]`, ...(isKeyed ? ["apiKey: '…'"] : []), ...named].join(', '), '}'].join(' ')
+  return [
+    '{',
+    [`urls: [${urls.map(single).join(', ')}]`, ...(isKeyed ? ["apiKey: '…'"] : []), ...named].join(', '),
+    '}',
+  ].join(' ')
 }
 
 /** Replaces KEY with the literal of the flag key, and USER with the expression of the context. */

@@ -1,10 +1,12 @@
 import type { FlagType } from '../../../api/types.ts'
+import { go, python } from './languages.ts'
 import { openFeature } from './openfeature.ts'
 import { argument, call, clientOptions, type Header, type Snippet, single, type Use } from './snippet.ts'
 import { unleash } from './unleash.ts'
 
 interface Scope {
   readonly url: string
+  readonly otherUrls?: readonly string[]
   readonly key: string
   readonly type: FlagType
   readonly namespace: string
@@ -14,7 +16,7 @@ interface Scope {
 }
 
 /** Returns code examples by language, the recommended client first. */
-export function snippets({ url, key, type, namespace, environment, isKeyed }: Scope): readonly Snippet[] {
+export function snippets({ otherUrls = [], namespace, environment, ...given }: Scope): readonly Snippet[] {
   const all: readonly Header[] = [
     ['namespace', namespace],
     ['environment', environment],
@@ -23,8 +25,9 @@ export function snippets({ url, key, type, namespace, environment, isKeyed }: Sc
   const ofScope = scope.map(
     ([name, value]): Header => [name === 'namespace' ? 'Flags-Namespace' : 'Flags-Environment', value],
   )
-  const use = { url, key, type, scope, headers: isKeyed ? [['X-API-Key', '…'] as const, ...ofScope] : ofScope }
-  return [...client(use), ...openFeature(use), ...unleash(use), curl(use)]
+  const headers = given.isKeyed ? [['X-API-Key', '…'] as const, ...ofScope] : ofScope
+  const use = { ...given, urls: [...new Set([given.url, ...otherUrls])], scope, headers }
+  return [...client(use), python(use), go(use), ...openFeature(use), ...unleash(use), curl(use)]
 }
 
 const calls: Readonly<Record<FlagType, string>> = {

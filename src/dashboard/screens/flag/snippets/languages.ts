@@ -1,0 +1,43 @@
+import type { FlagType } from '../../../api/types.ts'
+import { call, double, type Snippet, type Use } from './snippet.ts'
+
+const calls: Readonly<Record<FlagType, { readonly python: string; readonly go: string }>> = {
+  boolean: { python: 'is_enabled(KEY, USER)', go: 'flags.IsEnabled(KEY, USER)' },
+  string: { python: 'get_string(KEY, USER, "")', go: 'flags.String(KEY, USER, "")' },
+  number: { python: 'get_float(KEY, USER, 0)', go: 'flags.Float(KEY, USER, 0)' },
+  json: { python: 'get_object(KEY, USER, {})', go: 'flagsmesh.Decode(flags, KEY, USER, map[string]any{})' },
+}
+
+const user = '{"targetingKey": "user-7"}'
+
+export function python({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
+  const named = scope.map(([name, value]) => `${name}=${double(value)}`)
+  const options = [`urls=[${urls.map(double).join(', ')}]`, ...(isKeyed ? ['api_key="…"'] : []), ...named]
+  return {
+    group: 'Flags client',
+    name: 'Python',
+    install: `pip install ${url}/clients/python.tar.gz`,
+    code: `from flags_mesh import FlagsClient
+
+flags = FlagsClient.connect(${options.join(', ')})
+
+value = flags.${call(calls[type].python, double(key), user)}`,
+  }
+}
+
+export function go({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
+  const named = scope.map(([name, value]) => `${name === 'namespace' ? 'Namespace' : 'Environment'}: ${double(value)}`)
+  const options = [`URLs: []string{${urls.map(double).join(', ')}}`, ...(isKeyed ? ['APIKey: "…"'] : []), ...named]
+  return {
+    group: 'Flags client',
+    name: 'Go',
+    install: `curl -fsS ${url}/clients/go.tar.gz | tar -xz
+go mod edit -require flagsmesh@v0.0.0 -replace flagsmesh=./flagsmesh`,
+    code: `flags, err := flagsmesh.Connect(ctx, flagsmesh.Options{${options.join(', ')}})
+if err != nil {
+	panic(err)
+}
+
+value := ${call(calls[type].go, double(key), `flagsmesh.Context${user}`)}`,
+  }
+}
