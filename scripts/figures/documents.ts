@@ -2,6 +2,7 @@ import { artifactsTable } from './artifacts.ts'
 import { clientSizesTable } from './client-sizes.ts'
 import { faultsTable } from './faults.ts'
 import { growthTable, sizingTable } from './growth.ts'
+import { languagesTable } from './languages.ts'
 import { evaluationTable, nodeTable, peersTable } from './performance.ts'
 import { allFigures, readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
@@ -23,6 +24,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/performance.md', name: 'client sizes', text: clientSizesTable },
   { path: 'docs/performance.md', name: 'faults', text: faultsTable },
+  { path: 'docs/clients.md', name: 'languages', text: languagesTable },
   { path: 'docs/clients.md', name: 'tested clients', text: testedClientsTable },
   { path: 'docs/raspberry-pi.md', name: 'wear', text: wearTable },
   { path: 'docs/raspberry-pi.md', name: 'small', text: smallTable },
