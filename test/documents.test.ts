@@ -42,7 +42,7 @@ test('each page is linked from the README or from another page, and the README s
 })
 
 test('no page installs or runs a package by a name that others can register', () => {
-  const texts = [...pages, ...globSync(['docs/examples/*', 'scripts/pack/*.md'], { cwd: root })]
+  const texts = [...pages, ...globSync(['docs/examples/**/*.*', 'scripts/pack/*.md'], { cwd: root })]
   const byName = /\bnpx (-y |--yes )?flags-mesh|\bnpm (install|i|add|exec) ([^\n`]* )?flags-mesh(-client)?(?![\w@./-])/
   expect(texts.filter((path) => byName.test(read(path)))).toEqual([])
 })

@@ -16,7 +16,7 @@ const root = join(import.meta.dirname, '..')
 const sources = [
   '{src,test,bench,scripts}/**/*.{ts,tsx,mjs,js,css,sh,yaml,toml,py,go,java}',
   'scripts/deploy/{flags-mesh,debian/*}',
-  'docs/examples/*.{js,sh,py,go,java}',
+  'docs/examples/**/*.{js,sh,py,go,java}',
   'clients/**/*.{py,go,toml}',
   '*.{ts,sh,yml,arm64}',
   '.{ci,github}/**/{run,*.yml}',

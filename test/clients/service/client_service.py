@@ -5,7 +5,6 @@ import os
 from typing import Any
 
 from fastapi import FastAPI
-
 from flags_mesh import FlagsClient
 
 options = json.loads(os.environ["CLIENT_OPTIONS"])
