@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Checks the clients for Python and Go: linters, types, unit tests, 1,000,000 new test vectors, services against real
+# nodes, and the installation from a node as docs/clients.md describes it. Prints which languages it skips.
+# FUZZ_SEED repeats the vectors of an earlier run.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/ci/toolchains.sh
+. scripts/ci/client-services.sh
+. scripts/ci/node-for-tests.sh
+# The test of allocations needs the optimizing compiler.
+unset GOFLAGS
+
+root="$PWD" work="$(mktemp -d)" status=0
+trap 'rm -rf "$work"' EXIT
+export PYTHONPYCACHEPREFIX="$work/pycache"
+check() { "$@" || { echo "Failed: $*" >&2; status=1; }; }
+within() { (cd "$1" && "${@:2}"); }
+
+install_client_services clients/python/requirements.txt
+node_modules/.bin/node scripts/build.mjs client
+evaluations=1000000
+node_modules/.bin/node scripts/vectors/main.ts --seed "${FUZZ_SEED:-$RANDOM}" --evaluations "$evaluations" --out "$work/vectors"
+with_vectors() { FLAGS_VECTORS="$work/vectors" FLAGS_EVALUATIONS="$evaluations" "$@"; }
+
+start_node
+trap 'stop_node; rm -rf "$work"' EXIT
+export FLAGS_URL="$url"
+flags_mesh create new-checkout --on
+
+# serves_checkout COMMAND...: starts an example with an address as its last argument, and ends it after two requests.
+serves_checkout() {
+  local address pid page
+  address="127.0.0.1:$("$root/node_modules/.bin/node" -p "(s = net.createServer().listen(0).unref()).address().port")"
+  "$@" "$address" &
+  pid=$!
+  page="$(curl -fs --retry 120 --retry-delay 1 --retry-connrefused "$address/checkout?user=ann")" &&
+    curl -fs -X POST "$address/orders?user=ann" >/dev/null || page=
+  kill "$pid" && wait "$pid" && [[ "$page" == *new* ]]
+}
+
+# install_as_documented PATTERN: runs the commands of docs/clients.md that match, with the URL of this node.
+install_as_documented() {
+  local commands
+  commands="$(grep -E "$1" "$root/docs/clients.md" | sed "s|http://127.0.0.1:8080|$url|")" && bash -eo pipefail -c "$commands"
+}
+
+check_python() {
+  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/clients/service docs/examples/python bench/languages)
+  check ruff format --no-cache --check --config clients/python/pyproject.toml "${sources[@]}"
+  check ruff check --no-cache --config clients/python/pyproject.toml "${sources[@]}"
+  check within clients/python mypy --cache-dir "$work/mypy" src tests "$root"/{test/clients/service,docs/examples/python}/*.py
+  check within clients/python with_vectors pytest -q -p no:cacheprovider
+  check install_as_documented '^pip install .*clients/python.tar'
+  check within docs/examples/python pytest -q -p no:cacheprovider
+  check within docs/examples/python serves_checkout gunicorn --preload -k uvicorn_worker.UvicornWorker 'shop:start()' --bind
+}
+
+check_go() {
+  local module
+  check test -z "$(gofmt -l clients/go test/clients docs/examples/go bench/languages | tee /dev/stderr)"
+  for module in clients/go clients/go/openfeature test/clients/service; do check go -C "$module" vet ./...; done
+  check go -C clients/go test -race ./...
+  check with_vectors go -C clients/go test -count=1 ./...
+  check go -C clients/go/openfeature test ./...
+  cp -r docs/examples/go "$work/shop"
+  check within "$work/shop" go mod init shop
+  check within "$work/shop" install_as_documented '^(curl .*clients/go|go mod edit)'
+  check within "$work/shop" go test -vet=all .
+  check within "$work/shop" go build -buildvcs=false -o shop .
+  check serves_checkout "$work/shop/shop"
+}
+
+[ ! -d "$work/venv" ] || check_python
+! have go || check_go
+check node_modules/.bin/node node_modules/vitest/vitest.mjs run --project clients
+exit "$status"
