@@ -8,10 +8,11 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from flags_mesh import FlagsClient
 from growthbook import GrowthBook
 from ldclient import Config, Context, LDClient
 from UnleashClient import UnleashClient
+
+from flags_mesh import FlagsClient
 
 url, keys, users, rounds = sys.argv[1], json.loads(sys.argv[2]), json.loads(sys.argv[3]), int(sys.argv[4])
 

@@ -37,7 +37,7 @@ const numberTexts = [
   ...['true', 'TRUE', 'False', ' true', 'null'],
 ]
 
-export const instants = [
+const instants = [
   ...['2026-03-29T01:00:00Z', '2026-03-29T03:00:00+02:00', '2026-03-28t20:30:00-04:30', '2026-03-29 01:00:00.0019z'],
   ...[
     '2026-03-29',

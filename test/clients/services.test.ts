@@ -150,6 +150,19 @@ describe.for(installedLanguages)('the client for %s', (language) => {
     await expect.poll(service.status).toMatchObject({ state: 'ready', node: other.url })
   })
 
+  test('moves to a node of its region first', async () => {
+    const near = await startStubNode({ version: 2 })
+    const distant = await Promise.all([3, 4, 5, 6].map((version) => startStubNode({ version })))
+    const distantUrls = distant.map(({ url }) => url).join(', ')
+    const headers = { 'flags-nodes': `${near.url}, ${distantUrls}`, 'flags-distant-nodes': distantUrls }
+    const first = await startStubNode({ version: 1, headers })
+    const service = await start({ urls: [first.url] })
+    await untilTrue('the client follows its node', () => first.streams.size === service.clients)
+    first.stop()
+    await expect.poll(() => service.evaluate('limit')).not.toMatchObject({ value: 1 })
+    expect(near.loads()).toBeGreaterThan(0)
+  })
+
   test('polls if a proxy holds streams back', async () => {
     const node = await startStubNode({ version: 1, hasStreams: false })
     const service = await start({ urls: [node.url] })

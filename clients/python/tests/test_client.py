@@ -9,11 +9,12 @@ from typing import Any
 from uuid import UUID
 
 import pytest
+from openfeature import api
+from openfeature.evaluation_context import EvaluationContext
+
 from flags_mesh import FlagsClient
 from flags_mesh._store import Store
 from flags_mesh.openfeature import FlagsMeshProvider
-from openfeature import api
-from openfeature.evaluation_context import EvaluationContext
 
 
 def client_with(condition: dict[str, Any]) -> FlagsClient:

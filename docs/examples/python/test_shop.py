@@ -1,5 +1,6 @@
-from flags_mesh import FlagsClient
 from shop import checkout_page
+
+from flags_mesh import FlagsClient
 
 
 def test_the_flag_selects_the_new_checkout() -> None:

@@ -5,6 +5,7 @@ import os
 from typing import Any
 
 from fastapi import FastAPI
+
 from flags_mesh import FlagsClient
 
 options = json.loads(os.environ["CLIENT_OPTIONS"])

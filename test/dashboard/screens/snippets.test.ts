@@ -23,9 +23,9 @@ test('the first example is the project client, and each example has its install 
 })
 
 test('examples name the key, the namespace and the environment only where the node needs them', () => {
-  for (const code of codeOf({})) expect(code).not.toMatch(/api-?key|Authorization|production/i)
+  for (const code of codeOf({})) expect(code).not.toMatch(/api[-_]?key|Authorization|production/i)
   for (const code of codeOf({ isKeyed: true, environment: 'production' })) {
-    expect(code).toMatch(/api-?key|Authorization/i)
+    expect(code).toMatch(/api[-_]?key|Authorization/i)
     expect(code).toContain('production')
   }
 })
