@@ -5,7 +5,7 @@ from flags_mesh._follower import Follower
 from flags_mesh._transport import NodeError
 
 
-def test_a_client_continues_at_a_near_node_and_then_in_another_region():
+def test_a_client_continues_at_a_near_node_and_then_in_another_region() -> None:
     settings = SimpleNamespace(urls=["http://eu-1"], discover=True)
     follower = Follower(settings, SimpleNamespace(ruleset=None, root=None), None, None)
     # A stopped follower does not wait between its attempts.

@@ -70,16 +70,23 @@ test('a node joins the multicast group on an interface that has failed while ano
       '-c',
       `echo ${count} >/proc/sys/net/ipv4/igmp_max_memberships`,
     ])
-  // Its index is lower than that of eth0, so it joins first.
-  ip(first, 'link', 'add', 'spare', 'index', '10', 'type', 'veth', 'peer', 'name', 'spare-end')
-  ip(first, 'addr', 'add', '192.0.2.1/24', 'dev', 'spare')
-  for (const name of ['spare', 'spare-end']) ip(first, 'link', 'set', name, 'up')
+  // The hosts share only this link. It is the second interface of the first host.
+  const [near, far] = ['192.0.2.1', '192.0.2.2']
+  ip(first, 'link', 'add', 'eth1', 'type', 'veth', 'peer', 'name', 'eth1', 'netns', second.name)
+  ip(second, 'link', 'del', 'eth0')
+  for (const [host, address] of [
+    [first, near],
+    [second, far],
+  ] as const) {
+    ip(host, 'addr', 'add', `${address}/24`, 'dev', 'eth1')
+    ip(host, 'link', 'set', 'eth1', 'up')
+  }
   allowMemberships(1)
-  const node = await startEmpty(first, '--advertise', first.address)
+  const node = await startEmpty(first, '--advertise', near)
   const logged = (message: string) => until(message, async () => node.log.find(({ msg }) => msg === message) ?? null)
-  expect(await logged('interface cannot join the multicast group')).toMatchObject({ interface: first.address })
+  expect(await logged('interface cannot join the multicast group')).toMatchObject({ interface: near })
   allowMemberships(20)
-  await mesh.start(second)
+  await startEmpty(second, '--advertise', far)
   await logged('interface joined the multicast group')
   await logged('member up')
 })
