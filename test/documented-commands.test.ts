@@ -6,10 +6,14 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
+import { freeTcpPort, freeUdpPort } from '../scripts/cluster/free-ports.ts'
 import { runCli } from '../src/cli/cli.ts'
 import { temporaryFolder } from './cli/temporary-folder.ts'
 import { startTestbed } from './sdk/testbed.ts'
-import { startNode, uniqueCluster } from './support/cluster/node-process.ts'
+import { ask, type MeshMember } from './support/cluster/api.ts'
+import { whenReady } from './support/cluster/launch.ts'
+import { spawnForTest, startNode, uniqueCluster } from './support/cluster/node-process.ts'
+import { startIdentityProvider } from './support/identity-provider.ts'
 
 const root = join(import.meta.dirname, '..')
 
@@ -66,21 +70,20 @@ function comparable(output: string): string {
  * Runs commands in one shell. Its `flags-mesh` sends the arguments and the variables to this process, because starting
  * Node.js takes most of the time of a command.
  */
-async function openShell(url: string) {
-  const home = temporaryFolder()
+async function openShell(url: string, home: string) {
   writeFileSync(join(home, 'easy_cluster.sh'), '#!/bin/sh\n', { mode: 0o755 })
-  for (const name of ['flags', 'src']) mkdirSync(join(home, name))
+  for (const name of ['flags', 'src']) mkdirSync(join(home, name), { recursive: true })
   writeFileSync(join(home, 'users.json'), '[{"targetingKey": "ann"}]')
   writeFileSync(join(home, 'beta.csv'), 'ann\nbob\n')
   const server = createServer(async (request, response) => {
     const [variables = '', ...argv] = String(await buffer(request)).split('\0--\0')
     const env = Object.fromEntries(variables.split('\0').map((pair) => pair.split(/=(.*)/s).slice(0, 2)))
-    // A terminal shows both streams in the order of their lines.
+    // A terminal shows both streams in the order of their lines. A file receives only standard output.
     let output = ''
     const write = (text: string) => {
       output += text
     }
-    const terminal = { out: write, err: write, watched: false }
+    const terminal = { out: write, err: env.WRITES_FILE ? () => {} : write, watched: false }
     const given = (argv[0] ?? '').split('\0').slice(0, -1)
     const args = given.map((arg) => (/^[\w-]+(?:\/[\w.-]*|\.\w+)$/.test(arg) ? join(home, arg) : arg))
     const code = await runCli(args, env, async () => undefined, terminal)
@@ -91,7 +94,10 @@ async function openShell(url: string) {
   onTestFinished(() => void server.close())
   const own = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const preamble = `
-    flags-mesh() { { env -0; printf -- '--\\0'; printf '%s\\0' "$@"; } | curl -s --fail-with-body --data-binary @- ${own}; }
+    flags-mesh() {
+      if [ -f /dev/stdout ]; then local -x WRITES_FILE=1; fi
+      { env -0; printf -- '--\\0'; printf '%s\\0' "$@"; } | curl -s --fail-with-body --data-binary @- ${own}
+    }
     alias() { :; }
     failed=0
     trap 'failed=1' ERR
@@ -111,8 +117,8 @@ async function openShell(url: string) {
 }
 
 /** Runs the steps, and describes those that fail or print something else than their page shows. */
-async function faultsOf(url: string, steps: readonly Step[]): Promise<string> {
-  const results = await (await openShell(url))(steps)
+async function faultsOf(url: string, steps: readonly Step[], home = temporaryFolder()): Promise<string> {
+  const results = await (await openShell(url, home))(steps)
   const faults = steps.flatMap(({ page, command, shown }, index) => {
     const { output = '', code = 1 } = results[index] ?? {}
     const [is, expected] = [comparable(output), comparable(shown ?? '')]
@@ -137,4 +143,62 @@ test('a real node takes a flag through the steps of "Release a feature"', async 
   const steps = stepsOf('docs/release-a-feature.md')
   expect(steps.length).toBeGreaterThan(7)
   expect(await faultsOf(url, steps)).toBe('')
+})
+
+/** Returns the variables in the `ini` blocks of a text. */
+function settingsIn(markdown: string): Record<string, string> {
+  const blocks = [...markdown.matchAll(/^```ini\n(.*?)^```/gms)].map(([, block]) => block).join('')
+  return Object.fromEntries([...blocks.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]))
+}
+
+test('three nodes with the settings and commands of "Go to production" survive the loss of a node', async () => {
+  const page = 'docs/go-to-production.md'
+  const home = temporaryFolder()
+  const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
+  const provider = await startIdentityProvider({ accounts: [] })
+  onTestFinished(() => provider.stop())
+  const places: { readonly port: number; readonly meshPort: number }[] = []
+  for (let i = 0; i < 3; i++) places.push({ port: await freeTcpPort(), meshPort: await freeUdpPort() })
+  // The first node stands in for the load balancer, which the project `rehearsal` covers.
+  const url = `http://127.0.0.1:${places[0]?.port}`
+  const onLoopback = (documented: string) =>
+    documented
+      .replaceAll('https://flags.example.com', url)
+      .replaceAll('https://id.example.com', provider.issuer)
+      .replaceAll(/10\.0\.1\.(\d):7946/g, (_, number) => `127.0.0.1:${places[number - 1]?.meshPort}`)
+      .replaceAll(/\b(?:10\.0\.0\.5|0\.0\.0\.0)\b/g, '127.0.0.1')
+  const settings = settingsIn(onLoopback(readFileSync(join(root, page), 'utf8')))
+  const steps = stepsOf(page).map((step) => ({ ...step, command: onLoopback(step.command) }))
+  expect(JSON.stringify([settings, steps]), 'all addresses are on loopback').not.toMatch(/\.example|\b10\.\d+\./)
+
+  const firstRequest = steps.findIndex(({ command }) => command.includes('export FLAGS_URL'))
+  expect(steps.length - firstRequest).toBeGreaterThan(10)
+  expect(await faultsOf(url, steps.slice(0, firstRequest), home)).toBe('')
+
+  // As in the systemd unit of the Debian package.
+  const env = {
+    ...settings,
+    FLAGS_MESH_KEY_FILE: join(home, 'mesh-key'),
+    FLAGS_ADMIN_KEY_FILE: join(home, 'admin-key'),
+  }
+  const nodes = places.map(({ port }) => ({ url: `http://127.0.0.1:${port}` }))
+  const [first] = await Promise.all(
+    places.map(({ port, meshPort }) => {
+      const args = ['--port', `${port}`, '--mesh-port', `${meshPort}`, '--data-dir', join(home, `data-${port}`)]
+      return whenReady(spawnForTest(args, { env }))
+    }),
+  )
+  const states = async () => {
+    const response = await ask({ url }, 'GET', '/mesh', undefined, secret('admin-key'))
+    return (response?.body.members as MeshMember[] | undefined)?.map(({ state }) => state)
+  }
+  await expect.poll(states).toEqual(['alive', 'alive', 'alive'])
+  expect(await faultsOf(url, steps.slice(firstRequest), home)).toBe('')
+
+  const evaluate = async (node: { readonly url: string }) =>
+    (await ask(node, 'GET', '/flags/new-checkout/evaluate?user_id=user-4', undefined, secret('orders-api.key')))?.body
+  const result = { reason: 'DISABLED' }
+  await expect.poll(() => Promise.all(nodes.map(evaluate))).toMatchObject([result, result, result])
+  await first?.end('SIGKILL')
+  expect(await Promise.all(nodes.slice(1).map(evaluate))).toMatchObject([result, result])
 })

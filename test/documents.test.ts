@@ -71,7 +71,7 @@ test('a build with unreleased changes reports another version than the last rele
 })
 
 test('the documented installation from git is the tested one', () => {
-  const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/operations.md')) ?? []
+  const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/install.md')) ?? []
   expect(read('test/packages/git.test.ts')).toContain(`const documented = '${documented}'`)
 })
 
