@@ -14,6 +14,7 @@ async function startWithFlag(): Promise<RealNode> {
     type: 'string',
     variations: { x: 'hello', y: 'world' },
     enabled: true,
+    fallthrough: { variation: 'x' },
   })
   return node
 }
