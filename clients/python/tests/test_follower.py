@@ -1,13 +1,16 @@
 from http.client import HTTPMessage
 from types import SimpleNamespace
+from typing import Any
 
 from flags_mesh._follower import Follower
+from flags_mesh._store import Store
 from flags_mesh._transport import NodeError
 
 
 def test_a_client_continues_at_a_near_node_and_then_in_another_region() -> None:
-    settings = SimpleNamespace(urls=["http://eu-1"], discover=True)
-    follower = Follower(settings, SimpleNamespace(ruleset=None, root=None), None, None)
+    settings: Any = SimpleNamespace(urls=["http://eu-1"], discover=True)
+    transport: Any = None
+    follower = Follower(settings, Store(), transport, None)
     # A stopped follower does not wait between its attempts.
     follower.stop()
     headers = HTTPMessage()
