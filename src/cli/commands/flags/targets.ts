@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { parseList } from '../../../base/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -35,7 +36,12 @@ export function addTargetCommand(program: Command, start: Start): void {
       if (users.length === 0) throw new UsageError('Name at least one user.')
       const { api, namespace, environment, print } = session
       const path = pathOf('flags', key)
-      const flag = (await api.request({ method: 'GET', path, query: { namespace } })) as Flag
+      const read = async (name: string) =>
+        (await api.request({ method: 'GET', path: pathOf('flags', name), query: { namespace } })) as Flag
+      const asked = await read(key)
+      // A former key has no targets, and the patch applies to the renamed flag.
+      const current = renamedTo(asked)
+      const flag = current === undefined ? asked : await read(current)
       const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
       const held = overrides[by] ?? {}
       const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
