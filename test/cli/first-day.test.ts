@@ -161,3 +161,16 @@ test('bash can read the completion twice', async () => {
   const input = `exec 2>&1\n${script}\n${script}\necho "$ShellCompDirectiveNoSpace"`
   expect(execFileSync('bash', { input, encoding: 'utf8' })).toBe('2\n')
 })
+
+test('commands that name a former key keep the targets and rules of the renamed flag', async () => {
+  const { run, flag } = await node()
+  for (const line of ['create pay', 'target pay ann --serve on']) await run(line)
+  await run('rule add pay --serve on --if', 'country eq DE')
+  for (const line of ['rename pay wallet', 'target pay bob --serve on', 'release pay --guard error']) await run(line)
+  await run('rule add pay --serve on --if', 'country eq FR')
+  expect(await flag('wallet')).toMatchObject({
+    overrides: { targetingKey: { ann: 'on', bob: 'on' } },
+    rules: [{}, {}],
+    fallthrough: { rollout: { guards: [{ event: 'error' }] } },
+  })
+})

@@ -15,3 +15,9 @@ export async function followRenames(
   for (const [key, to] of renamed) if (to) session.warn(`${key} was renamed, so the change applies to ${to}`)
   return { keys, flags: await flagsNamed(session, keys) }
 }
+
+/** Returns the key of the flag that changes. A command that edits what it has read must not read a former key. */
+export async function followRename(session: Session, named: string): Promise<string> {
+  const { keys } = await followRenames(session, [named])
+  return keys[0] ?? named
+}

@@ -6,6 +6,7 @@ import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -30,7 +31,7 @@ export function addHoursCommand(program: Command, start: Start): void {
     .option('--always', 'remove the hours')
     .addOption(reasonOption())
   talking(hours, 'namespace', 'environment').action(
-    start(async (session, key: string, time: string | undefined, options: HoursOptions) => {
+    start(async (session, named: string, time: string | undefined, options: HoursOptions) => {
       const { api, namespace, environment, print } = session
       const { days, timeZone, always, reason } = options
       if (!time && !days && !always) throw new UsageError('Set hours such as 09:00-17:00, --days or --always.')
@@ -38,6 +39,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       const ends = /^(\d{1,2}:\d\d) ?[-\u2013] ?(\d{1,2}:\d\d)$/.exec(time?.trim() ?? '') ?? []
       const [from, to] = ends.slice(1).map((end) => end.padStart(5, '0'))
       if (time && !to) throw new UsageError(`Hours are like 09:00-17:00, not ${time}.`)
+      const key = await followRename(session, named)
       const path = pathOf('flags', key)
       const flag = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as Flag
       const { rules, offVariation, version } = flag

@@ -3,6 +3,7 @@ import { placeOfNewRule } from '../../../evaluation/model/edits/existing-users.t
 import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
 import { unchangedText } from '../../output/change-text.ts'
 import { conditionMistakes, conditionOf } from '../../output/condition-text.ts'
@@ -47,7 +48,8 @@ export function addRuleCommands(program: Command, start: Start): void {
     .option('--first', 'insert before the other rules')
     .addOption(reasonOption())
     .action(
-      start(async (session, key: string, options: AddOptions) => {
+      start(async (session, named: string, options: AddOptions) => {
+        const key = await followRename(session, named)
         const { rules, version } = await read(session, key)
         const conditions = options.if.map((text) => conditionOf(text, rules))
         const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
@@ -70,7 +72,8 @@ export function addRuleCommands(program: Command, start: Start): void {
     .argument('<rule>', 'number or id from flags-mesh rule list')
     .addOption(reasonOption())
     .action(
-      start(async (session, key: string, id: string, { reason }: { reason?: string }) => {
+      start(async (session, named: string, id: string, { reason }: { reason?: string }) => {
+        const key = await followRename(session, named)
         const { rules, version } = await read(session, key)
         // An id can be a number too.
         const byId = rules.findIndex((one) => one.id === id)

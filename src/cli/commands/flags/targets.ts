@@ -6,6 +6,7 @@ import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
+import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { placeOf, unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -30,11 +31,12 @@ export function addTargetCommand(program: Command, start: Start): void {
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
     .addOption(reasonOption())
   talking(command, 'namespace', 'environment').action(
-    start(async (session, key: string, named: readonly string[], { serve, remove, by, reason }: TargetOptions) => {
+    start(async (session, given: string, named: readonly string[], { serve, remove, by, reason }: TargetOptions) => {
       if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')
       const users = named.flatMap(parseList)
       if (users.length === 0) throw new UsageError('Name at least one user.')
       const { api, namespace, environment, print } = session
+      const key = await followRename(session, given)
       const path = pathOf('flags', key)
       const read = async (name: string) =>
         (await api.request({ method: 'GET', path: pathOf('flags', name), query: { namespace } })) as Flag

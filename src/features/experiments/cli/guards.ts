@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { printable } from '../../../base/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { followRename } from '../../../cli/connection/follow-renames.ts'
 import { readHeldStops, stopLines } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { unchangedText } from '../../../cli/output/change-text.ts'
@@ -52,7 +53,7 @@ export function addGuardCommands(program: Command, start: Start): void {
         if (key === undefined && event === undefined) return showGuards(session, name)
         if (key === undefined || !event)
           throw new UsageError(`Name the flag and the event: flags-mesh guards ${name} KEY --event error`)
-        await change(session, await readGuarded(session, key), { ...options, event })
+        await change(session, await readGuarded(session, await followRename(session, key)), { ...options, event })
       }),
     )
   }

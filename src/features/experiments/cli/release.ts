@@ -3,6 +3,7 @@ import { parseList } from '../../../base/list-text.ts'
 import { printable } from '../../../base/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { followRename } from '../../../cli/connection/follow-renames.ts'
 import { readHeldStops } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { confirmed } from '../../../cli/input/confirm.ts'
@@ -68,8 +69,8 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   if (events.length === 0 && (options.worseBy ?? options.better ?? options.then) !== undefined)
     throw new UsageError('--worse-by, --better and --then need --guard, such as --guard error.')
   const steps = options.steps?.flatMap(parseList).map(parseStep)
-  const flag = (await api.request({ method: 'GET', path: pathOf('flags', named), query: { namespace } })) as Flag
-  const { key } = flag
+  const key = await followRename(session, named)
+  const flag = (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } })) as Flag
   const environment = await chosenEnvironment(session)
   const [stop] = await readHeldStops({ ...session, environment }, key)
   if (stop && !options.resume)
