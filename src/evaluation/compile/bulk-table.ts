@@ -155,7 +155,10 @@ export class BulkTable {
   }
 }
 
-/** Returns undefined if the flag must be evaluated: it has no table, is invalid, or depends on a flag outside of the list. */
+/**
+ * Returns undefined if the flag must be evaluated: it has no table, is invalid, or depends on a flag outside of the
+ * list.
+ */
 function tableOf(
   { decisionTable, fault }: CompiledFlag,
   indexOf: ReadonlyMap<string, number>,

@@ -16,8 +16,8 @@ interface Item {
 }
 
 /**
- * The texts of numbered items in UTF-8, each after a comma, in the order of their first use. Most users receive the same
- * result for most flags. So a response consists of a few long runs of these bytes, which are faster to copy than
+ * The texts of numbered items in UTF-8, each after a comma, in the order of their first use. Most users receive the
+ * same result for most flags. So a response consists of a few long runs of these bytes, which are faster to copy than
  * hundreds of strings.
  */
 export class ItemTexts {
@@ -27,8 +27,8 @@ export class ItemTexts {
   #spans = new Int32Array()
 
   /**
-   * Returns the texts of these numbers with commas between them, in a borrowed buffer. Returns undefined if they are too
-   * long. Calls `itemAt` for the index of a new number, and always for that of a negative one.
+   * Returns the texts of these numbers with commas between them, in a borrowed buffer. Returns undefined if they are
+   * too long. Calls `itemAt` for the index of a new number, and always for that of a negative one.
    */
   join(numbers: Int32Array, [head, tail]: Envelope, itemAt: (index: number) => Item): Buffer | undefined {
     /** The start and the end of each run. A run that starts at `unwritten` is the next one of `singles`. */

@@ -119,9 +119,9 @@ const emptyBody = Buffer.alloc(0)
 
 /**
  * Answers common requests without Fastify's lifecycle, which costs more than an evaluation (docs/decisions/033). Only
- * routes with a `fastHandler` take part. Fastify receives all other requests unchanged, and answers, counts and logs them:
- * unknown keys, keys close to their limit, bodies in several parts, and malformed ones. A fast handler therefore makes no
- * decision that the route does not make too.
+ * routes with a `fastHandler` take part. Fastify receives all other requests unchanged, and answers, counts and logs
+ * them: unknown keys, keys close to their limit, bodies in several parts, and malformed ones. A fast handler therefore
+ * makes no decision that the route does not make too.
  */
 export class FastRouter {
   readonly #routes: Route[] = []
