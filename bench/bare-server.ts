@@ -1,14 +1,17 @@
-import { createServer } from 'node:http'
-import { originOf } from './support/http-served.ts'
+import { readFileSync } from 'node:fs'
+import { createServer, type RequestListener } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
 
 /**
- * The baseline of bench/http-limit.ts: a bare `node:http` server that reads the request body and sends a prepared
- * response. `PUT /PATH` sets the response for that path.
+ * The baseline of the benchmarks: a bare `node:http` server that reads the request body and sends a prepared response.
+ * `PUT /PATH` sets the response for that path. With the files of a certificate and its key as arguments, it uses
+ * `node:https`.
  */
 const responses = new Map<string, Buffer>()
 const nothing = Buffer.alloc(0)
 
-const server = createServer((request, response) => {
+const respond: RequestListener = (request, response) => {
   const chunks: Buffer[] = []
   request.on('data', (chunk: Buffer) => chunks.push(chunk))
   request.on('end', () => {
@@ -18,5 +21,12 @@ const server = createServer((request, response) => {
     response.writeHead(200, { 'content-type': 'application/json; charset=utf-8', 'content-length': body.length })
     response.end(body)
   })
+}
+
+const [cert, key] = process.argv.slice(2).map((file) => readFileSync(file))
+const server = cert ? createTlsServer({ cert, key }, respond) : createServer(respond)
+// Connections stay open while other servers have their turns.
+server.keepAliveTimeout = 600_000
+server.listen(0, '127.0.0.1', () => {
+  console.log(`${cert ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`)
 })
-server.listen(0, '127.0.0.1', () => console.log(originOf(server)))

@@ -13,6 +13,7 @@ const all = [
   'evaluation',
   'http',
   'http-limit',
+  'shapes',
   'half-load',
   'new-connections',
   'writes',
@@ -23,6 +24,7 @@ const all = [
   'access',
   'counting',
   'propagation',
+  'first-write',
   'idle',
   'usage',
   'cold-node',
@@ -40,7 +42,7 @@ const all = [
   'growth',
 ] as const
 /** Benchmarks that support `--compare`. */
-const comparing = ['http-limit', 'new-connections']
+const comparing = ['http-limit', 'shapes', 'new-connections']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

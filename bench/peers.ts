@@ -6,34 +6,32 @@ import { parseArgs } from 'node:util'
 import { freeTcpPort } from '../scripts/cluster/free-ports.ts'
 import { until } from '../test/support/cluster/until.ts'
 import { flagd } from './peers/flagd.ts'
-import { byOfrep } from './peers/ofrep.ts'
-import { type Asked, answered, type Peer, type Subject } from './peers/peer.ts'
+import { type Asked, answered, ofrep, type Peer, type Protocol } from './peers/peer.ts'
 import { relayProxy } from './peers/relay-proxy.ts'
 import { unleashEdge } from './peers/unleash-edge.ts'
+import { hasRollout } from './support/company.ts'
+import { startCompanyNode } from './support/company-node.ts'
 import { startFixed } from './support/fixed-responses.ts'
-import { startNode } from './support/node-alone.ts'
-import { decidedByRule, questionOf, subjects, subjectsBy } from './support/questions.ts'
 import { machine, publish } from './support/report.ts'
 import { measureInTurn, type Side, type Summary, startBare, tellBare } from './support/sides.ts'
 import { generator, onCore, type Question } from './support/wrk.ts'
 
 /**
- * Compares a node with other feature-flag servers on the PATH: the same flags and the same requests, each server alone
- * on one core, in turn. Servers that send fixed bytes show the limit of the network. Prints how the work of each server
- * differs. `node bench/peers.ts [single bulk5 bulk350] [--rounds 3] [--seconds 3] [--connections 64] [--version-of
- * unleash-edge=20.1.0]`
+ * Compares a node with other feature-flag servers on the PATH: the flags of the generated company and the same users,
+ * each server alone on one core, in turn. The node checks keys. Servers that send fixed bytes show the limit of the
+ * network. Prints how the work of each server differs. `node bench/peers.ts [single bulk5 bulk350] [--rounds 3]
+ * [--seconds 3] [--connections 64] [--version-of unleash-edge=20.1.0]`
  */
 
 /** Minimum requests for the same processor time, as a multiple of the best peer's. */
 const goals: Readonly<Record<Asked, number>> = { single: 3.5, bulk5: 3, bulk350: 8 }
 
-/** A server with its request format and the parser of its responses. */
-interface Competitor extends Side, Pick<Peer, 'valuesOf'> {
-  readonly question: (subjects: readonly Subject[]) => Question
+/** A server with its requests and the parser of its responses. */
+interface Competitor extends Side, Pick<Protocol, 'valuesOf'> {
+  readonly question: Question
 }
 
-/** The results of the servers for subjects that match a rule, and for subjects that only a rollout decides. */
-type Compared = Readonly<Record<keyof typeof subjectsBy, readonly Summary[]>>
+type Started = Competitor & Pick<Peer, 'hasPrerequisites'> & { readonly child: ChildProcess }
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -69,22 +67,18 @@ const about = peers.map((peer) => ({ name: peer.command, version: versionOf(peer
 for (const { name, version, unequal } of about)
   console.log(`${name}, ${version ?? 'unknown version'}. Not equal: ${unequal}.`)
 
-const [bare, node] = [await startBare(), await startNode()]
-children.add(bare.child).add(node.child)
-const ours: Side = { name: 'a node', origin: node.url, pid: node.pid }
-const results: Partial<Record<Asked, Compared>> = {}
+const [bare, node] = [await startBare(), await startCompanyNode()]
+children.add(bare.child)
+const results: Partial<Record<Asked, readonly Summary[]>> = {}
 const missed: string[] = []
 for (const route of routes) {
-  results[route] = await compare(route)
-  for (const [decidedBy, rows] of Object.entries(results[route])) {
-    const costOf = (name: string) => rows.find(({ side }) => side === name)?.cpuUsPerRequest ?? Number.NaN
-    const times = Math.min(...peers.map(({ command }) => costOf(command))) / costOf('a node')
-    console.log(
-      `\n${route}, subjects decided by a ${decidedBy}: ${times.toFixed(2)} times the requests of the best other`,
-    )
-    console.table(rows)
-    if (times < goals[route]) missed.push(`${route} by ${decidedBy}`)
-  }
+  const rows = await compare(route)
+  results[route] = rows
+  const costOf = (name: string) => rows.find(({ side }) => side === name)?.cpuUsPerRequest ?? Number.NaN
+  const times = Math.min(...peers.map(({ command }) => costOf(command))) / costOf('a node')
+  console.log(`\n${route}: ${times.toFixed(2)} times the requests of the best other`)
+  console.table(rows)
+  if (times < goals[route]) missed.push(route)
 }
 if (routes.length === Object.keys(answered).length) {
   publish('peers', { ...pace, generator, goals, peers: about, routes: results })
@@ -95,27 +89,18 @@ console.log(
 process.exit(missed.length === 0 ? 0 : 1)
 
 /** Measures servers with fixed bytes, this node and the others. */
-async function compare(route: Asked): Promise<Compared> {
-  const node: Competitor = {
-    ...ours,
-    question: (subjects) => questionOf(route, subjects),
-    valuesOf: byOfrep.valuesOf,
-  }
-  const question = node.question(subjects)
-  await tellBare(bare, node, question)
-  const fixed = await startFixed(mkdtempSync(join(folder, 'fixed-')), await bytesOf(node.origin, question), question)
+async function compare(route: Asked): Promise<readonly Summary[]> {
+  const headers = { 'x-api-key': await node.makeKey(route === 'bulk5' ? 'five' : 'shop') }
+  const question = { ...ofrep.question(route), headers }
+  const ours = { ...ofrep, name: 'a node', origin: node.url, pid: node.pid, question }
+  await tellBare(bare, ours, question)
+  const bytes = Buffer.from(JSON.stringify(await responseOf(ours, 0)))
+  const fixed = await startFixed(mkdtempSync(join(folder, 'fixed-')), bytes, question)
   for (const { child } of fixed) children.add(child)
   const others = await Promise.all(peers.map((peer) => start(peer, route)))
-  for (const competitor of [node, ...others]) await check(competitor, answered[route])
-  const measure = (of: readonly Subject[]) =>
-    measureInTurn(
-      [
-        ...[bare, ...fixed].map((side) => ({ ...side, question: node.question(of) })),
-        ...[node, ...others].map((side) => ({ ...side, question: side.question(of) })),
-      ],
-      pace,
-    )
-  const compared = { rule: await measure(subjectsBy.rule), rollout: await measure(subjectsBy.rollout) }
+  for (const other of others) await check(other, ours, route)
+  const references = [bare, ...fixed].map((side) => ({ ...side, question }))
+  const compared = await measureInTurn([...references, ours, ...others], pace)
   for (const { child } of [...fixed, ...others]) {
     child.kill('SIGKILL')
     children.delete(child)
@@ -123,43 +108,51 @@ async function compare(route: Asked): Promise<Compared> {
   return compared
 }
 
-async function bytesOf(origin: string, { method, requests: [first] }: Question): Promise<Buffer> {
-  const headers = { 'content-type': 'application/json' }
-  const response = await fetch(`${origin}${first?.path}`, { method, headers, body: first?.body ?? null })
-  return Buffer.from(await response.arrayBuffer())
-}
-
 /** Starts a server on the core of the node, which is idle meanwhile. Runtimes that count cores see one. */
-async function start(peer: Peer, route: Asked): Promise<Competitor & { readonly child: ChildProcess }> {
+async function start(peer: Peer, route: Asked): Promise<Started> {
   const place = mkdtempSync(join(folder, `${peer.command}-`))
   const port = await freeTcpPort()
   const [command = peer.command, ...rest] = [...onCore(0), peer.command, ...(await peer.prepare(route, place, port))]
   const child = spawn(command, rest, { cwd: place, stdio: 'ignore' })
   children.add(child)
   const origin = `http://127.0.0.1:${port}`
-  const question = (of: readonly Subject[]) => peer.question(route, of)
-  await until(`${peer.command} answers`, () => responseOf(origin, question(subjects), 0).catch(() => null), 60_000)
-  return { name: peer.command, origin, pid: child.pid as number, question, valuesOf: peer.valuesOf, child }
+  const started = {
+    ...peer,
+    name: peer.command,
+    origin,
+    pid: child.pid as number,
+    question: peer.question(route),
+    child,
+  }
+  await until(`${peer.command} answers`, () => responseOf(started, 0).catch(() => null), 60_000)
+  return started
 }
 
 /**
- * Throws if a server's response contradicts the flags. Subjects that match a rule must get its value, and about half of
- * the others `on`.
+ * Throws if a server contradicts the node. Flags with a percentage can differ for a user, because each server has its
+ * own hash, but they must be on about as often.
  */
-async function check({ name, origin, question, valuesOf }: Competitor, count: number): Promise<void> {
-  const byLot: unknown[] = []
-  for (const [i, subject] of subjects.slice(0, 200).entries()) {
-    const given = valuesOf(await responseOf(origin, question(subjects), i))
-    if (given.length !== count) throw new Error(`${name} answers with ${given.length} flags and not ${count}`)
-    const decided = decidedByRule(subject)
-    if (decided === null) byLot.push(...given)
-    else if (given.some((value) => value !== decided)) throw new Error(`${name} gives subject ${i} another value`)
+async function check(other: Started, ours: Competitor, route: Asked): Promise<void> {
+  const flags = answered[route].filter((flag) => other.hasPrerequisites || !flag.environments.production.prerequisites)
+  const rollouts = flags.filter(hasRollout).length
+  // Enough users for 400 decisions by a percentage.
+  const count = Math.max(20, Math.ceil(400 / rollouts))
+  let surplus = 0
+  for (let i = 0; i < count; i++) {
+    const [given, wanted] = [other.valuesOf(await responseOf(other, i)), ours.valuesOf(await responseOf(ours, i))]
+    if (given.size !== wanted.size)
+      throw new Error(`${other.name} answers with ${given.size} flags, not ${wanted.size}`)
+    for (const flag of flags) {
+      const difference = Number(given.get(flag.key)) - Number(wanted.get(flag.key))
+      if (hasRollout(flag)) surplus += difference
+      else if (difference !== 0) throw new Error(`${other.name} gives user ${i} another value of ${flag.key}`)
+    }
   }
-  const share = byLot.filter((value) => value === true).length / byLot.length
-  if (share < 0.35 || share > 0.65) throw new Error(`${name} rolls out to ${share} of the subjects and not to half`)
+  if (!(Math.abs(surplus) < 0.1 * count * rollouts)) throw new Error(`${other.name} rolls out to another share`)
 }
 
-async function responseOf(origin: string, { method, headers, requests }: Question, i: number): Promise<unknown> {
+async function responseOf({ origin, question }: Competitor, i: number): Promise<unknown> {
+  const { method, headers, requests } = question
   const { path, body = null } = requests[i] ?? { path: '/' }
   const response = await fetch(origin + path, {
     method,

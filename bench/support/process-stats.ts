@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 
 /** Clock ticks of /proc per second: USER_HZ, 100 on every Linux that Node.js supports. */
 const ticksPerSecond = 100
@@ -21,4 +21,10 @@ export function statsOf(pid: number): ProcessStats {
   const rollup = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')
   const megabytes = (name: string) => Number(new RegExp(`^${name}: +(\\d+) kB`, 'm').exec(rollup)?.[1]) / 1024
   return { cpuMs: (ticks / ticksPerSecond) * 1_000, rssMb: megabytes('Rss'), pssMb: megabytes('Pss') }
+}
+
+/** Returns the processor time of the running threads of a process in microseconds. `cpuMs` has steps of 10 ms. */
+export function cpuUsOf(pid: number): number {
+  const nsOf = (thread: string) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10)
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nsOf(thread), 0) / 1_000
 }

@@ -4,7 +4,7 @@ import type { Question } from './wrk.ts'
 export type Route = 'get' | 'single' | 'native' | 'bulk5' | 'bulk350' | 'alike350'
 
 /** Subjects of the requests, in turn. */
-export const subjects = Array.from({ length: 1_000 }, (_, i) => ({
+const subjects = Array.from({ length: 1_000 }, (_, i) => ({
   targetingKey: `user-${i}`,
   country: ['FR', 'DE', 'US', 'IT'][i % 4] as string,
   plan: i % 3 === 0 ? 'pro' : 'free',
@@ -29,12 +29,6 @@ function flags(count: number, ownValue: (flag: number) => string = (flag) => `fl
   })
 }
 
-/** Returns the value that the rules give a subject, or null if the rollout decides. */
-export function decidedByRule({ country, plan, age }: (typeof subjects)[number]): boolean | null {
-  if (['FR', 'IT'].includes(country) && plan === 'pro') return true
-  return age < 18 ? false : null
-}
-
 /** Flags by namespace. */
 export const flagsAsked = {
   default: flags(1_000),
@@ -43,26 +37,15 @@ export const flagsAsked = {
   alike: flags(350, () => 'any'),
 } as const
 
-function ofrep(path: string, of: readonly object[] = subjects): Question {
-  return { method: 'POST', requests: of.map((context) => ({ path, body: JSON.stringify({ context }) })) }
+function ofrep(path: string): Question {
+  return { method: 'POST', requests: subjects.map((context) => ({ path, body: JSON.stringify({ context }) })) }
 }
-
-/** Subjects that match the first rule of each flag, and subjects that match none. */
-export const subjectsBy = {
-  rule: subjects.filter((subject) => decidedByRule(subject) === true),
-  rollout: subjects.filter((subject) => decidedByRule(subject) === null),
-} as const
 
 const ofrepPaths = {
   single: '/ofrep/v1/evaluate/flags/flag-500',
   bulk5: '/ofrep/v1/evaluate/flags?namespace=five',
   bulk350: '/ofrep/v1/evaluate/flags?namespace=wide',
 } as const
-
-/** Requests for some of the subjects. */
-export function questionOf(route: keyof typeof ofrepPaths, of: readonly object[]): Question {
-  return ofrep(ofrepPaths[route], of)
-}
 
 export const questions: Readonly<Record<Route, Question>> = {
   get: {

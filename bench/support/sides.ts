@@ -62,7 +62,7 @@ export async function measureInTurn(
   pace: Pace,
 ): Promise<readonly Summary[]> {
   const measured = sides.map((side) => ({ side, rounds: [] as Round[] }))
-  for (const { origin, question } of sides) await load(origin, question, pace.connections, 2)
+  for (const { origin, question } of sides) await load(origin, question, pace.connections, Math.min(2, pace.seconds))
   for (let round = 0; round < pace.rounds; round++) {
     for (const { side, rounds } of measured) rounds.push(await measure(side, side.question, pace))
   }
@@ -110,10 +110,14 @@ export async function startOnNodeCore(
 }
 
 /** Copies the node's response to the first request into the bare server. */
-export async function tellBare(bare: Side, node: Side, { method, requests: [first] }: Question): Promise<void> {
+export async function tellBare(
+  bare: Side,
+  node: Side,
+  { method, headers: own, requests: [first] }: Question,
+): Promise<void> {
   if (!first) return
   const { path, body } = first
-  const headers = { 'content-type': 'application/json' }
+  const headers = { 'content-type': 'application/json', ...own }
   const response = await fetch(node.origin + path, { method, headers, body })
   if (response.status !== 200) throw new Error(`${path} is answered with ${response.status}: ${await response.text()}`)
   await fetch(bare.origin + path, { method: 'PUT', body: await response.arrayBuffer() })

@@ -3,7 +3,7 @@ import { clientSizesTable } from './client-sizes.ts'
 import { faultsTable } from './faults.ts'
 import { growthTable, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
-import { evaluationTable, nodeTable, peersTable } from './performance.ts'
+import { evaluationTable, nodeTable, peersTable, shapesTable } from './performance.ts'
 import { allFigures, readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { smallTable, wearTable } from './small.ts'
@@ -14,6 +14,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'README.md', name: 'numbers', text: readmeFigures },
   { path: 'docs/performance.md', name: 'all', text: allFigures },
   { path: 'docs/performance.md', name: 'evaluations', text: evaluationTable },
+  { path: 'docs/performance.md', name: 'shapes', text: shapesTable },
   { path: 'docs/performance.md', name: 'peers', text: peersTable },
   { path: 'docs/performance.md', name: 'node', text: nodeTable },
   { path: 'docs/performance.md', name: 'artifacts', text: artifactsTable },

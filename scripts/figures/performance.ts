@@ -1,7 +1,9 @@
+import firstWrite from '../../bench/results/first-write.json' with { type: 'json' }
 import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
 import limit from '../../bench/results/http-limit.json' with { type: 'json' }
 import newConnections from '../../bench/results/new-connections.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
+import shapes from '../../bench/results/shapes.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
 import workers from '../../bench/results/workers.json' with { type: 'json' }
 import writes from '../../bench/results/writes.json' with { type: 'json' }
@@ -48,43 +50,62 @@ export function evaluationTable(): string {
   ])
 }
 
+interface ShapeResult {
+  readonly label: string
+  readonly us: number
+  readonly bytes: number
+  readonly times?: number
+  readonly of?: string
+}
+
+/** Compares each shape of request with its reference. */
+export function shapesTable(): string {
+  const results: Readonly<Record<string, ShapeResult>> = shapes.results
+  return tableOf([
+    ['Request', 'Processor time', 'Bytes of the body', 'Times', 'Compared with'],
+    ...Object.values(results).map(({ label, us, bytes, times, of = '' }) => [
+      label,
+      `${us} us`,
+      count(bytes),
+      times?.toFixed(2) ?? '',
+      results[of]?.label ?? '',
+    ]),
+  ])
+}
+
 const comparedRoutes = ['single', 'bulk5', 'bulk350'] as const
 
-/** How the flags decide: the first rule matches, or none does. */
-const decidedBy = ['rule', 'rollout'] as const
-
-/** Returns the requests per second of a server, for 1, 5 and 350 flags. */
-function requestsPerSecondOf(server: string, decided: (typeof decidedBy)[number]): number[] {
-  return comparedRoutes.map((route) => {
-    const row = peers.routes[route][decided].find(({ side }) => side === server)
-    if (!row) throw new Error(`bench/results/peers.json has no ${server} for ${route}.`)
-    return row.requestsPerSecond
-  })
+function rowOf(server: string, route: (typeof comparedRoutes)[number]) {
+  const row = peers.routes[route].find(({ side }) => side === server)
+  if (!row) throw new Error(`bench/results/peers.json has no ${server} for ${route}.`)
+  return row
 }
 
-/** Names the servers that the last run has compared. */
+/** Names the servers that the last run has compared, with their versions. */
 export function comparedServers(): string {
   const names: Readonly<Record<string, string>> = { relayproxy: 'GO Feature Flag', 'unleash-edge': 'Unleash Edge' }
-  return new Intl.ListFormat('en-GB').format(peers.peers.map(({ name }) => names[name] ?? name))
+  const all = new Intl.ListFormat('en-GB').format(
+    peers.peers.map(({ name, version }) => `${names[name] ?? name} ${version}`),
+  )
+  return peers.peers.length > 1 ? `the fastest of ${all}` : all
 }
 
-/** Returns a node's throughput as a multiple of the fastest other server's, for 1, 5 and 350 flags: the lower one. */
+/** Returns a node's requests per processor second as a multiple of the best other server's, for 1, 5 and 350 flags. */
 export function shareOfBest(): string[] {
-  const shares = decidedBy.map((decided) => {
-    const others = peers.peers.map(({ name }) => requestsPerSecondOf(name, decided))
-    return requestsPerSecondOf('a node', decided).map((own, i) => own / Math.max(...others.map((all) => all[i] ?? 0)))
+  return comparedRoutes.map((route) => {
+    const best = Math.min(...peers.peers.map(({ name }) => rowOf(name, route).cpuUsPerRequest))
+    return String(Number((best / rowOf('a node', route).cpuUsPerRequest).toPrecision(2)))
   })
-  return comparedRoutes.map((_, i) => Math.min(...shares.map((all) => all[i] ?? 0)).toPrecision(2))
 }
 
 /** Compares a node with other servers. One run measured all of them. */
 export function peersTable(): string {
-  const row = (label: string, server: string) => {
-    const [byRule = [], byRollout = []] = decidedBy.map((decided) => requestsPerSecondOf(server, decided).map(count))
-    return [label, ...byRule.map((requests, i) => `${requests}; ${byRollout[i]}`)]
-  }
+  const row = (label: string, server: string) => [
+    label,
+    ...comparedRoutes.map((route) => count(Math.round(1e6 / rowOf(server, route).cpuUsPerRequest))),
+  ]
   return tableOf([
-    ['Requests per second: a rule matches; none matches', ...comparedRoutes.map((route) => routes[route])],
+    ['Requests per processor second', ...comparedRoutes.map((route) => routes[route])],
     row('Flags', 'a node'),
     ...peers.peers.map(({ name, version }) => row([`\`${name}\``, version].filter(Boolean).join(' '), name)),
     row('`node:http` that sends the same bytes', 'bare node:http'),
@@ -108,6 +129,11 @@ export function nodeTable(): string {
       'Writes to disk, alone; under full evaluation load',
       `${count(Math.round(alone.requestsPerSecond))}/s; ${count(Math.round(duringEvaluation.requestsPerSecond))}/s`,
       `${count(goals.alone)}/s; ${count(goals.duringEvaluation)}/s`,
+    ],
+    [
+      `The first write at a node is visible on all of ${firstWrite.nodes} nodes; a later one`,
+      `p50 ${ms(firstWrite.firstMs)}; ${ms(firstWrite.laterMs)}`,
+      `${firstWrite.goalTimes} times a later one`,
     ],
     [
       'Evaluation during an import of 10,000 flags',

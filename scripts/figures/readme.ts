@@ -145,7 +145,7 @@ export function readmeFigures(): string {
       `p50 ${ms(propagation.lastNodeMs.p50)}, p99 ${ms(propagation.lastNodeMs.p99)}`,
     ],
     [
-      `Evaluations per second and core, compared with the faster of ${comparedServers()}`,
+      `Requests per processor second with API keys and the flags of a generated company, compared with ${comparedServers()}`,
       `${single} times for 1 flag, ${bulk5} times for 5, ${bulk350} times for 350`,
     ],
     [

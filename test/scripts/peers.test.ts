@@ -1,36 +1,29 @@
 import { expect, test } from 'vitest'
-import { flagdFlag } from '../../bench/peers/flagd.ts'
-import { goffFlag } from '../../bench/peers/relay-proxy.ts'
-import { unleashFeature } from '../../bench/peers/unleash-edge.ts'
-import { decidedByRule, flagsAsked, subjects } from '../../bench/support/questions.ts'
-import { type VendorFormat, vendorToDocument } from '../../src/formats/vendor-import.ts'
+import { flagd } from '../../bench/peers/flagd.ts'
+import { relayProxy } from '../../bench/peers/relay-proxy.ts'
+import { unleashEdge } from '../../bench/peers/unleash-edge.ts'
+import { flags, hasRollout, segments, users } from '../../bench/support/company.ts'
+import { vendorToDocument } from '../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
 
-const key = 'flag-0'
-const documents: Readonly<Partial<Record<VendorFormat, object>>> = {
-  flagd: { flags: { [key]: flagdFlag(key) } },
-  goff: { [key]: goffFlag(key) },
-  unleash: { version: 2, features: [unleashFeature(key)] },
-}
-const flags = Object.entries(documents).map(([format, document]) => ({
-  server: format,
-  flags: vendorToDocument(format as VendorFormat, document, 'default').document.flags as object[],
-}))
+const ours = rulesetOf(flags, segments)
 
-test.each([{ server: 'a node', flags: flagsAsked.five }, ...flags])(
-  'the flag that the benchmark gives to $server says the same',
-  ({ flags }) => {
-    const flag = rulesetOf(flags).find('default', 'default', key)
-    const asked = subjects.map((subject) => {
-      // Unleash servers use this name for the subject and support only strings.
-      const context = { ...subject, userId: subject.targetingKey }
-      return { decided: decidedByRule(subject), value: flag?.evaluate(context, 0).value }
+test.each([
+  ['flagd', flagd],
+  ['goff', relayProxy],
+  ['unleash', unleashEdge],
+] as const)('the flags that the benchmark gives to %s say the same as those of the node', (format, peer) => {
+  const stored = JSON.parse(JSON.stringify(peer.documentOf(flags)))
+  const { document } = vendorToDocument(format, stored, 'default')
+  const theirs = rulesetOf(document.flags as object[], document.segments as object[])
+  const differences = flags
+    .filter((flag) => peer.hasPrerequisites || !flag.environments.production.prerequisites)
+    .map((flag) => {
+      const [own, other] = [ours.find('default', 'production', flag.key), theirs.find('default', 'default', flag.key)]
+      const signs = users.map((user) => Number(own?.evaluate(user, 0).value) - Number(other?.evaluate(user, 0).value))
+      // Each server has its own hash, so only the share of a percentage is equal.
+      const differing = signs.reduce((sum, sign) => sum + (hasRollout(flag) ? sign : Math.abs(sign)), 0)
+      return { key: flag.key, isEqual: Math.abs(differing) <= (hasRollout(flag) ? users.length / 10 : 0) }
     })
-    const byRule = asked.filter(({ decided }) => decided !== null)
-    expect(byRule.map(({ value }) => value)).toEqual(byRule.map(({ decided }) => decided))
-    const byLot = asked.filter(({ decided }) => decided === null)
-    const share = byLot.filter(({ value }) => value === true).length / byLot.length
-    expect(share).toBeGreaterThan(0.4)
-    expect(share).toBeLessThan(0.6)
-  },
-)
+  expect(differences.filter(({ isEqual }) => !isEqual)).toEqual([])
+})

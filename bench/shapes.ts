@@ -1,0 +1,118 @@
+import { parseArgs } from 'node:util'
+import { type Running, startServer } from './shapes/servers.ts'
+import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
+import { users } from './support/company.ts'
+import { cpuUsOf } from './support/process-stats.ts'
+import { keep, machine, percentile, tenth } from './support/report.ts'
+import { checkOut } from './support/revision.ts'
+import { RequestSender } from './support/send-requests.ts'
+
+/**
+ * Measures the processor time per request for the shapes of requests that production sends, with the flags of the
+ * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
+ * `--compare REV` measures the nodes of that revision instead, and stores nothing.
+ * `node bench/shapes.ts [NAME...] [--rounds 7] [--turn-ms 150] [--compare REV]`
+ */
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    rounds: { type: 'string', default: '7' },
+    'turn-ms': { type: 'string', default: '150' },
+    compare: { type: 'string' },
+  },
+})
+const [rounds, turnMs] = [Number(values.rounds), Number(values['turn-ms'])]
+/** Processor time in which V8 optimizes the code that all shapes of a server share, and the code of one shape. */
+const [serverWarmUpMs, warmUpMs] = [3_000, 500]
+const warm = new Set<Server | undefined>()
+const root = values.compare === undefined ? undefined : checkOut(values.compare)
+// The certificate of the servers with TLS is that of the tests.
+process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
+
+const names = Object.keys(shapes).filter(
+  (name) => positionals.length === 0 || positionals.some((one) => one === name || shapes[one]?.goal?.[1] === name),
+)
+const running = new Map<Server, Promise<Running>>()
+const serverOf = (server: Server = 'node') => running.getOrInsertComputed(server, () => startServer(server, root))
+await Promise.all(names.map((name) => serverOf(shapes[name]?.server)))
+
+const turns = new Map<string, Turn>()
+for (const name of names) {
+  console.error(`warming up: ${name}`)
+  turns.set(name, await prepare(shapes[name] as Shape))
+}
+console.error('measuring')
+for (let round = 0; round < rounds; round++) for (const turn of turns.values()) turn.us.push(await turn.measure())
+
+const results = Object.fromEntries(names.map((name) => [name, resultOf(name)]))
+console.table(results, ['us', 'bytes', 'times', 'of', 'goal'])
+console.log(`medians of ${rounds} rounds in turn, 64 connections, ${machine()}`)
+if (positionals.length === 0 && root === undefined) keep('shapes', { rounds, turnMs, results })
+const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => times > goal)
+if (missed.length > 0) console.log(`above the goal: ${missed.map(([name]) => name).join(', ')}`)
+process.exit(missed.length === 0 ? 0 : 1)
+
+interface Turn {
+  /** Sends the same number of requests each time. Returns the microseconds per request. */
+  measure(): Promise<number>
+  readonly us: number[]
+  /** The mean size of the responses. */
+  readonly bytes: number
+}
+
+/** Compares within each round, because the speed of a shared machine changes from minute to minute. */
+function resultOf(name: string) {
+  const { label, goal: [goal, of] = [] } = shapes[name] as Shape
+  const { us, bytes } = turns.get(name) as Turn
+  const ratios = turns.get(of ?? '')?.us.map((other, round) => (us[round] as number) / other)
+  const times = ratios && Math.round(100 * percentile(ratios, 50)) / 100
+  return { label, us: tenth(percentile(us, 50)), bytes: Math.round(bytes), times, of, goal }
+}
+
+async function prepare(shape: Shape): Promise<Turn> {
+  const { url: origin, pid } = await serverOf(shape.server)
+  const requests = (await requestsOf(shape)).map(bytesOf)
+  const sender = new RequestSender({ origin, requests, status: shape.status ?? 200, reconnects: shape.reconnects })
+  async function measure(count: number): Promise<number> {
+    const before = cpuUsOf(pid)
+    await sender.send(count)
+    return (cpuUsOf(pid) - before) / count
+  }
+  const bytes = await sender.send(users.length)
+  let count = users.length
+  // Each worker optimizes its own code.
+  const ms = (warm.has(shape.server) ? warmUpMs : serverWarmUpMs) * (shape.server === 'workers' ? 2 : 1)
+  warm.add(shape.server)
+  for (const end = cpuUsOf(pid) + ms * 1_000; cpuUsOf(pid) < end; )
+    count = Math.ceil((turnMs * 1_000) / (await measure(count)))
+  return { measure: () => measure(count), us: [], bytes }
+}
+
+/** Returns the requests of all users with a key. Gives a bare server its response. */
+async function requestsOf({ server, namespace = 'shop', key, request, status }: Shape): Promise<Request[]> {
+  const own = await serverOf(server)
+  const node = own.makeKey ? own : await serverOf()
+  const common = { 'user-agent': 'node', 'content-type': 'application/json' }
+  const secret = { 'x-api-key': String(await node.makeKey?.(namespace, key)) }
+  const requests = users.map(request).map((one) => ({ ...one, headers: { ...common, ...secret, ...one.headers } }))
+  const ask = ({ path, headers, body }: Request) =>
+    fetch(node.url + path, { method: 'POST', headers, body: JSON.stringify(body) })
+  const first = requests[0] as Request
+  if (own !== node) await fetch(own.url + first.path, { method: 'PUT', body: await (await ask(first)).bytes() })
+  if (status !== 304) return requests
+  const polls: Request[] = []
+  for (const one of requests) {
+    const response = await ask(one)
+    await response.bytes()
+    polls.push({ ...one, headers: { ...one.headers, 'if-none-match': String(response.headers.get('etag')) } })
+  }
+  return polls
+}
+
+function bytesOf({ method, path, headers, body }: Request): Buffer {
+  const json = JSON.stringify(body) ?? ''
+  const all = { host: 'flags.example', accept: '*/*', ...headers, ...(body && { 'content-length': json.length }) }
+  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`)
+  return Buffer.from(`${method ?? 'POST'} ${path} HTTP/1.1\r\n${lines.join('')}\r\n${json}`)
+}

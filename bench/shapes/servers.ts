@@ -1,0 +1,67 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { until } from '../../test/support/cluster/until.ts'
+import { flags } from '../support/company.ts'
+import { type CompanyNode, send, startCompanyNode, startGuardedNode } from '../support/company-node.ts'
+import { startOnNodeCore } from '../support/sides.ts'
+import type { Server } from './shapes.ts'
+
+/** A running server. Bare servers have no keys. */
+export type Running = Pick<CompanyNode, 'url' | 'pid'> & Partial<Pick<CompanyNode, 'makeKey'>>
+
+const [certFile, keyFile] = ['cert', 'key'].map((kind) =>
+  join(import.meta.dirname, `../../test/http/fixtures/first.${kind}.pem`),
+) as [string, string]
+
+/** Starts a server on core 0. `root` is the checkout of a node. */
+export function startServer(server: Server, root?: string): Promise<Running> {
+  const starts: Record<Server, () => Promise<Running>> = {
+    http: () => startBare(),
+    https: () => startBare(certFile, keyFile),
+    node: () => startEdited(root),
+    workers: () => startCompanyNode({ root, args: ['--workers', '2'] }),
+    tls: () => startCompanyNode({ root, args: ['--tls-cert', certFile, '--tls-key', keyFile] }),
+    traced: () => startTraced(root),
+    isolated: () => startIsolated(root),
+  }
+  return starts[server]()
+}
+
+async function startBare(...tlsFiles: string[]): Promise<Running> {
+  const { origin: url, pid, child } = await startOnNodeCore('bare', ['bare-server.ts', ...tlsFiles])
+  process.once('exit', () => child.kill('SIGKILL'))
+  return { url, pid }
+}
+
+/** One import gives all flags the same version, which would compress better than real flags. */
+async function startEdited(root: string | undefined): Promise<Running> {
+  const node = await startCompanyNode({ root })
+  for (const { key } of flags) await send(node, 'PATCH', `/flags/${key}?namespace=tested`, { owner: 'growth' })
+  return node
+}
+
+async function startTraced(root: string | undefined): Promise<Running> {
+  const collector = createServer((request, response) => request.resume().on('end', () => response.end('{}')))
+  await once(collector.listen(0, '127.0.0.1'), 'listening')
+  const env = {
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+    OTEL_LOGS_EXPORTER: 'none',
+    OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
+    OTEL_TRACES_SAMPLER_ARG: '0.01',
+  }
+  return startCompanyNode({ root, env })
+}
+
+/** Starts a mesh of two nodes, and kills one. */
+async function startIsolated(root: string | undefined): Promise<Running> {
+  const peer = await startGuardedNode({ root })
+  const seed = String(peer.log.find(({ msg }) => msg === 'listening')?.mesh)
+  const node = await startCompanyNode({ root, args: ['--seeds', seed] })
+  await peer.end('SIGKILL')
+  const headers = { 'x-api-key': await node.makeKey('shop') }
+  const isStale = async () => (await fetch(`${node.url}/flags/none/evaluate`, { headers })).headers.has('flags-stale')
+  await until('the node is isolated', async () => (await isStale()) || null, 120_000)
+  return node
+}

@@ -1,0 +1,117 @@
+import { flags, oneFlag, type User } from '../support/company.ts'
+import type { Namespace } from '../support/company-node.ts'
+
+/** The servers of the benchmark. */
+export type Server = 'node' | 'workers' | 'isolated' | 'tls' | 'traced' | 'http' | 'https'
+
+/** One request of a shape. */
+export interface Request {
+  readonly method?: 'GET'
+  readonly path: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: object
+}
+
+/** A kind of request that production sends. */
+export interface Shape {
+  readonly label: string
+  /** Default: `node`. A bare server sends the response that `node` gives to the first request. */
+  readonly server?: Server
+  /** Default: `shop`. */
+  readonly namespace?: Namespace
+  /** The properties of the key, apart from those of a service in production. */
+  readonly key?: object
+  readonly request: (user: User, index: number) => Request
+  /** Default: 200. For 304, each request has the entity tag of an earlier response. */
+  readonly status?: 304 | 404
+  readonly reconnects?: true
+  /** The maximum processor time, as a multiple of that of another shape. */
+  readonly goal?: readonly [times: number, of: string]
+}
+
+const ofrep = '/ofrep/v1/evaluate/flags'
+const to =
+  (path: string, headers?: Request['headers']) =>
+  (context: User): Request => ({ path, headers, body: { context } })
+
+const one = to(`${ofrep}/${oneFlag.key}`)
+const all = to(ofrep)
+/** A prefix of 11 flags. */
+const prefix = flags
+  .map(({ key }) => key.replace(/(?<=-\d)\d*$/, ''))
+  .find((start) => flags.filter(({ key }) => key.startsWith(start)).length === 11)
+
+const browser = { namespace: 'tested', key: { browser: true } } as const
+const ofPage = { origin: 'https://shop.example' }
+const compressed = { ...ofPage, 'accept-encoding': 'gzip, deflate, br, zstd' }
+
+function fromProxy(user: User, i: number): Request {
+  const id = (i * 2_654_435_761).toString(16).padStart(32, '0')
+  const headers = { 'x-forwarded-for': `10.1.${i % 4}.${i % 50}`, 'x-forwarded-proto': 'https', 'x-request-id': id }
+  return { ...one(user), headers }
+}
+
+function fromUnleash({ targetingKey: userId, ...properties }: User): Request {
+  const fields = Object.entries(properties).map(([name, value]) => [`properties[${name}]`, String(value)])
+  const query = new URLSearchParams([['appName', 'shop'], ['userId', userId], ...fields] as [string, string][])
+  return { method: 'GET', path: `/api/frontend?${query}` }
+}
+
+function fromLaunchDarkly({ targetingKey: key, ...attributes }: User): Request {
+  const context = Buffer.from(JSON.stringify({ kind: 'user', key, ...attributes })).toString('base64url')
+  return { method: 'GET', path: `/ld/msdk/evalx/contexts/${context}` }
+}
+
+const closing = { request: to(`${ofrep}/${oneFlag.key}`, { connection: 'close' }), reconnects: true } as const
+const oneTested = { namespace: 'tested', request: one } as const
+const polling = { ...browser, request: to(ofrep, ofPage), status: 304 } as const
+const page = { ...browser, request: to(ofrep, ofPage) } as const
+
+export const shapes: Readonly<Record<string, Shape>> = {
+  bare: { label: 'One flag from bare `node:http`', server: 'http', request: one },
+  one: { label: 'One flag', request: one, goal: [1, 'bare'] },
+  workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
+  proxy: { label: 'Behind a load balancer that adds request ids', request: fromProxy, goal: [1.5, 'one'] },
+  experiment: { label: 'A flag with an experiment', ...oneTested, goal: [1.5, 'one'] },
+  experimentWorkers: { label: 'The same, two workers', ...oneTested, server: 'workers', goal: [1.2, 'experiment'] },
+  prefix: { label: '11 flags by `?prefix=`', request: to(`${ofrep}?prefix=${prefix}`), goal: [2.5, 'one'] },
+  missing: { label: 'A flag that does not exist', request: to(`${ofrep}/planned`), status: 404, goal: [1.5, 'one'] },
+  inherited: {
+    label: 'An environment that only inherits',
+    key: { environments: ['preview'] },
+    request: one,
+    goal: [1.5, 'one'],
+  },
+  isolated: { label: 'A node that has lost its peers', server: 'isolated', request: one, goal: [1.2, 'one'] },
+  traced: { label: 'Traces with a sample of 1 %', server: 'traced', request: one, goal: [1.5, 'one'] },
+  bareConnection: { label: 'A new connection to bare `node:http`', server: 'http', ...closing },
+  connection: { label: 'A new connection for each request', ...closing, goal: [1, 'bareConnection'] },
+  bareTls: { label: 'One flag from bare `node:https`', server: 'https', request: one },
+  tls: { label: 'TLS', server: 'tls', request: one, goal: [1, 'bareTls'] },
+  bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
+  all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
+  allWorkers: { label: '350 flags, two workers', server: 'workers', request: all, goal: [1.2, 'all'] },
+  allIsolated: { label: '350 flags, a node without peers', server: 'isolated', request: all, goal: [1.2, 'all'] },
+  page: { label: '350 flags for a browser, five with an experiment', ...page, goal: [1.3, 'all'] },
+  pageWorkers: { label: 'The same, two workers', ...page, server: 'workers', goal: [1.4, 'all'] },
+  compressed: {
+    label: 'The same, one worker, compressed',
+    ...browser,
+    request: to(ofrep, compressed),
+    goal: [1.3, 'all'],
+  },
+  poll: { label: 'A browser polls without a change', ...polling },
+  pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
+  unleash: {
+    label: '350 flags for an app of Unleash',
+    key: { browser: true },
+    request: fromUnleash,
+    goal: [1.3, 'all'],
+  },
+  launchdarkly: {
+    label: '350 flags for an app of LaunchDarkly',
+    key: { browser: true },
+    request: fromLaunchDarkly,
+    goal: [1.3, 'all'],
+  },
+}
