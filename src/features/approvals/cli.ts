@@ -123,7 +123,7 @@ function protectionsTable(protections: readonly Protection[]): string {
       ['ENVIRONMENT', 'NAMESPACE', 'APPROVALS', 'BY'],
       ...protections.map((one) => [one.environment, one.namespace, String(one.approvals), one.createdBy]),
     ],
-    'No environment requires approval. Protect one: flags-mesh protect production',
+    'No environment requires approval. Protect one: flags-mesh protect NAME',
   )
 }
 
