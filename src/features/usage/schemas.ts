@@ -107,6 +107,5 @@ export const usageReportResponse = () => z.object({ counted: z.boolean().describ
 
 export type FlagUsage = z.infer<ReturnType<typeof flagUsageResponse>>
 export type AllUsage = z.infer<ReturnType<typeof allUsageResponse>>
-export type EnvironmentUsage = z.infer<ReturnType<typeof environmentUsageResponse>>
 export type StaleReport = z.infer<ReturnType<typeof staleFlagsResponse>>
 export type StaleFlag = StaleReport['flags'][number]
