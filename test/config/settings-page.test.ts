@@ -12,7 +12,7 @@ function settingsPage(): string {
   )
   return `# Settings of a node
 
-Each setting is an option of \`flags-mesh serve\` and a variable. The option wins. The file in a variable that ends with \`_FILE\` contains the value. [Operations](operations.md) explains what to set.
+Each setting is an option of \`flags-mesh serve\` and a variable. The option wins. The file in a variable that ends with \`_FILE\` contains the value. [Go to production](go-to-production.md) explains what to set.
 
 <!-- generated from the declarations -->
 
