@@ -3,10 +3,10 @@ import { describeConfig } from '../../src/config/config.ts'
 
 /** Returns `docs/settings.md`, made from the declarations. This test writes it with `npx vitest run -u`. */
 function settingsPage(): string {
-  const rows = [...describeConfig().matchAll(/^ {2}(--.{24})(.*)\n +\[(.*?); default: (.*)\]$/gm)].map(
+  const rows = [...describeConfig().matchAll(/^ {2}(--\S+(?: \S+)?)\s+(.*)\n +\[(.*?); default: (.*)\]$/gm)].map(
     ([, option = '', help = '', variables = '', preset = '']) => {
       const names = variables.split(', ').map((name) => `\`${name}\``)
-      const cells = [`\`${option.trim()}\`<br>${names.join('<br>')}`, help, preset]
+      const cells = [`\`${option}\`<br>${names.join('<br>')}`, help, preset]
       return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
     },
   )
