@@ -31,7 +31,7 @@ test.each([
   ['audit', 'flags-mesh create KEY'],
   ['webhooks', 'flags-mesh webhooks add URL'],
   ['people', 'flags-mesh people allow'],
-  ['protect', 'flags-mesh protect production'],
+  ['protect', 'flags-mesh protect NAME'],
   ['profiles', 'flags-mesh login URL'],
   ['rollouts', 'flags-mesh release KEY'],
   ['list --prefix zzz', 'No flag starts with zzz.'],
