@@ -1,6 +1,7 @@
 import { mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { writeClientPackage } from './client-package.ts'
+import { npmPack } from './npm-pack.ts'
 import { run } from './run.ts'
 import { writeSourceArchives } from './source-archives.ts'
 
@@ -13,9 +14,6 @@ mkdirSync(folder, { recursive: true })
 const project = join(import.meta.dirname, 'tsconfig.json')
 run(join(root, 'node_modules/.bin/tsc'), ['--project', project, '--outDir', compiled], root)
 const packed = await writeClientPackage({ root, dist: folder, compiled })
-const [{ filename }] = JSON.parse(
-  run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', folder], packed),
-)
-renameSync(join(folder, filename), join(folder, 'client.tgz'))
+renameSync(join(folder, npmPack(packed, folder)), join(folder, 'client.tgz'))
 for (const path of [packed, compiled]) rmSync(path, { recursive: true })
 writeSourceArchives(root, folder)

@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { writeExecutable } from './executable.ts'
+import { npmPack } from './npm-pack.ts'
 import { run } from './run.ts'
 import { writeServerPackage } from './server-package.ts'
 
@@ -14,15 +15,15 @@ const dist = join(root, 'dist')
 mkdirSync(dist, { recursive: true })
 for (const name of readdirSync(dist)) if (/^flags-mesh(-|$)/.test(name)) rmSync(join(dist, name), { recursive: true })
 const folder = writeServerPackage(root, dist)
-const [server] = JSON.parse(run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', dist], folder))
+const server = npmPack(folder, dist)
 
 // The server package contains the client as a tarball.
-const client = server.filename.replace('flags-mesh-', 'flags-mesh-client-')
+const client = server.replace('flags-mesh-', 'flags-mesh-client-')
 copyFileSync(join(dist, 'client/client.tgz'), join(dist, client))
 run('tar', ['-xzf', client], dist)
 renameSync(join(dist, 'package'), join(dist, 'flags-mesh-client'))
 
-for (const name of [client, server.filename])
+for (const name of [client, server])
   console.log(`dist/${name}  ${Math.ceil(statSync(join(dist, name)).size / 1024)} KiB`)
 if (process.platform === 'linux') {
   const executable = await writeExecutable(root, process.arch, process.execPath)

@@ -46,6 +46,11 @@ restarted() { [ "$(property NRestarts)" -ge 1 ] && [ "$(property ActiveState)" =
 within_a_minute restarted 'the watchdog restarts the node'
 api /flags/kept >/dev/null || fail 'the restart by the watchdog lost a flag'
 
+dpkg --remove flags-mesh
+dpkg --install /root/flags-mesh.deb
+[ "$(property ActiveState) $(property UnitFileState)" = 'active enabled' ] || fail 'the node does not run after a reinstallation'
+api /flags/kept >/dev/null || fail 'the reinstallation lost a flag'
+
 dpkg --purge flags-mesh
 [ ! -e /etc/flags-mesh ] && [ ! -e /var/lib/private/flags-mesh ] || fail 'a purge left files'
 echo 'systemd: passed'
