@@ -28,3 +28,7 @@ test('a client that cannot be packed is reported with the reason', async () => {
     /There is no compiler\.[\s\S]*node scripts\/build\.mjs client/,
   )
 })
+
+test('an installation without the client names no path and no checkout', async () => {
+  await expect(readClientPackage(checkout())).rejects.toThrow(/^This installation lacks the client\./)
+})

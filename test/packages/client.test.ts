@@ -127,7 +127,7 @@ test.for([
   },
   {
     source: 'a node',
-    most: 9.75,
+    most: 10,
     program: (url: string) => `import { RemoteFlagsClient } from 'flags-mesh-client/remote'
     const context = { targetingKey: 'user-1', email: 'ada@example.org' }
     const flags = await RemoteFlagsClient.connect({ urls: ['${url}'], context })

@@ -1,8 +1,14 @@
 import type { JSX } from 'preact'
 
-/** Names, strings, and numbers or literals. A string can lack its end while the user types. */
-const token = /("(?:[^"\\]|\\.)*"(?=\s*:))|("(?:[^"\\]|\\.)*"?)|(-?\d[\d.eE+-]*|\b(?:true|false|null)\b)/
-const looks = [undefined, 'name', 'string', 'literal'] as const
+/** Strings, numbers and literals. A string can lack its end while the user types. */
+const token = /("(?:[^"\\]|\\.)*"?|-?\d[\d.eE+-]*|\b(?:true|false|null)\b)/
+
+/** Colors the tokens of a line, which are at the odd places of its parts. */
+function colored(part: string, index: number, parts: readonly string[]) {
+  if (index % 2 === 0) return part
+  const isName = parts[index + 1]?.trimStart().startsWith(':')
+  return <span class={part.startsWith('"') ? (isName ? 'name' : 'string') : 'literal'}>{part}</span>
+}
 
 /** A text area with colors and line numbers. The browser edits transparent text above a colored copy. */
 export function JsonEditor({ value, ...attributes }: JSX.IntrinsicElements['textarea'] & { readonly value: string }) {
@@ -10,11 +16,7 @@ export function JsonEditor({ value, ...attributes }: JSX.IntrinsicElements['text
     <div class="jsoneditor mono">
       <div aria-hidden="true">
         {value.split('\n').map((line) => (
-          <div>
-            {line
-              .split(token)
-              .map((part, index) => part && (looks[index % 4] ? <span class={looks[index % 4]}>{part}</span> : part))}
-          </div>
+          <div>{line.split(token).map(colored)}</div>
         ))}
       </div>
       <textarea {...attributes} value={value} />

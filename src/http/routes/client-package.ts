@@ -18,7 +18,10 @@ const home = dirname(findPackageJSON('.', import.meta.url) ?? '')
  */
 const packages = { '/client.tgz': 'npm', '/clients/python.tar.gz': 'pip', '/clients/go.tar.gz': 'Go' }
 
-/** Adds the packages of the clients of this version, as for `npm install http://NODE/client.tgz`. */
+/** Time for which the node repeats a failure. Each attempt can start a build, and the routes require no key. */
+const retryMs = 10_000
+
+/** Adds the packages of the clients of this version. */
 export function clientPackageRoutes(
   app: App,
   { readClientPackage: read = (file) => readClientPackage(home, file) }: Pick<RouteServices, 'readClientPackage'>,
@@ -32,7 +35,12 @@ export function clientPackageRoutes(
       url,
       config: { access: open, undocumented: `for ${installer}` },
       async handler(_request, reply) {
-        content ??= read(basename(url))
+        content ??= read(basename(url)).catch((error) => {
+          setTimeout(() => {
+            content = undefined
+          }, retryMs).unref()
+          throw error
+        })
         const headers = { 'cache-control': 'no-cache', 'content-type': 'application/gzip' }
         return reply.headers(headers).send(await content)
       },
@@ -51,6 +59,8 @@ export async function readClientPackage(folder: string, file = 'client.tgz'): Pr
     return await readFile(join(folder, 'dist/client', file))
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string }
+    if (!existsSync(script))
+      throw new FlagsError('NOT_FOUND', 'This installation lacks the client. Install Flags again.')
     const advice = 'To see the reason again, run in the checkout of the node: node scripts/build.mjs client'
     throw new FlagsError('NOT_FOUND', `The client package could not be built. ${stderr || message}\n${advice}`)
   }

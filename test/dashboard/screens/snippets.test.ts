@@ -14,7 +14,7 @@ const codeOf = (options: object) => snippets({ ...use, ...options }).map(({ code
 
 test('the first example is the project client, and each example has its install command', () => {
   const all = snippets(use)
-  expect(all[0]).toMatchObject({ install: 'npm install http://localhost:8080/client.tgz' })
+  expect(all[0]).toMatchObject({ install: 'curl -fO http://localhost:8080/client.tgz && npm install ./client.tgz' })
   expect(all[0]?.code).toContain("flags.isEnabled('new-checkout', { targetingKey: 'user-7' })")
   expect(all.filter(({ install }) => !install).map(({ name }) => name)).toEqual(['curl'])
   expect(all.map(({ group, name }) => `${group} ${name}`)).toEqual([

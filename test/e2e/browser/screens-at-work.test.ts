@@ -63,7 +63,7 @@ test('an experiment and a guard start from forms, and the code names the event',
   await guard.waitFor({ state: 'detached' })
   // The page remembers the language.
   await page.getByRole('link', { name: 'Code' }).click()
-  await page.getByText(/^npm install http.*client\.tgz$/).waitFor()
+  await page.getByText(/^curl -fO http\S*client\.tgz && npm install \.\/client\.tgz$/).waitFor()
   await page.getByLabel('Language').selectOption('Go (OpenFeature)')
   await page.reload()
   await page.getByText('openfeature.NewClient').waitFor()

@@ -11,7 +11,12 @@ test('an update replaces what a node holds of a member exactly where swim accept
   const accepted = new Set<boolean>()
   fc.assert(
     fc.property(fc.array(update, { minLength: 1, maxLength: 12 }), (updates) => {
-      const swim = createSwimNode({ local: { host: '10.0.0.1:1', incarnation: 1, meta }, news: { take: () => [] }, send() {}, onPing() {} })
+      const swim = createSwimNode({
+        local: { host: '10.0.0.1:1', incarnation: 1, meta },
+        news: { take: () => [] },
+        send() {},
+        onPing() {},
+      })
       swim.bootstrap([], () => undefined)
       const taken: SwimUpdate[] = []
       swim.on('update', (one: SwimUpdate) => taken.push(one))

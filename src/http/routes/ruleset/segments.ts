@@ -19,7 +19,7 @@ const readQuery = z.strictObject({ namespace })
 const users = z.array(z.string()).default([])
 const usersBody = z.strictObject({ add: users, remove: users })
 /** RFC 7240, section 4.2. */
-const minimal = /(?:^|,)\s*return\s*=\s*"?minimal\b/i
+const minimal = /\breturn ?= ?"?minimal\b/i
 
 /** Adds `/segments`, with the same routes as `/flags`. */
 export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void {

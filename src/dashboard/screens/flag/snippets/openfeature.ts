@@ -53,7 +53,7 @@ function node(use: Use): Snippet {
   return {
     group: 'OpenFeature',
     name: 'Node.js',
-    install: `npm install @openfeature/server-sdk ${use.url}/client.tgz`,
+    install: `curl -fO ${use.url}/client.tgz && npm install @openfeature/server-sdk ./client.tgz`,
     code: `import { OpenFeature } from '@openfeature/server-sdk'
 import { FlagsMeshProvider } from 'flags-mesh-client/openfeature'
 
@@ -68,7 +68,7 @@ function react(use: Use): Snippet {
   return {
     group: 'OpenFeature',
     name: 'React',
-    install: `npm install @openfeature/react-sdk @openfeature/web-sdk ${use.url}/client.tgz`,
+    install: `curl -fO ${use.url}/client.tgz && npm install @openfeature/react-sdk @openfeature/web-sdk ./client.tgz`,
     code: `import { OpenFeature, OpenFeatureProvider, ${hook.slice(0, hook.indexOf('('))} } from '@openfeature/react-sdk'
 import { FlagsMeshWebProvider } from 'flags-mesh-client/openfeature-web'
 

@@ -38,7 +38,10 @@ const calls: Readonly<Record<FlagType, string>> = {
 }
 
 function client(use: Use): readonly Snippet[] {
-  const common = { group: 'Flags client', install: `npm install ${use.url}/client.tgz` } as const
+  const common = {
+    group: 'Flags client',
+    install: `curl -fO ${use.url}/client.tgz && npm install ./client.tgz`,
+  } as const
   const connect = `import { FlagsClient } from 'flags-mesh-client'
 
 const flags = await FlagsClient.connect(${clientOptions(use)})
