@@ -2,6 +2,7 @@ import type { Address, MemberView, Regions } from '../../replica/ports.ts'
 import { nearMsMax, RegionFinder } from '../distance/region-finder.ts'
 import { RoundTrips } from '../distance/round-trips.ts'
 import type { LocalHealth } from './local-health.ts'
+import type { MessageSender } from './message-sender.ts'
 import { encodeSwimMessage, type RegionReport, swimTypes } from './swim-messages.ts'
 import type { TrafficBudget } from './traffic-budget.ts'
 
@@ -14,8 +15,7 @@ export interface DistancesDeps {
   readonly self: () => Address
   readonly health: Pick<LocalHealth, 'isBehind'>
   readonly budget: TrafficBudget
-  readonly ping: (to: Address, seq: number) => void
-  readonly send: (to: Address, messages: readonly Buffer[]) => void
+  readonly sender: MessageSender
 }
 
 /** Measures the distances to the members, and exchanges the names of regions with distant ones. */
@@ -65,11 +65,11 @@ export class Distances {
 
   /** Asks peers whose region is uncertain, and notifies the listeners of changes. */
   tick(): void {
-    const { budget, ping } = this.#deps
+    const { budget, sender } = this.#deps
     for (let i = 0; i < inquiriesMax && this.isUnsure && budget.take('inquiries'); i++) {
       const inquiry = this.#finder.inquire(performance.now())
       if (inquiry?.wants === 'region') this.#report(inquiry.peer, true)
-      else if (inquiry) ping(inquiry.peer, this.#seq++)
+      else if (inquiry) sender.ping(inquiry.peer, this.#seq++)
     }
     const { regions } = this.#finder
     // A mesh in one region has nothing to report.
@@ -79,6 +79,8 @@ export class Distances {
   }
 
   #report(to: Address, isQuestion: boolean): void {
-    this.#deps.send(to, [encodeSwimMessage(swimTypes.region, { region: this.#finder.regions.own, isQuestion })])
+    this.#deps.sender.messages(to, [
+      encodeSwimMessage(swimTypes.region, { region: this.#finder.regions.own, isQuestion }),
+    ])
   }
 }

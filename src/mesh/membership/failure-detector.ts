@@ -4,6 +4,7 @@ import { murmur32 } from '../../base/hash.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { MemberTable } from './member-table.ts'
+import type { MessageSender } from './message-sender.ts'
 import type { Suspicions } from './suspicions.ts'
 import { swimStates } from './swim-messages.ts'
 import type { TrafficBudget } from './traffic-budget.ts'
@@ -17,7 +18,7 @@ export interface FailureDetectorDeps {
   readonly known: Pick<MemberTable, 'suspectForMs'>
   readonly health: Pick<LocalHealth, 'slowdown' | 'isBehind'>
   readonly budget: TrafficBudget
-  readonly sendUpdate: (to: Address, update: SwimUpdate) => void
+  readonly sender: MessageSender
 }
 
 /** Turns failed probes and reports of deaths into suspicions, and expired suspicions into deaths. */
@@ -76,10 +77,10 @@ export class FailureDetector {
 
   /** Returns false if the budget is used up. */
   #notify(host: Address): boolean {
-    const { swim, budget, sendUpdate } = this.#deps
+    const { swim, budget, sender } = this.#deps
     const member = swim.membership.get(host)
     if (!budget.take('inquiries')) return false
-    if (member) sendUpdate(host, member.data())
+    if (member) sender.update(host, member.data())
     return true
   }
 }

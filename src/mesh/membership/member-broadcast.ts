@@ -1,8 +1,10 @@
+import type { SwimUpdate } from 'swim'
 import { packetBytesMax } from '../../base/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { MemberNews } from './member-news.ts'
+import type { MessageSender } from './message-sender.ts'
 import type { Suspicions } from './suspicions.ts'
 import { compoundHeaderBytes, encodeSwimMessage, swimTypes } from './swim-messages.ts'
 import type { TrafficBudget } from './traffic-budget.ts'
@@ -23,7 +25,7 @@ export interface BroadcastDeps {
   readonly budget: TrafficBudget
   readonly health: Pick<LocalHealth, 'slowdown'>
   readonly audience: () => readonly Address[]
-  readonly send: (to: Address, messages: readonly Buffer[]) => void
+  readonly sender: MessageSender
 }
 
 /**
@@ -38,6 +40,11 @@ export class MemberBroadcast {
     this.#deps = deps
   }
 
+  add(update: SwimUpdate, isUrgent: boolean): void {
+    this.#deps.news.add(update, isUrgent)
+    this.request()
+  }
+
   /** Plans a push if there is anything urgent. */
   request(afterMs = collectMs): void {
     const { news, suspicions, health } = this.#deps
@@ -50,13 +57,13 @@ export class MemberBroadcast {
   }
 
   #push(): void {
-    const { random, news, suspicions, budget, audience, send } = this.#deps
+    const { random, news, suspicions, budget, audience, sender } = this.#deps
     this.#timer = undefined
     const receivers = sample(random, audience(), fanout)
     const push = (take: () => readonly Buffer[]) => {
       if (!budget.take('news', receivers.length)) return false
       const messages = take()
-      for (const to of receivers) send(to, messages)
+      for (const to of receivers) sender.messages(to, messages)
       return true
     }
     const updates = () => news.takeUrgent(packetBytesMax - compoundHeaderBytes, receivers.length)

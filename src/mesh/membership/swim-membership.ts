@@ -1,14 +1,12 @@
 import type Swim from 'swim'
 import type { SwimMember, SwimUpdate } from 'swim'
-import { packetBytesMax } from '../../base/limits.ts'
-import { below, type Random, sample } from '../../base/random.ts'
+import { type Random, sample } from '../../base/random.ts'
 import type { Address, MemberEvent, MemberState, Membership, MemberView, NodeId, Regions } from '../../replica/ports.ts'
 import { ViewComparison } from '../diagnosis/view-comparison.ts'
 import { Backoff } from '../discovery/backoff.ts'
 import { encodeHello, type Hello } from '../discovery/hello.ts'
 import type { KnownPeer } from '../discovery/known-peers.ts'
 import type { Drops } from '../transport/drops.ts'
-import { Admission, type Candidate } from './admission.ts'
 import { changeAddress, departed } from './change-address.ts'
 import { Distances } from './distances.ts'
 import { FailureDetector } from './failure-detector.ts'
@@ -18,16 +16,11 @@ import { MemberBroadcast } from './member-broadcast.ts'
 import { MemberNews } from './member-news.ts'
 import { eventsOf, isLive, type Known, MemberTable } from './member-table.ts'
 import { MembershipTimer } from './membership-timer.ts'
+import { MessageReceiver } from './message-receiver.ts'
+import { MessageSender } from './message-sender.ts'
 import { Prober } from './prober.ts'
 import { Suspicions } from './suspicions.ts'
-import {
-  decodeSwimMessages,
-  encodeSwimMessage,
-  packSwimMessages,
-  type SwimMessage,
-  swimStates,
-  swimTypes,
-} from './swim-messages.ts'
+import { swimStates } from './swim-messages.ts'
 import { createSwimNode } from './swim-node.ts'
 import { TrafficBudget } from './traffic-budget.ts'
 
@@ -53,23 +46,19 @@ export interface SwimMembershipOptions {
   readonly onSlowdown?: (slowdown: number) => void
 }
 
-const { alive, suspect, faulty } = swimStates
+const { faulty } = swimStates
 const states: readonly MemberState[] = ['alive', 'suspect', 'dead']
 
 /** Interval to notify suspects, to measure distances, and to contact dead members from a node without live ones. */
 const busyTickMs = 250
 /** A tick with this delay means that the process was paused. Its machine can be in another network now. */
 const stallMs = 1_000
-/** Approximate number of members that answer an announcement with a different view. */
-const responsesWanted = 3
 /** With more live members, a node relies on them instead of early announcements, which every node must process. */
 const announcingMembersMax = 16
 /** Dead members contacted per tick by a node without live ones. */
 const redialsAloneMax = 8
 /** Members that receive the final message directly. */
 const goodbyesMax = 64
-/** Approximate number of members in one datagram of a list. */
-const membersPerDatagram = 10
 
 /**
  * The members of the mesh. Uses SWIM (Das, Gupta, Motivala 2002) as implemented by npm `swim` 0.6.0, and adds:
@@ -87,9 +76,9 @@ export class SwimMembership implements Membership {
   readonly #known: MemberTable
   readonly #health: LocalHealth
   readonly #budget = new TrafficBudget(() => this.#health.nowMs())
-  readonly #news = new MemberNews(() => this.#known.liveCount + 1)
   readonly #timer: MembershipTimer
-  readonly #admission: Admission
+  readonly #sender: MessageSender
+  readonly #receiver: MessageReceiver
   readonly #broadcast: MemberBroadcast
   readonly #distances: Distances
   readonly #prober: Prober
@@ -102,19 +91,19 @@ export class SwimMembership implements Membership {
 
   constructor(options: SwimMembershipOptions) {
     const { id, name, address: host, incarnation, random, slowNetwork = false } = options
-    const [news, budget] = [this.#news, this.#budget]
+    const [budget, forms] = [this.#budget, this.#forms]
     const known = new MemberTable(host)
     const health = new LocalHealth(options.onSlowdown)
-    const send = this.#send.bind(this)
-    const ping = this.ping.bind(this)
-    const distances = new Distances({ self: () => this.self.address, health, budget, ping, send })
-    const { roundTrips } = distances
-    const local = { host, incarnation, meta: { id, url: '', left: false, name } }
+    const news = new MemberNews(() => known.liveCount + 1)
+    const self = () => this.self.address
+    const onPing = (to: Address, seq: number) => this.#distances.roundTrips.onProbe(to, seq, performance.now())
+    const sender = new MessageSender({ ...options, forms, self, onPing, hello: () => this.hello() })
+    const send = sender.messages.bind(sender)
     const swim = createSwimNode({
-      local,
+      local: { host, incarnation, meta: { id, url: '', left: false, name } },
       news,
       send,
-      onPing: (to, seq) => roundTrips.onProbe(to, seq, performance.now()),
+      onPing,
     })
     // The original lists all members at each call.
     swim.membership.size = (hasLocal) => known.liveCount + (hasLocal ? 1 : 0)
@@ -123,38 +112,36 @@ export class SwimMembership implements Membership {
       nowMs: () => health.nowMs(),
       awaitsConfirmations: !slowNetwork,
     })
+    const shared = { swim, known, health, budget, news, suspicions, sender, random }
+    const distances = new Distances({ ...shared, self })
+    const broadcast = new MemberBroadcast({ ...shared, audience: () => known.live() })
+    const detector = new FailureDetector(shared)
     const onSilent = (member: SwimMember) => {
-      this.#detector.onSilent(member)
-      this.#broadcast.request()
+      detector.onSilent(member)
+      broadcast.request()
     }
+    const prober = new Prober({ ...shared, roundTrips: distances.roundTrips, slowNetwork, onSilent })
+    const comparison = new ViewComparison(random)
+    const parts = { ...shared, broadcast, distances, prober, detector, comparison, forms }
+    this.#receiver = new MessageReceiver({
+      ...options,
+      ...parts,
+      onLeft: (update) => this.#forget(update),
+      onDeclaredDead: () => this.#announce(),
+    })
     this.#options = options
     this.#swim = swim
     this.#known = known
     this.#health = health
+    this.#sender = sender
+    this.#broadcast = broadcast
     this.#distances = distances
+    this.#prober = prober
     this.#suspicions = suspicions
+    this.#detector = detector
+    this.#comparison = comparison
     this.#timer = new MembershipTimer(health, (lateMs) => this.#tick(lateMs))
-    this.#admission = new Admission(random, ping)
-    this.#broadcast = new MemberBroadcast({
-      random,
-      news,
-      suspicions,
-      budget,
-      health,
-      send,
-      audience: () => known.live(),
-    })
-    this.#prober = new Prober({ swim, health, roundTrips, slowNetwork, onSilent })
-    this.#detector = new FailureDetector({
-      swim,
-      suspicions,
-      known,
-      health,
-      budget,
-      sendUpdate: this.#sendUpdate.bind(this),
-    })
     this.#redials = new Backoff({ firstMs: 1_000, lastMs: 30_000, random })
-    this.#comparison = new ViewComparison(random)
   }
 
   /**
@@ -173,7 +160,7 @@ export class SwimMembership implements Membership {
   /** Continues under another address, because this machine has changed networks. */
   move(address: Address, url: string): void {
     const former = this.self
-    for (const update of changeAddress(this.#swim, address, url)) this.#spread(update, true)
+    for (const update of changeAddress(this.#swim, address, url)) this.#broadcast.add(update, true)
     this.#distances.forget(address)
     this.#known.move(former, address, performance.now())
     this.#comparison.restart()
@@ -242,16 +229,12 @@ export class SwimMembership implements Membership {
   }
 
   join(addresses: readonly Address[]): void {
-    for (const address of addresses) {
-      if (address === this.self.address) continue
-      for (const form of this.#forms.ofHello(address, this.hello())) this.#options.sendHello(address, form)
-    }
+    this.#sender.hello(addresses)
   }
 
-  /** Sends a probe without the news that swim would add. The receiver returns its number. */
+  /** Sends a probe whose number `onAnswer` receives. */
   ping(to: Address, seq: number): void {
-    this.#distances.roundTrips.onProbe(to, seq, performance.now())
-    this.#options.sendSwim(to, encodeSwimMessage(swimTypes.ping, { seq }))
+    this.#sender.ping(to, seq)
   }
 
   /** Returns the announcement for discovery. */
@@ -262,45 +245,12 @@ export class SwimMembership implements Membership {
 
   /** Processes an announcement, sent to the group or to this node. */
   onHello(from: Address, hello: Hello, to: 'group' | 'us'): void {
-    const { id, name, url, incarnation, viewDigest } = hello
-    const update = this.#known.withName({ host: from, state: alive, incarnation, meta: { id, url, left: false, name } })
-    // The second form of a known hello. After a rollback, the incarnation is greater.
-    const isRepeated = incarnation <= (this.#known.get(from)?.incarnation ?? incarnation)
-    if (name === null && this.#forms.readsNames(from) && isRepeated) return
-    this.#forms.learn(from, name !== null)
-    const chosen = to === 'us' || below(this.#options.random, Math.max(1, this.liveCount)) < responsesWanted
-    if (this.#isStranger(from)) {
-      // The selected members inform the others.
-      if (chosen) this.#consider(from, { update, wantsSync: viewDigest !== this.#known.viewDigest })
-      return
-    }
-    this.#learn(update, from)
-    this.#notifyFaulty(from)
-    const held = this.#swim.membership.get(from)
-    if (held !== undefined && name !== null) this.#rename(held, name)
-    if (held !== undefined && (held.meta.id !== id || held.meta.url !== url)) {
-      // The node was restarted within a second, or its clock was set back. A suspicion makes it outrank its earlier
-      // state.
-      if (this.#budget.take('replies')) this.#sendUpdate(from, { ...held.data(), state: suspect })
-    }
-    if (viewDigest === this.#known.viewDigest) return
-    this.#comparison.hasten()
-    if (chosen && this.#maySendList()) this.#swim.membership.sync([from])
+    this.#receiver.onHello(from, hello, to)
   }
 
   /** Processes a datagram of swim from the member that advertises `from`. */
   onSwim(from: Address, bytes: Uint8Array): void {
-    const messages = decodeSwimMessages(bytes)
-    if (messages === null) {
-      this.#options.drops.count('malformed')
-      return
-    }
-    this.#notifyFaulty(from)
-    for (const message of messages) {
-      const hasUpdate = message.event === 'update' || message.event === 'sync'
-      if (hasUpdate) this.#forms.learn(from, message.data.meta.name !== null)
-      this.#onMessage(from, hasUpdate ? { ...message, data: this.#known.withName(message.data) } : message)
-    }
+    this.#receiver.onSwim(from, bytes)
   }
 
   async leave(): Promise<void> {
@@ -309,130 +259,8 @@ export class SwimMembership implements Membership {
     const { local } = this.#swim.membership
     local.incarnation++
     const goodbye = { ...local.data(), state: faulty, meta: departed(local) }
-    for (const to of sample(this.#options.random, this.#known.live(), goodbyesMax)) this.#sendUpdate(to, goodbye)
+    for (const to of sample(this.#options.random, this.#known.live(), goodbyesMax)) this.#sender.update(to, goodbye)
     this.#swim.leave()
-  }
-
-  /**
-   * Notifies a faulty member that still sends, so that it can refute. It was paused, belongs to the other half of a
-   * healed partition, or has just restarted.
-   */
-  #notifyFaulty(address: Address): void {
-    const buried = this.#swim.membership.hostToFaulty[address]
-    if (buried !== undefined && this.#budget.take('replies')) this.#sendUpdate(address, buried.data())
-  }
-
-  #onMessage(from: Address, message: SwimMessage): void {
-    if (message.event === 'update') this.#learn(message.data, from)
-    else if (message.event === 'sync' && message.data.host !== from) this.#options.drops.count('malformed')
-    else {
-      if (message.event === 'ack') this.#onAnswer(from, message.data.seq)
-      if (this.#isStranger(from)) this.#onStranger(from, message)
-      else this.#onMemberMessage(from, message)
-    }
-  }
-
-  #onMemberMessage(from: Address, message: SwimMessage): void {
-    const { membership, net } = this.#swim
-    switch (message.event) {
-      case 'region':
-        this.#distances.onReport(from, message.data)
-        return
-      case 'confirmation':
-        this.#suspicions.confirm(message.data)
-        this.#broadcast.request()
-        return
-      case 'sync':
-        if (!this.#known.hasRoomFor(from)) return
-        if (this.#maySendList()) break
-        this.#learn(message.data, from)
-        return
-      case 'pingreq':
-        // swim would probe any address on request.
-        if (membership.get(message.data.destination) === undefined) return
-        this.#prober.setTimeouts(message.data.destination)
-    }
-    net.emit(message.event, message.data, from)
-  }
-
-  /**
-   * Corrects the name of a member after an update from a node of version 0.1.0. The incarnation does not cover names.
-   */
-  #rename(member: SwimMember, name: string): void {
-    const known = this.#known.get(member.host)
-    if (known === undefined || member.meta.name === name) return
-    member.meta = { ...member.meta, name }
-    this.#known.put({ ...known, name }, performance.now())
-  }
-
-  /** Handles a sender without a proven address. It receives nothing larger than its own message. */
-  #onStranger(from: Address, message: SwimMessage): void {
-    if (message.event === 'ping') this.#options.sendSwim(from, encodeSwimMessage(swimTypes.ack, message.data))
-    if (message.event === 'sync') this.#consider(from, { update: message.data, wantsSync: true })
-  }
-
-  #isStranger(address: Address): boolean {
-    return !this.isLive(address) && !this.#admission.isProven(address, this.#health.nowMs())
-  }
-
-  #consider(address: Address, candidate: Candidate): void {
-    if (this.#known.hasRoomFor(address)) this.#admission.consider(address, candidate, this.#health.nowMs())
-  }
-
-  #onAnswer(from: Address, seq: number): void {
-    this.#options.onAnswer?.(from, seq)
-    const candidate = this.#admission.onAnswer(from, seq, this.#health.nowMs())
-    if (candidate !== null) this.#admit(from, candidate)
-    const tookMs = this.#distances.roundTrips.onAnswer(from, seq, performance.now())
-    if (tookMs === undefined || !this.isLive(from)) return
-    this.#prober.onAnswer(from, tookMs)
-    this.#distances.onRoundTrip(from, tookMs)
-  }
-
-  #admit(from: Address, { update, wantsSync }: Candidate): void {
-    // The proof shows that the node is alive, regardless of earlier reports.
-    if (update !== null) this.#learn({ ...update, state: alive }, from)
-    else this.join([from])
-    if (wantsSync && this.#maySendList()) this.#swim.membership.sync([from])
-  }
-
-  #maySendList(): boolean {
-    return this.#budget.take('lists', Math.ceil((this.#known.size + 1) / membersPerDatagram))
-  }
-
-  #learn(update: SwimUpdate, from: Address): void {
-    const { membership, net } = this.#swim
-    const { host, state, incarnation } = update
-    if (host === membership.local.host) {
-      this.#learnOfSelf(update, from)
-      return
-    }
-    this.#news.onRepeated(update)
-    const held = membership.get(host)
-    // Most updates, because each arrives with many probes. swim would ignore it too.
-    if (state === alive && held !== undefined && incarnation <= held.incarnation) return
-    if (state !== faulty && this.#isStranger(host)) {
-      this.#consider(host, { update, wantsSync: false })
-      return
-    }
-    if (!this.#known.hasRoomFor(host)) return
-    if (state === faulty && update.meta.left) this.#forget(update)
-    if (this.#detector.believes(update)) net.emit('update', update)
-  }
-
-  /** Refutes what a peer reports of this node. All members learn of a new incarnation once. */
-  #learnOfSelf(update: SwimUpdate, from: Address): void {
-    const { local } = this.#swim.membership
-    const before = local.incarnation
-    this.#swim.net.emit('update', update)
-    const isRefuted = local.incarnation > before
-    if (isRefuted) this.#spread(local.data(), true)
-    if (isRefuted && update.state === suspect) this.#health.onTrouble()
-    if (isRefuted && update.state === faulty) this.#announce()
-    if ((update.state === alive && !isRefuted) || !this.#budget.take('replies')) return
-    // An unknown peer must admit this node again.
-    if (this.isLive(from)) this.#sendUpdate(from, local.data())
-    else this.join([from])
   }
 
   /** Spreads the removal of a dead member. swim ignores news of members that it considers dead. */
@@ -442,7 +270,7 @@ export class SwimMembership implements Membership {
     if (known?.state !== 'dead' || update.incarnation < (buried?.incarnation ?? 0)) return
     if (buried !== undefined) buried.meta = update.meta
     this.#known.forget(known)
-    this.#spread(update, true)
+    this.#broadcast.add(update, true)
   }
 
   /** swim has accepted a change of a member or of this node. */
@@ -455,7 +283,7 @@ export class SwimMembership implements Membership {
     if (state === 'suspect') this.#suspicions.begin(host, incarnation)
     else this.#suspicions.end(host)
     // Most suspicions end before they have spread.
-    this.#spread(update, isLive(before) !== isLive(after) || (before?.state === 'suspect' && state === 'alive'))
+    this.#broadcast.add(update, isLive(before) !== isLive(after) || (before?.state === 'suspect' && state === 'alive'))
     this.#onChange(before, after)
   }
 
@@ -488,19 +316,5 @@ export class SwimMembership implements Membership {
 
   #announce(): void {
     if (this.liveCount <= announcingMembersMax) this.#options.announce()
-  }
-
-  #spread(update: SwimUpdate, isUrgent: boolean): void {
-    this.#news.add(update, isUrgent)
-    this.#broadcast.request()
-  }
-
-  #sendUpdate(to: Address, update: SwimUpdate): void {
-    this.#send(to, [encodeSwimMessage(swimTypes.update, update)])
-  }
-
-  #send(to: Address, messages: readonly Buffer[]): void {
-    for (const datagram of packSwimMessages(messages, packetBytesMax))
-      for (const form of this.#forms.ofSwim(to, datagram)) this.#options.sendSwim(to, form)
   }
 }
