@@ -188,7 +188,7 @@ test('members lists the node and its peers, whether they have the same ruleset, 
   })
   const { out } = await run(['members'], { FLAGS_URL: node.url })
   const [heading, self, ...peers] = out.trimEnd().split('\n')
-  expect(heading).toMatch(/^NODE +NAME +ADDRESS +URL +STATE +RULESET +LAST SEEN +CLOCK +VERSION +ROUND TRIP$/)
+  expect(heading).toMatch(/^NODE +NAME +ADDRESS +URL +STATE +RULESET +LAST SEEN +CLOCK +ROUND TRIP +VERSION$/)
   expect(self).toMatch(/^aaaa +pi-1 .* self +f00d$/)
   expect(peers[0]).toMatch(/^bbbb .* alive +the same +1\.2 s ago +-2 h$/)
   expect(peers[1]).toMatch(/^cccc .* dead +beef +117 min ago$/)

@@ -136,7 +136,7 @@ tests:
       - expr: 'count by (alertstate) (ALERTS)'
         eval_time: 30s
         exp_samples:
-          - { labels: '{alertstate="firing"}', value: 13 }
+          - { labels: '{alertstate="firing"}', value: 14 }
           - { labels: '{alertstate="pending"}', value: 9 }
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 6m

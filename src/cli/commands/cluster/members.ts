@@ -43,21 +43,32 @@ function tableOf({ self, members, ruleset: { root } }: MeshResponse): string {
     own?.region,
   )
   const hasRegions = regions.some(({ isOwn }) => !isOwn)
-  const withRegion = (row: readonly string[], region: string | null | undefined) =>
-    hasRegions ? [...row, region ?? ''] : row
-  const heading = ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'VERSION', 'ROUND TRIP']
+  const regionOf = (text: string | null | undefined) => (hasRegions ? [text ?? ''] : [])
+  const heading = ['NODE', 'NAME', 'ADDRESS', 'URL', 'STATE', 'RULESET', 'LAST SEEN', 'CLOCK', 'ROUND TRIP']
+  // Scripts can read the version from the end of a line.
   return formatTable([
-    withRegion(heading, 'REGION'),
-    withRegion(
-      [self.id, self.name ?? '', self.address, self.url, 'self', root, '', '', own?.version ?? '', ''],
-      own?.region,
-    ),
-    ...regions.flatMap((region) => region.members).map((member) => withRegion(rowOf(member, root), member.region)),
+    [...heading, ...regionOf('REGION'), 'VERSION'],
+    [
+      self.id,
+      self.name ?? '',
+      self.address,
+      self.url,
+      'self',
+      root,
+      '',
+      '',
+      '',
+      ...regionOf(own?.region),
+      own?.version ?? '',
+    ],
+    ...regions
+      .flatMap((region) => region.members)
+      .map((member) => [...rowOf(member, root), ...regionOf(member.region), member.version ?? '']),
   ])
 }
 
 function rowOf(member: MeshResponse['members'][number], ownRoot: string): readonly string[] {
-  const { id, name = '', address, url, state = '', root = '', lastSeenMs, clockOffsetMs, version, roundTripMs } = member
+  const { id, name = '', address, url, state = '', root = '', lastSeenMs, clockOffsetMs, roundTripMs } = member
   return [
     id,
     name,
@@ -67,7 +78,6 @@ function rowOf(member: MeshResponse['members'][number], ownRoot: string): readon
     root === ownRoot ? 'the same' : root || 'not yet known',
     lastSeenMs == null ? 'never' : ago(lastSeenMs),
     clockOffsetMs == null ? '' : clockOffset(clockOffsetMs),
-    version ?? '',
     roundTripMs == null ? '' : roundTripText(roundTripMs),
   ]
 }
