@@ -168,6 +168,31 @@ test('eval evaluates a context and shows the result', async () => {
   expect(JSON.parse(node.heard[0]?.body ?? '')).toEqual({ flagKey: 'a', context: { targetingKey: 'u' } })
 })
 
+test('members groups near nodes, and lists the nearest region first', async () => {
+  const member = (id: string, region: string, roundTripMs: number) => ({
+    id,
+    address: id,
+    url: '',
+    state: 'alive',
+    region,
+    roundTripMs,
+    version: '1.0',
+  })
+  const [self, ...others] = [
+    member('eu-1', 'eu', 0),
+    member('asia-1', 'asia', 240),
+    member('us-1', 'us', 91),
+    member('eu-2', 'eu', 0.4),
+    member('us-2', 'us', 88),
+  ]
+  const node = await startFakeNode(200, { self, members: [self, ...others], ruleset: { root: 'f00d' } })
+  const lines = (await run(['members'], { FLAGS_URL: node.url })).out.trimEnd().split('\n')
+  expect(lines.map((line) => line.split(' ')[0])).toEqual(['NODE', 'eu-1', 'eu-2', 'us-1', 'us-2', 'asia-1'])
+  expect(lines[0]).toMatch(/ROUND TRIP +REGION +VERSION$/)
+  expect(lines[2]).toMatch(/ 0\.4 ms +eu +1\.0$/)
+  expect(lines[5]).toMatch(/ 240 ms +asia +1\.0$/)
+})
+
 test('members lists the node and its peers, whether they have the same ruleset, and the offsets of their clocks', async () => {
   const peer = {
     address: '127.0.0.1:2',
