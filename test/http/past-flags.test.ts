@@ -56,3 +56,15 @@ test('a flag from before an environment was off there from its creation until it
     true,
   ])
 })
+
+test('an evaluation of a time before the audit log warns that deleted environments are missing', async () => {
+  vi.setSystemTime('2031-01-01T00:00:00Z')
+  const { send, catalog, replica } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay' })
+  vi.setSystemTime('2031-06-01T00:00:00Z')
+  catalog.onForgotten(replica.forgetExpired(rulesRetention(secrets), Date.now()))
+  const warningAt = async (at: string) =>
+    (await send('GET', `/flags/pay/audit?user_id=ann&at=${at}`)).headers['flags-warning']
+  expect(await warningAt('2031-01-01T12:00:00Z')).toContain('environments that were deleted before are missing')
+  expect(await warningAt('2031-05-31T00:00:00Z')).toBeUndefined()
+})

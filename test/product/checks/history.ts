@@ -46,7 +46,10 @@ export async function* checkPast(world: World, then: State, pick: Transition['pi
   if (!served) return
   const { namespace, environment, key } = served
   const body = { requests: contexts.map((context) => ({ flagKey: key, context })) }
-  const { json } = await world.send('POST /evaluate/batch', { query: { namespace, environment, at }, body })
+  const { json, err } = await world.send('POST /evaluate/batch', { query: { namespace, environment, at }, body })
+  // The node knows nothing of an environment that was deleted before its log begins, and warns of this.
+  const isDeleted = world.bed.catalog.ruleset.environment(namespace, environment) !== environment
+  if (isDeleted && err.includes('environments that were deleted before are missing')) return
   const { results } = json as { readonly results: readonly { readonly value?: unknown; readonly code?: string }[] }
   const wrong = results.find(
     ({ value, code }, i) =>

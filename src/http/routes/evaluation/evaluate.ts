@@ -19,6 +19,7 @@ import {
   type NativeResponse,
   nativeResponse,
 } from '../../evaluation/native-evaluation.ts'
+import { pastWarning } from '../../evaluation/past-warning.ts'
 import { warnOfScope } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
 import { usualPost } from '../../fast-path/fast-handlers.ts'
@@ -132,6 +133,7 @@ function begin({ catalog, meter }: EvaluateDeps, query: z.infer<typeof evaluateQ
   if (explain || isPast) requireRole(reply.request, 'read', explaining)
   reply.header('flags-version', catalog.root())
   warnOfScope(reply, meter, scope, catalog.ruleset)
+  addWarning(reply, pastWarning(catalog.log, at))
   return { scope, explain, isPast, nowMs: at ?? nodeTime.wallMs(), ...meter.askerOf(reply.request) }
 }
 

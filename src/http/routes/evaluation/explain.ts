@@ -6,6 +6,7 @@ import { scopeOf } from '../../access/scope.ts'
 import { addWarning } from '../../add-warning.ts'
 import { contextFromQuery } from '../../evaluation/context.ts'
 import { responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
+import { pastWarning } from '../../evaluation/past-warning.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
 import type { EvaluationMeter } from '../../metering/evaluation-meter.ts'
 import type { Query } from '../../query.ts'
@@ -46,7 +47,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       const atMs = at === undefined ? undefined : parsed(instant, at, 'query.at')
       const rules = atMs === undefined ? ruleset : await catalog.rulesetAt({ namespace, key, atMs })
       reply.header('flags-version', catalog.root())
-      addWarning(reply, warning)
+      addWarning(reply, warning, pastWarning(catalog.log, atMs))
       const compiled = rules.find(namespace, environment, key)
       if (!compiled) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
       warnOfEnvironment(reply, meter, scope, compiled.environment)
