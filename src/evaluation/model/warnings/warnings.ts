@@ -46,10 +46,10 @@ export function othersAfter(stored: Others, changed: ReadonlyMap<string, FlagDef
   }
 }
 
-/** Returns the warnings for a flag. Reports inherited settings once. */
+/** Returns the warnings for a flag. Reports inherited settings once, for the first environment. */
 export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
   const warnings = new Map<string, Warning>()
-  for (const environment of [defaultEnvironment, ...environmentsOf(flag)]) {
+  for (const environment of [defaultEnvironment, ...environmentsOf(flag).sort()]) {
     const { targeting, pathOf } = settingsIn(flag, environment)
     const found = [
       ...servedWarnings(targeting, pathOf),
@@ -59,7 +59,10 @@ export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
       ...keptWarnings(targeting, pathOf),
       ...prerequisiteWarnings(targeting.prerequisites ?? [], pathOf('prerequisites'), environment, others),
     ]
-    for (const warning of found) warnings.set(`${warning.code} ${warning.path}`, warning)
+    for (const warning of found) {
+      const id = `${warning.code} ${warning.path}`
+      if (!warnings.has(id)) warnings.set(id, warning)
+    }
   }
   const unserved = unservedVariations(flag).map((name) => ({
     code: 'VARIATION_NEVER_SERVED' as const,
