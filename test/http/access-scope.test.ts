@@ -178,7 +178,7 @@ test('a header opens no stream that the query would not', async () => {
   )
 })
 
-test('the bulk ETag is of what the key may see: keys that see the same share it, others do not', async () => {
+test('each key has its own bulk ETag, because the response has its stream token, and new keys leave it alone', async () => {
   const { as, makeKey } = await createTwoTeams()
   const etagFor = async (secret: string) => {
     const body = { context: { targetingKey: 'u' } }
@@ -187,16 +187,14 @@ test('the bulk ETag is of what the key may see: keys that see the same share it,
     return response.headers.etag
   }
   const views = [{}, { namespaces: ['a'] }, { environments: ['qa'] }, { namespaces: ['a'], environments: ['qa'] }]
-  // Creates all keys before the first evaluation, because a new key changes the root, which is a part of the tag.
-  const keys: (readonly [string, string])[] = []
-  for (const view of views) keys.push([await makeKey(view), await makeKey({ ...view, name: 'new' })])
   const tags = []
-  for (const [one, other] of keys) {
+  for (const view of views) {
+    const one = await makeKey(view)
     const tag = await etagFor(one)
-    expect(await etagFor(other)).toBe(tag)
-    tags.push(tag)
+    tags.push(tag, await etagFor(await makeKey({ ...view, name: 'new' })))
+    expect(await etagFor(one)).toBe(tag)
   }
-  expect(new Set(tags).size).toBe(views.length)
+  expect(new Set(tags).size).toBe(2 * views.length)
 })
 
 test('a key for one environment can import its own export, and a dry run shows nothing about other environments', async () => {

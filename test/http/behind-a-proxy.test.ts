@@ -102,7 +102,7 @@ test('the log has no value of a context, in any form of URL', async () => {
   ]
   for (const path of paths) await send('GET', path)
   expect(lines.map((line) => JSON.parse(line).url).filter(Boolean)).toEqual([
-    '/flags',
+    '/segments',
     '/flags?ack=majority',
     '/flags/pay/evaluate?namespace=default&user_id=***&reason=***&company=***&***',
     '/flags/pay/audit?user_id=***',

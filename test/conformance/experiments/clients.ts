@@ -229,7 +229,7 @@ export const flagd: Connect = async (url, port = 0) => {
 
 /** One client for each row of the table in docs/experiments.md, with the algorithm of its rollouts. */
 export const rows: Readonly<Record<string, readonly [connect: Connect, algorithm?: string]>> = {
-  'TypeScript client': [local],
+  'Clients for TypeScript, Python and Go': [local],
   'Snapshot of the TypeScript client': [snapshot],
   RemoteFlagsClient: [remote],
   'OpenFeature web provider for OFREP': [ofrepWeb],

@@ -158,5 +158,8 @@ test('a freeze rejects the undo of a rename, instead of leaving a part of it', a
   await send('POST', '/flags/old/rename', { to: 'new' })
   const { version } = (await send('GET', '/flags/new')).json as { readonly version: string }
   await send('PUT', '/freezes/default', { until: '2099-01-01T00:00:00Z' })
-  expect((await send('POST', '/undo', { version })).json).toMatchObject({ code: 'ENVIRONMENT_FROZEN' })
+  expect((await send('POST', '/undo', { version })).json).toMatchObject({
+    code: 'FORBIDDEN',
+    detail: expect.stringContaining('frozen'),
+  })
 })

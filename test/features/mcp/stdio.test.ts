@@ -23,7 +23,10 @@ test.each(protocols)(
     const agent = createAgent({ protocol, answer: () => ({ action: 'accept', content: { flag: 'new-checkout' } }) })
     await start(agent, env, '--environment', 'staging')
     const change = { key: 'new-checkout', patch: { enabled: true }, reason: 'a test' }
-    expect((await agent.use('change_flag', change)).json).toMatchObject({ environment: 'staging', state: 'on' })
+    expect((await agent.use('change_flag', change)).json).toMatchObject({
+      environment: 'staging',
+      state: 'On for everyone',
+    })
     expect(agent.questions).toEqual([expect.stringContaining('Change new-checkout in staging?')])
     const { json } = await agent.use('get_flag', { key: 'missing' })
     expect(json).toMatchObject({ status: 404, code: 'FLAG_NOT_FOUND' })

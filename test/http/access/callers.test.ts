@@ -73,7 +73,9 @@ test('the number of remembered secrets is limited, for valid and invalid ones', 
   for (let i = 0; i < authenticatedKeysMax; i++) right.callers.authenticate(`key${i}`, now, from)
   expect(right.callers.recall('key0', now)).toBeDefined()
   right.callers.authenticate('keymore', now, from)
-  expect(right.callers.recall('key0', now)).toBeUndefined()
+  // The oldest secret that was not used again gives way.
+  expect(right.callers.recall('key1', now)).toBeUndefined()
+  expect(right.callers.recall('key0', now)).toBeDefined()
   expect(right.callers.recall('keymore', now)).toBeDefined()
 
   const wrong = callersOf()

@@ -33,6 +33,17 @@ const corrections: readonly Correction[] = [
     reason: 'Repeated switch-offs and new environments had no entries, and keys for one environment saw authors.',
   },
   {
+    step: /flags-mesh \["rule","remove",/,
+    change: /^status was 1 \(\S+ has no rule .* and is 0$/s,
+    reason: 'For a former key, the command read the rules of the forwarding flag instead of those of the renamed one.',
+  },
+  {
+    release: '8042f97',
+    step: /flags-mesh \["user","42",/,
+    change: /^output: body\.(removed|places\.\d+\.isRemovable was true)/,
+    reason: 'The removal of a user also removed a company with the same id from conditions.',
+  },
+  {
     step: /flags-mesh \["rule","add",/,
     change: /^(evaluations differ|output: \S*rules\[\d+\])/,
     reason: 'A new rule came after the rule that keeps existing users, and had no effect for them.',
