@@ -1,5 +1,6 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
+import { largeResponseBytesMin } from '../../base/limits.ts'
 import { connectionEvent } from './connection-event.ts'
 
 /** Milliseconds that `node:http` adds to its idle timeout, so that clients close first. */
@@ -47,7 +48,7 @@ export class RawConnections {
   handOver(socket: Socket): (bytes: Buffer) => void {
     this.#sockets.delete(socket)
     // The timeout of a large response stays.
-    if (socket.writableLength === 0) socket.setTimeout(0)
+    if (socket.writableLength < largeResponseBytesMin) socket.setTimeout(0)
     const [own] = socket.listeners('data') as [(bytes: Buffer) => void]
     for (const listener of this.#listeners) listener.call(this.#server, socket)
     const [, toHttp] = socket.listeners('data') as [unknown, (bytes: Buffer) => void]

@@ -1,5 +1,6 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { largeResponseBytesMin } from '../../base/limits.ts'
 import { connectionEvent } from './connection-event.ts'
 import { DeferredRequests } from './deferred-requests.ts'
 import type { EventLoopBudget } from './event-loop-budget.ts'
@@ -177,7 +178,8 @@ function readRequests(socket: Connection, reading: Reading): void {
 function isIdle(socket: Connection, { server, connections }: Reading): boolean {
   // `_httpMessage` is null after the first response of `node:http`, while no other is in progress.
   const isFree = socket._httpMessage === null || connections.has(socket)
-  return isFree && socket.writableLength === 0 && server.listenerCount('request') < 2
+  // TLS reports a write as finished one turn later, when a fast client has already sent its next request.
+  return isFree && socket.writableLength < largeResponseBytesMin && server.listenerCount('request') < 2
 }
 
 function before(server: Server, method: 'closeIdleConnections' | 'closeAllConnections', act: () => void): void {
