@@ -36,7 +36,7 @@ function knowsRegions({ address, life }: SwimMachine): boolean {
   return live.every((a) => live.every((b) => (a.region === b.region) === (regionOf(a.address) === regionOf(b.address))))
 }
 
-test.each([9, 45])('%d members find their regions, also after the one that names a region has left', (nodes) => {
+test.each([9, 45])('%d members find their regions, also after the member with the lowest address has left', (nodes) => {
   const simulation = inRegions(nodes, 160)
   simulation.runUntil('all know the regions', () => simulation.running.every(knowsRegions), 30_000)
   simulation.leave(simulation.machines[0] as SwimMachine)
