@@ -26,7 +26,7 @@ async function startNode() {
   return { ...node, slow }
 }
 
-test('evaluations of the OFREP providers take the fast path, and those of missing flags do not', async () => {
+test('evaluations of the OFREP providers take the fast path, also for missing flags, and other reads do not', async () => {
   const { url, slow } = await startNode()
   const api = new OFREPApi({ baseUrl: url })
   for (let i = 0; i < repeats; i++) {
@@ -35,9 +35,10 @@ test('evaluations of the OFREP providers take the fast path, and those of missin
     const etag = httpResponse?.headers.get('etag')
     expect((await api.postBulkEvaluateFlags({ context }, etag)).httpStatus).toBe(304)
   }
+  expect((await api.postEvaluateFlag('missing', { context })).httpStatus).toBe(404)
   expect(slow).toEqual([])
-  await api.postEvaluateFlag('missing', { context })
-  expect(slow).toEqual(['POST /ofrep/v1/evaluate/flags/missing'])
+  await (await fetch(`${url}/flags`)).text()
+  expect(slow).toEqual(['GET /flags'])
 })
 
 test('polls of the Unleash SDK take the fast path', async () => {

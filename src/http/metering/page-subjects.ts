@@ -7,7 +7,7 @@ import { networkOf } from '../transport/network-of.ts'
 
 /** Subjects per client address and hour: enough for a household, too few to invent the users that a guard needs. */
 export const pageSubjectsPerHourMax = 3
-/** Maximum remembered client addresses: about 10 MB. Beyond it, the node clears all of them. */
+/** Maximum remembered client addresses: about 10 MB. Beyond it, the node forgets the oldest unused ones. */
 export const pageNetworksMax = 50_000
 /** Pages cannot report events with this prefix, so a flag that names one in a guard or bandit excludes page events. */
 const serverEventPrefix = 'server:'

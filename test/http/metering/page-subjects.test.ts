@@ -16,9 +16,9 @@ test('each client address reports a few subjects an hour; an IPv6 address stands
   expect(admitted('2001:db8:1:2:ffff::4', hourMs, 'v')).toBe(0)
 })
 
-test('beyond the maximum number of addresses, a node restarts the count', () => {
+test('beyond the maximum number of addresses, a node forgets the oldest one', () => {
   const pages = new PageSubjects()
-  for (let i = 0; i < pageNetworksMax; i++) pages.admit(`address-${i}`, 'u', 0)
+  for (let i = 0; i <= pageNetworksMax; i++) pages.admit(`address-${i}`, 'u', 0)
   const others = Array.from({ length: pageSubjectsPerHourMax }, (_, i) => pages.admit('address-0', `v${i}`, 0))
   expect(others).not.toContain(false)
 })
