@@ -30,6 +30,8 @@ test('four clicks start a guarded release in production, which Rollouts follows 
   await page.text(/pay.*5%.*25% .*error: No data yet/)
   await node.send('PATCH', '/flags/pay?environment=production&hold=true&reason=slow', { enabled: false })
   await page.text(/Stopped at 5%.*anonymous turned off pay, .*: slow/)
+  // The stop and the flag arrive separately, and the node rejects a release of an outdated flag.
+  await page.text('No active rollouts in production')
   await page.click('Resume…')
   await page.enter('Steps (%)', '50, 10')
   await page.text('The steps must grow')
