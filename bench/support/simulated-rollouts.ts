@@ -1,4 +1,4 @@
-import { murmur32 } from '../../src/base/hash.ts'
+import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { type Random, seededRandom, unit } from '../../src/base/random.ts'
 import type { ExperimentReport } from '../../src/features/experiments/model/experiment-report.ts'
 import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'

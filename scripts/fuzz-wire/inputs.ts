@@ -1,5 +1,5 @@
 import type { KeyObject } from 'node:crypto'
-import { murmur32Bytes } from '../../src/base/hash.ts'
+import { murmur32Bytes } from '../../src/base/hashing/hash.ts'
 import { bulkFrameBytesMax, packetBytesMax } from '../../src/base/limits.ts'
 import { below, type Random } from '../../src/base/random.ts'
 import { decodeHello } from '../../src/mesh/discovery/hello.ts'

@@ -1,6 +1,6 @@
 import { FlagsError, type InputIssue } from '../base/errors.ts'
-import { printable } from '../base/printable.ts'
-import { withoutRequestAdvice } from '../base/request-advice.ts'
+import { printable } from '../base/text/printable.ts'
+import { withoutRequestAdvice } from '../base/text/request-advice.ts'
 import { UsageError } from '../config/option-parser.ts'
 
 /** A command failed. The message is a sentence with a solution. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { decodeText } from '../base/decode-text.ts'
+import { decodeText } from '../base/text/decode-text.ts'
 import { unquoted } from './unquoted.ts'
 
 /** Invalid usage. The program prints this message and exits with code 2. The message never contains secrets. */

@@ -1,4 +1,4 @@
-import { murmur128Half } from '../base/murmur128.ts'
+import { murmur128Half } from '../base/hashing/murmur128.ts'
 import { writeUtf8 } from './bytes.ts'
 import type { RegisterRecord } from './register.ts'
 

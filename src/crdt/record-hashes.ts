@@ -1,4 +1,4 @@
-import { murmur32 } from '../base/hash.ts'
+import { murmur32 } from '../base/hashing/hash.ts'
 import { type Fingerprint, fingerprintOf } from './digest.ts'
 import type { RegisterRecord } from './register.ts'
 

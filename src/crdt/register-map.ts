@@ -1,4 +1,4 @@
-import { murmur32 } from '../base/hash.ts'
+import { murmur32 } from '../base/hashing/hash.ts'
 import { bucketCount, Digest, fingerprintOf } from './digest.ts'
 import {
   bucketBits,

@@ -1,4 +1,4 @@
-import { joinFlat } from '../base/join-flat.ts'
+import { joinFlat } from '../base/text/join-flat.ts'
 
 declare const brand: unique symbol
 

@@ -1,4 +1,4 @@
-import { murmur32 } from '../base/hash.ts'
+import { murmur32 } from '../base/hashing/hash.ts'
 import { flagBytesMax } from '../base/limits.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'

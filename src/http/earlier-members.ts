@@ -1,6 +1,6 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { type LeveledFeature, leveledFeatures } from '../base/feature-level.ts'
-import { firstNames } from '../base/list-text.ts'
+import { firstNames } from '../base/text/list-text.ts'
 import { addWarning, warnAfterWrites } from './add-warning.ts'
 import { otherNodes } from './other-nodes.ts'
 import type { MeshMember, NodeView } from './ports.ts'

@@ -1,5 +1,5 @@
 import { hash, randomBytes } from 'node:crypto'
-import { murmur32Joined } from '../base/hash.ts'
+import { murmur32Joined } from '../base/hashing/hash.ts'
 import type { Address, MemberView } from '../replica/ports.ts'
 import { AwaitedResponses } from './awaited-responses.ts'
 import { ClaimTable } from './claim-table.ts'

@@ -1,5 +1,5 @@
 import murmur from 'murmurhash3js-revisited'
-import { murmur32, murmur32Joined } from '../base/hash.ts'
+import { murmur32, murmur32Joined } from '../base/hashing/hash.ts'
 
 /** ASCII and other texts of each length modulo four, and surrogate pairs, to cover each path of the fast hash. */
 const samples = [

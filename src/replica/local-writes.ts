@@ -1,7 +1,7 @@
 import type { Now } from '../base/clock.ts'
 import { FlagsError } from '../base/errors.ts'
+import { createHash } from '../base/hashing/node-crypto.ts'
 import { pendingWritesMax, registerKeyBytesMax, registerValueBytesMax } from '../base/limits.ts'
-import { createHash } from '../base/node-crypto.ts'
 import type { RegisterChange } from '../base/register.ts'
 import { isRegisterKey, isRegisterValue } from '../crdt/delta.ts'
 import type { HybridClock } from '../crdt/hybrid-clock.ts'

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { murmur32 } from '../../src/base/hash.ts'
+import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { bodiesBytesMax } from '../../src/base/limits.ts'
 import { ask, convergence } from '../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../support/cluster/node-process.ts'

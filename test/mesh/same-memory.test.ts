@@ -1,6 +1,6 @@
 import { createCipheriv, randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { murmur32 } from '../../src/base/hash.ts'
+import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { packetBytesMax } from '../../src/base/limits.ts'
 import { Drops } from '../../src/mesh/transport/drops.ts'
 import { parseKeyring } from '../../src/mesh/transport/keyring.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { murmur32 } from '../../src/base/hash.ts'
+import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { checkHash } from '../../src/node/hash-check.ts'
 
 test('the hash agrees with the second implementation', () => {

@@ -1,5 +1,5 @@
 import { Packr } from 'msgpackr'
-import { murmur32Bytes } from '../../src/base/hash.ts'
+import { murmur32Bytes } from '../../src/base/hashing/hash.ts'
 import { below, type Random, unit } from '../../src/base/random.ts'
 import { type PackedRecord, packRecord, unpackRecord } from '../../src/crdt/delta.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'

@@ -1,4 +1,4 @@
-import { murmur128Half } from '../../base/murmur128.ts'
+import { murmur128Half } from '../../base/hashing/murmur128.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { z } from 'zod'
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'

@@ -1,6 +1,6 @@
 import { isObject } from '../../base/is-object.ts'
-import { parseList } from '../../base/list-text.ts'
-import { parseNumber } from '../../base/number-text.ts'
+import { parseList } from '../../base/text/list-text.ts'
+import { parseNumber } from '../../base/text/number-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { FlagType, Json } from '../../evaluation/model/model.ts'
 import { flagDocumentSchema } from '../../evaluation/model/schema.ts'

@@ -1,4 +1,4 @@
-import { findColumnName } from '../../base/column-name.ts'
+import { findColumnName } from '../../base/text/column-name.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { sourceName } from './text-file.ts'
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
-import { decodeText } from '../../base/decode-text.ts'
+import { decodeText } from '../../base/text/decode-text.ts'
 import { CommandError } from '../command-error.ts'
 
 /** Reads a text file, or standard input for `-`. Throws CommandError if it is unreadable, empty or not text. */

@@ -1,5 +1,5 @@
 import { likelyJsonCause } from '../../base/json/likely-cause.ts'
-import { parseList } from '../../base/list-text.ts'
+import { parseList } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { columnIn, joinRows } from './table-column.ts'

@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/text/printable.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 
 /** The environments that the writes of a command have changed, and those that the user already knows about. */

@@ -1,4 +1,4 @@
-import { parseItems } from '../../base/list-text.ts'
+import { parseItems } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { operatorNames } from '../../evaluation/model/operator-names.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'

@@ -1,4 +1,4 @@
-import { columnsOf, printable } from '../../base/printable.ts'
+import { columnsOf, printable } from '../../base/text/printable.ts'
 
 /** Formats rows as aligned columns. The first row is the header. Cells can contain any text. */
 export function formatTable(rows: readonly (readonly string[])[]): string {

@@ -1,6 +1,6 @@
-import { findColumnName } from '../../base/column-name.ts'
-import { formatList } from '../../base/list-text.ts'
-import { findDecimalId, findRoundedId } from '../../base/rounded-id.ts'
+import { findColumnName } from '../../base/text/column-name.ts'
+import { formatList } from '../../base/text/list-text.ts'
+import { findDecimalId, findRoundedId } from '../../base/text/rounded-id.ts'
 import { sumLabel } from '../input/table-column.ts'
 
 /** Lines above a header that count as the title of a report. */

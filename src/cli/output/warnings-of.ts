@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/text/printable.ts'
 import { withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
 import { isSentence } from '../../evaluation/model/description/words.ts'
 import type { Flag } from '../../evaluation/model/model.ts'

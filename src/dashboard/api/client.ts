@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { parseJson } from '../../base/json/parse-json.ts'
-import { withoutRequestAdvice } from '../../base/request-advice.ts'
+import { withoutRequestAdvice } from '../../base/text/request-advice.ts'
 import { root } from '../root.ts'
 
 /** Statuses of a node, or of a proxy before it, that is busy or not ready. */

@@ -1,4 +1,4 @@
-import { hash } from '../../base/node-crypto.ts'
+import { hash } from '../../base/hashing/node-crypto.ts'
 import * as ipaddr from './conditions/addresses.ts'
 import * as re2 from './conditions/patterns.ts'
 import * as semver from './conditions/versions.ts'

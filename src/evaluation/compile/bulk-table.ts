@@ -1,4 +1,4 @@
-import { HashedSuffixes } from '../../base/hash.ts'
+import { HashedSuffixes } from '../../base/hashing/hash.ts'
 import type { Evaluation, EvaluationContext, Prerequisite } from '../model/model.ts'
 import { bucketsCount } from '../model/names.ts'
 import type { DecisionTable } from './compile.ts'

@@ -1,4 +1,4 @@
-import { printable } from '../../base/printable.ts'
+import { printable } from '../../base/text/printable.ts'
 import type { EnvironmentSettings } from './model.ts'
 
 /** `off` turned the flag off, `back` set its percentages to 0, and `pause` ended its schedule. */

@@ -1,6 +1,6 @@
-import { murmur32Joined } from '../../base/hash.ts'
-import { joinFlat } from '../../base/join-flat.ts'
+import { murmur32Joined } from '../../base/hashing/hash.ts'
 import { wallMsOf } from '../../base/register.ts'
+import { joinFlat } from '../../base/text/join-flat.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 
 /** Stamps of the registers of one flag, by `partName`, such as `switch|default`. */

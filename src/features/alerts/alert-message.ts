@@ -1,5 +1,5 @@
-import { decodeText } from '../../base/decode-text.ts'
 import { bodyBytesMax } from '../../base/limits.ts'
+import { decodeText } from '../../base/text/decode-text.ts'
 import { AlertFacts, type AlertMessage, depthMax } from './alert-facts.ts'
 import { JsonScanner } from './json-scanner.ts'
 

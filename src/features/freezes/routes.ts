@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
-import { firstNames } from '../../base/list-text.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import { isOnIn } from '../../catalog/writes/protected-effects.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'

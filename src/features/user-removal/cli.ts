@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { parseList } from '../../base/list-text.ts'
+import { parseList } from '../../base/text/list-text.ts'
 import { reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { confirmed } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'

@@ -1,5 +1,5 @@
-import { firstNames } from '../../base/list-text.ts'
-import { printable } from '../../base/printable.ts'
+import { firstNames } from '../../base/text/list-text.ts'
+import { printable } from '../../base/text/printable.ts'
 import type { WebhookFormat } from './webhook-format.ts'
 
 /** Characters of a text block, in Slack. */

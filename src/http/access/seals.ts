@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, hkdfSync, type KeyObject, randomBytes, scryptSync } from 'node:crypto'
-import { messageNonce, nonceBytes } from '../../base/message-nonce.ts'
+import { messageNonce, nonceBytes } from '../../base/hashing/message-nonce.ts'
 
 /** Secrets that all nodes of the mesh have. */
 export interface SharedSecrets {

@@ -1,6 +1,6 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
-import { firstNames } from '../../base/list-text.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { EvaluationContext, FlagDefinition, Serve } from '../../evaluation/model/model.ts'

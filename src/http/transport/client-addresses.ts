@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
 import { memoize } from '../../base/cache/memoize.ts'
-import { firstNames } from '../../base/list-text.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import type { Network } from './limits.ts'
 
 /** Maximum proxies that one request passes. Limits the work for a long header. */

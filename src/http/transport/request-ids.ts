@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { joinFlat } from '../../base/join-flat.ts'
+import { joinFlat } from '../../base/text/join-flat.ts'
 
 /**
  * Returns a function that creates request ids. Ids appear in logs and in the audit log, also on other nodes and after a

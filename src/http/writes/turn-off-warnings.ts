@@ -1,4 +1,4 @@
-import { firstNames } from '../../base/list-text.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { flagsThatName } from '../../evaluation/model/dependents.ts'

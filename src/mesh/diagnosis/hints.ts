@@ -1,5 +1,5 @@
 import type { Logger } from 'pino'
-import { firstNames } from '../../base/list-text.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import type { Address, MemberView } from '../../replica/ports.ts'
 import type { Unreachable } from './reachability-watch.ts'
 

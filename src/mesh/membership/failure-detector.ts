@@ -1,6 +1,6 @@
 import type Swim from 'swim'
 import type { SwimMember, SwimUpdate } from 'swim'
-import { murmur32 } from '../../base/hash.ts'
+import { murmur32 } from '../../base/hashing/hash.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { LocalHealth } from './local-health.ts'
 import type { MemberTable } from './member-table.ts'

@@ -1,5 +1,5 @@
 import type { SwimUpdate } from 'swim'
-import { murmur32 } from '../../base/hash.ts'
+import { murmur32 } from '../../base/hashing/hash.ts'
 import { deadMembersMax, membersMax } from '../../base/limits.ts'
 import type { Address, MemberEvent, MemberView, NodeId } from '../../replica/ports.ts'
 import type { KnownPeer } from '../discovery/known-peers.ts'

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { LogRecordExporter } from '@opentelemetry/sdk-logs'
 import type { Logger } from 'pino'
 import manifest from '../../../package.json' with { type: 'json' }
-import { murmur32 } from '../../base/hash.ts'
+import { murmur32 } from '../../base/hashing/hash.ts'
 import type { EventSink } from '../../http/ports.ts'
 import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
 

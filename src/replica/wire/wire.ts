@@ -1,5 +1,5 @@
 import { Packr } from 'msgpackr'
-import { murmur32Bytes } from '../../base/hash.ts'
+import { murmur32Bytes } from '../../base/hashing/hash.ts'
 import { bulkFrameBytesMax, packetBytesMax } from '../../base/limits.ts'
 import { isPlainMessagePack } from './msgpack-scan.ts'
 import { type Frame, frameFields, type Packet, packetFields, readFrame, readPacket } from './wire-fields.ts'

@@ -1,4 +1,4 @@
-import { murmur32 } from '../../base/hash.ts'
+import { murmur32 } from '../../base/hashing/hash.ts'
 
 /** Remembered exposures. A power of two, because the last bits of a hash select the place. */
 const places = 16_384

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { murmur32 } from '../../../src/base/hash.ts'
+import { murmur32 } from '../../../src/base/hashing/hash.ts'
 import { packetBytesMax } from '../../../src/base/limits.ts'
 import { Drops } from '../../../src/mesh/transport/drops.ts'
 import { parseKeyring } from '../../../src/mesh/transport/keyring.ts'

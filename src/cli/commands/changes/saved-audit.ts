@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { inflateRawSync } from 'node:zlib'
-import { hash } from '../../../base/node-crypto.ts'
+import { hash } from '../../../base/hashing/node-crypto.ts'
 import { verifySavedLog } from '../../../catalog/audit-log/saved-log.ts'
 import { CommandError } from '../../command-error.ts'
 import type { Session } from '../../connection/session.ts'

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { columnsOf, printable } from '../../../base/printable.ts'
+import { columnsOf, printable } from '../../../base/text/printable.ts'
 import { describeNextStep, describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { withWeeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { EnvironmentSettings, Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { RejectedError } from '../../command-error.ts'
 import { type ApiClient, pathOf } from '../../connection/api-client.ts'

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { printable } from '../../../base/printable.ts'
+import { printable } from '../../../base/text/printable.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import { uncapitalized } from '../../../evaluation/model/description/words.ts'

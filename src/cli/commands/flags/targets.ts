@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'

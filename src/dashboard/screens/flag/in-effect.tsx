@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
-import { clientName } from '../../../base/client-name.ts'
+import { clientName } from '../../../base/text/client-name.ts'
 import { isolated } from '../../../evaluation/model/description/words.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'

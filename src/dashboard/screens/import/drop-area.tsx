@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { type DecodedText, decodeText } from '../../../base/decode-text.ts'
+import { type DecodedText, decodeText } from '../../../base/text/decode-text.ts'
 import { Icon } from '../../components/icon.tsx'
 import { texts } from '../../texts.ts'
 

@@ -1,4 +1,4 @@
-import { murmur32Joined } from '../../../base/hash.ts'
+import { murmur32Joined } from '../../../base/hashing/hash.ts'
 import type { Bucketing, ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import { type Bucket, type Buckets, CompileError } from '../compilation.ts'

@@ -1,4 +1,4 @@
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 import type { EvaluationContext, ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import type { Buckets } from '../compilation.ts'

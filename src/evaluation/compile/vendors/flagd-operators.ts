@@ -2,7 +2,7 @@ import type SemVer from 'semver/classes/semver.js'
 import coerce from 'semver/functions/coerce.js'
 import compare from 'semver/functions/compare.js'
 import parse from 'semver/functions/parse.js'
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 import type { flagdOperatorNames } from '../../model/warnings/json-logic-check.ts'
 import { scaleHash } from './flagd-buckets.ts'
 

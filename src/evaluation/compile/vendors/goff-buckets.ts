@@ -1,4 +1,4 @@
-import { fnv1a32 } from '../../../base/hash.ts'
+import { fnv1a32 } from '../../../base/hashing/hash.ts'
 import type { ImportedBucketing } from '../../model/model.ts'
 import { bucketsCount } from '../../model/names.ts'
 import type { Buckets } from '../compilation.ts'

@@ -1,5 +1,5 @@
-import { trimText } from '../../../base/list-text.ts'
-import { parseNumber } from '../../../base/number-text.ts'
+import { trimText } from '../../../base/text/list-text.ts'
+import { parseNumber } from '../../../base/text/number-text.ts'
 import type { FlagDefinition, Rollout, Serve, Targeting, Weight } from '../model.ts'
 import { bucketsCount } from '../names.ts'
 import { withoutUndefined } from './well-formed.ts'

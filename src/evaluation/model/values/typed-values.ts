@@ -1,6 +1,6 @@
 import { isObject } from '../../../base/is-object.ts'
-import { formatList, parseItems, quote } from '../../../base/list-text.ts'
-import { parseNumber } from '../../../base/number-text.ts'
+import { formatList, parseItems, quote } from '../../../base/text/list-text.ts'
+import { parseNumber } from '../../../base/text/number-text.ts'
 import type { FlagType, Json } from '../model.ts'
 import { findLongNumber, parseExactly } from './whole-numbers.ts'
 

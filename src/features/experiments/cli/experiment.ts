@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'

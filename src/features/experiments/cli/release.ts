@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { parseList } from '../../../base/list-text.ts'
-import { printable } from '../../../base/printable.ts'
+import { parseList } from '../../../base/text/list-text.ts'
+import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { followRename } from '../../../cli/connection/follow-renames.ts'

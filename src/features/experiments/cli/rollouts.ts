@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { printable } from '../../../base/printable.ts'
+import { printable } from '../../../base/text/printable.ts'
 import { environmentNames } from '../../../cli/connection/read-environments.ts'
 import { readOptional } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'

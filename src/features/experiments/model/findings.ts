@@ -1,4 +1,4 @@
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 
 const format = 3
 const entryBytes = 20

@@ -1,4 +1,4 @@
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 import type { Split } from '../../../evaluation/compile/serve/split.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 

@@ -1,4 +1,4 @@
-import { murmur128Half } from '../../../base/murmur128.ts'
+import { murmur128Half } from '../../../base/hashing/murmur128.ts'
 import { numbers, scalars, texts, toInstant } from '../../../evaluation/compile/conditions/operands.ts'
 import { semvers } from '../../../evaluation/compile/conditions/versions.ts'
 import type { BucketCondition, Condition, Json, SegmentDefinition } from '../../../evaluation/model/model.ts'

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
-import { parseList } from '../../../base/list-text.ts'
 import { type Role, roles } from '../../../base/roles.ts'
+import { parseList } from '../../../base/text/list-text.ts'
 import { ask } from '../../../dashboard/api/client.ts'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { FormDialog } from '../../../dashboard/components/form-dialog.tsx'

@@ -1,4 +1,4 @@
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 import type { UnleashConstraint } from './unleash-document.ts'
 
 /** Characters from which the values of a constraint become a segment of Unleash. */

@@ -1,5 +1,5 @@
 import type { InputIssue } from '../../../base/errors.ts'
-import { murmur32 } from '../../../base/hash.ts'
+import { murmur32 } from '../../../base/hashing/hash.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { fnv1a32, murmur32 } from '../../../../src/base/hash.ts'
+import { fnv1a32, murmur32 } from '../../../../src/base/hashing/hash.ts'
 import { provideAllLibraries } from '../../../../src/evaluation/compile/all-libraries.ts'
 import { compileBuckets } from '../../../../src/evaluation/compile/conditions/bucketing.ts'
 import { weightsOfParts } from '../../../../src/evaluation/compile/vendors/parts.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { murmur32 } from '../../../../src/base/hash.ts'
+import { murmur32 } from '../../../../src/base/hashing/hash.ts'
 import { flagdOperators } from '../../../../src/evaluation/compile/vendors/flagd-operators.ts'
 
 const { starts_with, ends_with, sem_ver, fractional } = flagdOperators

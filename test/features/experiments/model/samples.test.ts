@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { murmur32 } from '../../../../src/base/hash.ts'
+import { murmur32 } from '../../../../src/base/hashing/hash.ts'
 import type { Comparison } from '../../../../src/features/experiments/model/comparison.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
 import { type Chunk, decodeChunk, encodeChunk } from '../../../../src/features/experiments/model/sample-chunk.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { murmur32Bytes } from '../../../../src/base/hash.ts'
+import { murmur32Bytes } from '../../../../src/base/hashing/hash.ts'
 import demo from '../../../data/otel-demo.flagd.json' with { type: 'json' }
 import { expressions, flagdContext, variants } from './flagd-arbitraries.ts'
 import { flagds, importFlagd, type Outcome, ours } from './flagd-twin.ts'

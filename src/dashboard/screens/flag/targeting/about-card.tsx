@@ -1,5 +1,5 @@
 import { useId, useState } from 'preact/hooks'
-import { formatList, parseList } from '../../../../base/list-text.ts'
+import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'
 import { Facts } from '../../../components/facts.tsx'

@@ -1,4 +1,4 @@
-import { formatList, parseList } from '../../../../base/list-text.ts'
+import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import type { Flag, Overrides } from '../../../api/types.ts'
 import { type Piece, subjectName } from '../../../changes/sentences.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'

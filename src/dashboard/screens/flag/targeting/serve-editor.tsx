@@ -1,4 +1,4 @@
-import { formatList, parseList } from '../../../../base/list-text.ts'
+import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import type { Flag, Serve } from '../../../api/types.ts'
 import { SelectField } from '../../../components/fields.tsx'
 import { PercentField } from '../../../components/percent-field.tsx'

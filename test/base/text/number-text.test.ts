@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseNumber } from '../../src/base/number-text.ts'
+import { parseNumber } from '../../../src/base/text/number-text.ts'
 
 test.each([
   ['7.5', 7.5],

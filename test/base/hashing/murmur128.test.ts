@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import murmur from 'murmurhash3js-revisited'
 import { expect, test } from 'vitest'
-import { murmur128Half } from '../../src/base/murmur128.ts'
+import { murmur128Half } from '../../../src/base/hashing/murmur128.ts'
 
 test('murmur3_x86_128 agrees with another implementation, for every length of the tail', () => {
   const bytes = fc.oneof(fc.uint8Array({ maxLength: 48 }), fc.uint8Array({ minLength: 100, maxLength: 3_000 }))

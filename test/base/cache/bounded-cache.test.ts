@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BoundedCache } from '../../src/base/cache/bounded-cache.ts'
+import { BoundedCache } from '../../../src/base/cache/bounded-cache.ts'
 
 test('a full cache keeps the entries in use, while any number of others pass through it', () => {
   const cache = new BoundedCache<string, number>(10)

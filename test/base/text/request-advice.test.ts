@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { rejectionOfDocument } from '../../src/base/errors.ts'
-import { withoutRequestAdvice } from '../../src/base/request-advice.ts'
+import { rejectionOfDocument } from '../../../src/base/errors.ts'
+import { withoutRequestAdvice } from '../../../src/base/text/request-advice.ts'
 
 test.each([
   ['There is no flag "a.b". Create it with POST /flags.', 'There is no flag "a.b".'],

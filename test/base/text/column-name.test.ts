@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { findColumnName } from '../../src/base/column-name.ts'
+import { findColumnName } from '../../../src/base/text/column-name.ts'
 
 test.each(['email', 'E-Mail', 'Email address', 'user_id', 'userId', 'targetingKey', 'id', 'username', 'Users'])(
   'the header %s is found in a list of users',

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { formatList, parseList } from '../../src/base/list-text.ts'
+import { formatList, parseList } from '../../../src/base/text/list-text.ts'
 
 test.each<[what: string, text: string, items: string[]]>([
   [
