@@ -1,68 +1,62 @@
 import { FlagsError } from '../base/errors.ts'
 import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
 import type { WritePolicies } from './writes/policies.ts'
-import type { CreateTable, Origin } from './writes/register-table.ts'
+import type { CreateTable } from './writes/register-table.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 
-/** An environment in which flags are disabled until they are enabled there. */
-export interface StoredEnvironment extends Origin {
+interface Place {
   readonly namespace: string
   readonly name: string
 }
 
-type Place = Pick<StoredEnvironment, 'namespace' | 'name'>
-
 /**
- * Environments as replicated registers. Others exist only in the settings of flags, and inherit from `default`. The
- * ruleset reads the same registers.
+ * Created environments as replicated registers. Others exist only in the settings of flags, and inherit from `default`.
+ * The ruleset reads the same registers.
  */
 export interface Environments {
-  /** Sorted by name. */
-  of(namespace: string): readonly StoredEnvironment[]
   /** Throws FORBIDDEN if the environment is protected or frozen. */
   check(place: Place): void
-  /** Throws INVALID for `default`, and the errors of `check`. */
-  create(place: Place, options: WriteOptions): Promise<StoredEnvironment>
+  /**
+   * Creates an environment in which flags start off, or inherit from `default`. Does nothing if it exists. Throws
+   * INVALID for `default`, ALREADY_EXISTS if flags should inherit where they start off, and the errors of `check`.
+   */
+  create(place: Place & { readonly startsOff: boolean }, options: WriteOptions): Promise<void>
   /** Flags then inherit from `default`. Does nothing if there is no register. Throws FORBIDDEN. */
   remove(place: Place, options: WriteOptions): Promise<void>
 }
 
 export function createEnvironments(createTable: CreateTable, policies: WritePolicies): Environments {
-  const table = createTable<StoredEnvironment, object>({
-    kind: 'environment',
-    prefix: 'environment',
-    read: (id, _content, written) => ({ ...placeOf(id), ...written }),
-  })
+  const rows = { kind: 'environment', read: () => true } as const
+  const startingOff = createTable({ ...rows, prefix: 'environment' })
+  // All releases conclude from a replaced version in the log that flags started off until then: see `environmentsAt`.
+  const inheriting = createTable({ ...rows, prefix: 'inheriting', omitsVersions: true })
 
-  const checkUnprotected = ({ namespace, name }: Place) => policies.checkEnvironment(namespace, name)
+  const check = ({ namespace, name }: Place) => policies.checkEnvironment(namespace, name)
 
   return {
-    check: checkUnprotected,
-    of: (namespace) =>
-      table
-        .rows()
-        .filter((one) => one.namespace === namespace)
-        .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    check,
 
     async create(place, options) {
       if (place.name === defaultEnvironment)
         throw new FlagsError('INVALID', 'The environment default always exists. Nothing was changed.')
-      const id = `${place.namespace}|${place.name}`
-      const held = table.get(id)
-      if (held) return held
-      checkUnprotected(place)
-      return { ...place, ...(await table.write(id, {}, {}, options)) }
+      const [id, table] = [idOf(place), place.startsOff ? startingOff : inheriting]
+      if (!place.startsOff && startingOff.get(id)) {
+        const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Delete it first.`
+        throw new FlagsError('ALREADY_EXISTS', message)
+      }
+      if (table.get(id)) return
+      check(place)
+      await table.write(id, {}, place.startsOff ? {} : { inherits: true }, options)
     },
 
     async remove(place, options) {
-      checkUnprotected(place)
-      const id = `${place.namespace}|${place.name}`
-      if (table.get(id)) await table.write(id, null, null, options)
+      check(place)
+      for (const table of [startingOff, inheriting])
+        if (table.get(idOf(place))) await table.write(idOf(place), null, null, options)
     },
   }
 }
 
-function placeOf(id: string): Place {
-  const [namespace = '', name = ''] = id.split('|')
-  return { namespace, name }
+function idOf({ namespace, name }: Place): string {
+  return `${namespace}|${name}`
 }

@@ -13,6 +13,16 @@ test('flags are off in a created environment, also later ones', async () => {
   expect(await run('environments', 'create', 'staging')).toMatchObject({ code: 1 })
 })
 
+test('flags follow default in an environment for a pull request', async () => {
+  const { run } = await createMeshToAsk()
+  await run('create', 'a', '--on')
+  expect((await run('environments', 'create', 'pr-1', '--inherit')).out).toMatch(/^Created pr-1\. Flags follow default/)
+  expect((await run('environments')).out).toBe('default\npr-1\n')
+  expect(await run('eval', 'a', '-e', 'pr-1')).toMatchObject({ out: expect.stringContaining('true'), err: '' })
+  expect(await run('off', 'a', '-e', 'pr-1')).toMatchObject({ code: 0, err: '' })
+  expect((await run('environments', 'create', 'pr-2', '--inherit', '--from', 'pr-1')).code).not.toBe(0)
+})
+
 test('on names the environments that inherit, and warns of production without a question', async () => {
   const { run: runScript, env } = await createMeshToAsk()
   const questions: string[] = []

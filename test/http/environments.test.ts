@@ -131,3 +131,64 @@ test('a key for one environment changes flags there, and keeps the others', asyn
   expect(await changed('PUT', '/flags/a', { ...seen, enabled: true })).toEqual([true, true])
   expect(await changed('POST', '/import', exported)).toEqual([false, true])
 })
+
+test('an inheriting environment costs one register and one entry, and enlarges no flag', async () => {
+  const { send, catalog } = await createTestbed()
+  await send('POST', '/import', { flags: Array.from({ length: 50 }, (_, i) => ({ key: `f-${i}`, enabled: true })) })
+  const [flags, { entries }, bytes] = [await send('GET', '/flags'), catalog.log.size(), catalog.ruleset.bytes()]
+  const compiled = catalog.ruleset.all('default', 'default')
+  for (let i = 0; i < 30; i++)
+    expect((await send('PUT', `/environments/pr-${i}?inherit=true`)).json).toEqual({
+      name: `pr-${i}`,
+      startsOff: false,
+    })
+  expect((await send('GET', '/flags')).text).toBe(flags.text)
+  expect(catalog.ruleset.all('default', 'default')).toBe(compiled)
+  expect((await send('POST', '/flags', { key: 'later' })).json).not.toHaveProperty('environments')
+  await send('DELETE', '/flags/later')
+  for (let i = 0; i < 30; i++) expect((await send('DELETE', `/environments/pr-${i}`)).status).toBe(204)
+  expect([catalog.log.size().entries, catalog.ruleset.bytes()]).toEqual([entries + 62, bytes])
+  expect((await send('GET', '/environments')).json).toEqual({ environments: [{ name: 'default', startsOff: false }] })
+})
+
+test('flags follow default in an inheriting environment until they change there, without warnings', async () => {
+  const { send } = await createTestbed()
+  const environments = { production: { enabled: false } }
+  await send('POST', '/import', { flags: ['a', 'b'].map((key) => ({ key, enabled: true, environments })) })
+  await send('PUT', '/environments/pr-1?inherit=true')
+  const evaluate = (key: string) => send('GET', `/flags/${key}/evaluate?environment=pr-1`)
+  const { json, headers } = await evaluate('a')
+  expect([json, headers['flags-warning']]).toMatchObject([{ value: true }, undefined])
+  expect((await send('PATCH', '/flags/a?environment=pr-1', { enabled: false })).json).not.toHaveProperty('warnings')
+  expect([(await evaluate('a')).json, (await evaluate('b')).json]).toMatchObject([{ value: false }, { value: true }])
+  await send('DELETE', '/environments/pr-1')
+  expect((await send('GET', '/flags/a')).json).toHaveProperty('environments', environments)
+})
+
+test('flags did not start off in the past of an inheriting environment', async () => {
+  const { send, catalog } = await createTestbed()
+  await send('POST', '/flags', { key: 'a', enabled: true })
+  await send('PUT', '/environments/pr-1?inherit=true')
+  const atMs = Date.now()
+  await until(() => Date.now() > atMs)
+  await send('DELETE', '/environments/pr-1')
+  expect((await catalog.exportAt(atMs)).flags).toEqual(catalog.exportDocument().flags)
+  expect((await send('GET', '/audit/verify')).json).toMatchObject({ broken: [] })
+  expect((await send('GET', '/audit')).text).not.toContain('"conflict":true')
+})
+
+test('an inheriting environment can become one in which flags start off, but not the reverse', async () => {
+  const { send } = await createTestbed()
+  await send('PUT', '/environments/qa?inherit=true')
+  expect((await send('PUT', '/environments/qa')).json).toEqual({ name: 'qa', startsOff: true })
+  expect((await send('PUT', '/environments/qa?inherit=true')).status).toBe(409)
+  await send('DELETE', '/environments/qa')
+  expect((await send('DELETE', '/environments/qa')).status).toBe(404)
+})
+
+test('many environments in which flags start off cause a warning', async () => {
+  const { send } = await createTestbed()
+  const create = async (name: string) => (await send('PUT', `/environments/${name}`)).headers['flags-warning']
+  for (let i = 0; i < 20; i++) expect(await create(`pr-${i}`)).toBeUndefined()
+  expect(await create('pr-20')).toContain('inherit=true')
+})

@@ -24,6 +24,8 @@ export interface TableOptions<Row, Content> {
   readonly kind: 'key' | 'hook' | 'grant' | 'protection' | 'environment'
   /** The register of a row has the key `prefix|ID`. */
   readonly prefix: string
+  /** True if the entry of a change does not name the version that it replaces. */
+  readonly omitsVersions?: boolean
   /** Returns undefined for a register that cannot be read. All properties can be missing. */
   read(id: string, content: Partial<Content>, written: Origin): Row | undefined
   /** Runs after any node has changed rows. */
@@ -79,7 +81,7 @@ export class RegisterTable<Row, Content extends object> {
       key,
       registers: [kind],
       change,
-      before,
+      before: this.#options.omitsVersions ? null : before,
       after,
       actor,
       reason,

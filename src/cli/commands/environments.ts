@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { firstSettings } from '../../evaluation/model/edits/copy-settings.ts'
 import { effectOfRemoval } from '../../evaluation/model/edits/removed-environment.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
@@ -17,6 +17,7 @@ interface Reasoned {
 
 interface CreateOptions extends Reasoned {
   readonly from?: string
+  readonly inherit?: boolean
 }
 
 /** `environments` and `environment`. */
@@ -83,17 +84,26 @@ function addCreateCommand(command: Command, start: Start): void {
     .argument('<name>', 'name of the new environment')
     .description('create an environment, in which all flags are off, also later ones, until you turn them on there')
     .option('--from <environment>', 'start with the settings of this environment')
+    .addOption(
+      new Option('--inherit', 'let flags follow default there and write none of them, as for a pull request').conflicts(
+        'from',
+      ),
+    )
     .addOption(reasonOption())
   talking(command, 'namespace').action(
-    start(async (session, name: string, { from, reason }: CreateOptions) => {
+    start(async (session, name: string, { from, inherit, reason }: CreateOptions) => {
       const { api, namespace, print } = session
+      const path = pathOf('environments', name)
+      if (inherit) {
+        const created = await api.request({ method: 'PUT', path, query: { namespace, reason, inherit: 'true' } })
+        return print(created, () => `Created ${name}. Flags follow default until you change them there.\n`)
+      }
       const flags = from === undefined ? [] : await readPages<Flag>(api, 'flags', { namespace })
       checkSource(flags, from)
       const existing = (await readEnvironments(session)).find((one) => one.name === name)
       if (existing && (existing.startsOff || name === defaultEnvironment || from !== undefined))
         throw new CommandError(`The environment ${name} already exists.`)
       session.changedEnvironments.markNamed([name])
-      const path = pathOf('environments', name)
       const created = await api.request({ method: 'PUT', path, query: { namespace, reason } })
       await writeFirstSettings(session, flags, { name, from, reason })
       const state = from === undefined ? '. All flags are off there' : ` like ${from}`

@@ -1,3 +1,4 @@
+import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
 
@@ -12,8 +13,14 @@ export function timeOf(at: string | undefined): string {
 /** Returns ` in default, and in dev and production, which inherit from it`, or '' without such environments. */
 export function inheritedText(names: readonly string[]): string {
   if (names.length === 0) return ''
-  const list = new Intl.ListFormat('en').format(names)
-  return ` in default, and in ${list}, which ${names.length === 1 ? 'inherits' : 'inherit'} from it`
+  return ` in default, and in ${environmentList(names)}, which ${names.length === 1 ? 'inherits' : 'inherit'} from it`
+}
+
+/** Environments that a sentence names. A namespace can have hundreds for pull requests. */
+const namedMax = 10
+
+export function environmentList(names: readonly string[]): string {
+  return names.length > namedMax ? firstNames(names, namedMax) : new Intl.ListFormat('en').format(names)
 }
 
 /** Names the environments with own values of these settings, which a change of `default` leaves as they are. */

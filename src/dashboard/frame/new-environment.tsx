@@ -11,9 +11,11 @@ import { write } from '../state/writes.ts'
 import { taskTexts } from '../texts/tasks.ts'
 
 const t = taskTexts.environment
+/** The choice for an environment that inherits from `default`. No name contains a space. */
+const inherited = 'inherit all'
 export const isNamingEnvironment = signal(false)
 
-/** Creates an environment, in which all flags are off until the user turns them on there, or copies another one. */
+/** Creates an environment, in which flags are off, inherit from `default`, or begin as in another environment. */
 export function NewEnvironment() {
   return isNamingEnvironment.value ? <Naming /> : null
 }
@@ -26,10 +28,17 @@ function Naming() {
   }
   const wrong = issueOf(name)
   async function create(): Promise<void> {
-    await write('', pathOf('environments', name), { method: 'PUT' })
-    const patches = Object.fromEntries([...flags.peek().values()].map((flag) => [flag.key, firstSettings(flag, from)]))
-    if (from === '' || flags.peek().size === 0) show({ text: t.done(name) })
-    else await changeFlags(patches, { environment: name, done: t.done(name) })
+    await write('', pathOf('environments', name), {
+      method: 'PUT',
+      query: from === inherited ? { inherit: 'true' } : {},
+    })
+    const all = [...flags.peek().values()]
+    if (from === inherited) show({ text: t.doneInheriting(name) })
+    else if (from === '' || all.length === 0) show({ text: t.done(name) })
+    else {
+      const patches = Object.fromEntries(all.map((flag) => [flag.key, firstSettings(flag, from)]))
+      await changeFlags(patches, { environment: name, done: t.done(name) })
+    }
     chooseEnvironment(name)
     close()
   }
@@ -49,6 +58,7 @@ function Naming() {
       </TextField>
       <SelectField label={t.start} value={from} onChoose={setFrom}>
         <option value="">{t.allOff}</option>
+        <option value={inherited}>{t.inheriting}</option>
         {environments.value.map((one) => (
           <option value={one}>{t.copyOf(one)}</option>
         ))}

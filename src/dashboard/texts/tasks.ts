@@ -52,6 +52,8 @@ export const taskTexts = {
     taken: (name: string) => `${name} already exists`,
     start: 'Start with',
     allOff: 'All flags off',
+    inheriting: 'Flags that follow default, for a pull request',
+    doneInheriting: (name: string) => `Created ${name}. It stays in this list when a flag differs there.`,
     copyOf: (name: string) => `The settings of ${name}`,
     done: (name: string) => `Created ${name}`,
     remove: (name: string) => `Delete ${name}…`,

@@ -51,6 +51,8 @@ export class NamespaceRules implements Others {
   readonly #byEnvironment: Map<string, EnvironmentRules>
   /** The environments in which flags without settings are disabled, sorted. */
   #startingOff: readonly string[]
+  /** The environments that exist without settings in any flag. Never changed, so that copies share it. */
+  #inheriting: ReadonlySet<string>
   /** True if `#startingOff` changed, which changes the content of flags without changing their versions. */
   #hasNewStart = false
   readonly #tests: SegmentTests
@@ -74,6 +76,7 @@ export class NamespaceRules implements Others {
     this.#bytes = from ? from.#bytes : 0
     this.#environments = new Map(from ? from.#environments : [])
     this.#startingOff = from ? from.#startingOff : []
+    this.#inheriting = from ? from.#inheriting : new Set()
     this.#tests = new SegmentTests((key) => this.#segments.get(key), from ? from.#tests : undefined)
     this.#inherited = new InheritedForms(this.#source.flag, from ? from.#inherited : undefined)
     this.#invalid = new InvalidFlags(this.#source, from ? from.#invalid : undefined)
@@ -92,9 +95,17 @@ export class NamespaceRules implements Others {
     const { stamp, value } = register
     if (name.kind === 'segment') this.#takeSegment(name.key, register)
     else if (name.kind === 'environment') this.#takeEnvironment(name.environment, value !== null)
+    else if (name.kind === 'inheriting') this.#takeInheriting(name.environment, value !== null)
     else if (name.kind === 'flag')
       this.#changeFlag(name.key, (flag) => flag.with(name.part, name.environment, register))
-    else this.#changeFlag(name.key, (flag) => flag.withStop(name.id, readStop(name, stamp, value)))
+    else if (name.kind === 'stop')
+      this.#changeFlag(name.key, (flag) => flag.withStop(name.id, readStop(name, stamp, value)))
+  }
+
+  #takeInheriting(environment: string, exists: boolean): void {
+    const changed = new Set([environment])
+    this.#inheriting = exists ? this.#inheriting.union(changed) : this.#inheriting.difference(changed)
+    if (this.environment(environment) !== environment) this.#forget(environment)
   }
 
   /** Affects all flags without settings in the environment, so that its creation writes none of them. */
@@ -220,10 +231,11 @@ export class NamespaceRules implements Others {
   }
 
   get environments(): ReadonlyMap<string, number> {
-    if (this.#startingOff.length === 0) return this.#environments
-    // All flags have a switch there, also the next one.
+    const created = [...this.#startingOff, ...this.#inheriting]
+    if (created.length === 0) return this.#environments
+    // A created environment counts for all flags, also for the next one.
     const count = this.#keys().length + 1
-    return new Map([...this.#environments, ...this.#startingOff.map((name) => [name, count] as const)])
+    return new Map([...this.#environments, ...created.map((name) => [name, count] as const)])
   }
 
   get startingOff(): readonly string[] {
@@ -231,7 +243,8 @@ export class NamespaceRules implements Others {
   }
 
   environment(asked: string): string {
-    return this.#environments.has(asked) || this.#startingOff.includes(asked) ? asked : defaultEnvironment
+    const exists = this.#environments.has(asked) || this.#inheriting.has(asked) || this.#startingOff.includes(asked)
+    return exists ? asked : defaultEnvironment
   }
 
   rules(environment: string): EnvironmentRules {

@@ -34,8 +34,8 @@ export interface Ruleset {
   /** Returns all flags of a namespace in one environment, sorted by key. The array is stable until the next change. */
   all(namespace: string, environment: string): readonly CompiledFlag[]
   /**
-   * Returns the effective environment: `default` if no flag of the namespace names the requested one, and flags do not
-   * start disabled there.
+   * Returns the effective environment: `default` if the requested one was not created, and no flag of the namespace
+   * names it.
    */
   environment(namespace: string, asked: string): string
   /** Returns the environments in which flags without settings are disabled, sorted. */

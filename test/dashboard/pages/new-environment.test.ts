@@ -20,6 +20,21 @@ test('flags are off in a created environment, which can be deleted', async () =>
   expect((await node.send('GET', '/flags/a')).json).not.toHaveProperty('environments')
 })
 
+test('an environment for a pull request changes no flag', async () => {
+  const node = await createTestbed()
+  const { json: flag } = await node.send('POST', '/flags', { key: 'a', enabled: true })
+  const page = await openPage(node, '/ui/environments')
+  await page.click('New environment')
+  await page.enter('Name', 'pr-1')
+  await page.enter('Start with', 'inherit all')
+  await page.click('Create environment')
+  await page.text('Created pr-1')
+  expect((await node.send('GET', '/flags/a')).json).toEqual(flag)
+  expect((await node.send('GET', '/environments')).json).toMatchObject({
+    environments: [{}, { name: 'pr-1', startsOff: false }],
+  })
+})
+
 test('the dialog to delete an environment names the flags whose percentages change', async () => {
   const node = await createTestbed()
   const production = { enabled: true, fallthrough: { variation: 'off' } }

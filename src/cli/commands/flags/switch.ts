@@ -13,7 +13,7 @@ import { followRenames } from '../../connection/follow-renames.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { readHeldStops } from '../../connection/read-stops.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
-import { endedSchedule, inheritedText } from '../../output/change-text.ts'
+import { endedSchedule, environmentList, inheritedText } from '../../output/change-text.ts'
 import { warnOfProduction } from '../../output/production-warning.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
 
@@ -96,7 +96,7 @@ function hoursText(flags: readonly Flag[], environment = defaultEnvironment): st
 function includedText(inherited: readonly string[]): string {
   if (inherited.length === 0) return ''
   const verb = inherited.length === 1 ? 'inherits' : 'inherit'
-  return ` This includes ${new Intl.ListFormat('en').format(inherited)}, which ${verb} from default.`
+  return ` This includes ${environmentList(inherited)}, which ${verb} from default.`
 }
 
 function endedSchedules(flags: readonly Flag[], environment = defaultEnvironment): string {

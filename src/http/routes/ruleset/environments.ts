@@ -9,7 +9,7 @@ import { type Access, reading, writing } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
 import { noteFeature } from '../../earlier-members.ts'
 import { invalid } from '../../openapi/operation.ts'
-import { key, namespace, writeQuery } from '../../schemas.ts'
+import { key, namespace, trueOrFalse, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import { tellReplicated, writeOptions } from '../../writes/writing.ts'
 
@@ -17,8 +17,18 @@ import { tellReplicated, writeOptions } from '../../writes/writing.ts'
 const writingAll: Access = { ...writing, environment: 'whole' }
 /** Proxies limit the size of headers. */
 const warningsInHeaderMax = 5
+/** Environments in which flags start off, from which the creation of another one warns. Teams have fewer stages. */
+const startingOffWarnedMin = 20
 
+const createQuery = writeQuery.extend({
+  inherit: trueOrFalse.describe(
+    'true lets flags inherit from default there, also their switch. This changes no flag, so use it for pull requests',
+  ),
+})
 const params = z.object({ environment: key })
+
+const manyEnvironments =
+  'each environment in which flags start off enlarges all flags and the audit log: create short-lived ones with --inherit or ?inherit=true'
 
 /** Adds `/environments`. */
 export function environmentRoutes(app: App, { catalog }: { readonly catalog: Catalog }): void {
@@ -50,15 +60,19 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         tag: 'Flags',
         summary:
           'Create an environment in which all flags are disabled until they are enabled there. If flags have settings for it, existing flags keep their state',
-        errorResponses: invalid,
+        errorResponses: { ...invalid, 409: 'With inherit: flags already start off there' },
         responses: { 200: 'environment' },
       },
     },
-    schema: { params, querystring: writeQuery },
-    async handler(request) {
-      const { namespace } = request.query
+    schema: { params, querystring: createQuery },
+    async handler(request, reply) {
+      const { namespace, inherit } = request.query
       const name = request.params.environment
       const options = writeOptions(request, request.query)
+      if (inherit) {
+        await environments.create({ namespace, name, startsOff: false }, options)
+        return { name, startsOff: false }
+      }
       const isNamed = ruleset.environment(namespace, name) === name && name !== defaultEnvironment
       // With If-Match, `create` rejects a new environment.
       const isNew = name !== defaultEnvironment && !ruleset.startingOff(namespace).includes(name)
@@ -79,7 +93,8 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         await catalog.applyBatch(revisions, { ...unconditional, change: 'updated' })
       }
       noteFeature(request, 'environments')
-      await environments.create({ namespace, name }, options)
+      await environments.create({ namespace, name, startsOff: true }, options)
+      if (isNew && ruleset.startingOff(namespace).length > startingOffWarnedMin) addWarning(reply, manyEnvironments)
       return { name, startsOff: true }
     },
   })
