@@ -1,16 +1,12 @@
-import { type ErrorCode, FlagsError } from '../../base/errors.ts'
+import { FlagsError } from '../../base/errors.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
-import { charactersOf, newListsMax, type UsersChange, withUsers } from '../model/user-lists.ts'
+import { newListsMax, type UsersChange, withUsers } from '../model/user-lists.ts'
 import type { Catalog, WriteOptions, Written } from '../ports.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
-
-/** Characters from which a list gets parts when single users change: 820 UUIDs, or 17 KB in the audit log. */
-const partedCharactersMin = 32_000
-/** Errors that the first parts of a segment can cause, such as for a long key. The list then stays whole. */
-const causedByParts: readonly ErrorCode[] = ['INVALID', 'MALFORMED', 'RULESET_TOO_LARGE']
+import { canGetParts, isCausedByParts, partKeys } from './first-parts.ts'
 
 type Deps = Pick<Catalog, 'registers' | 'ruleset' | 'segments'>
 
@@ -37,32 +33,22 @@ export async function changeUsers(
   const { namespace, key } = named
   const held = deps.ruleset.segment(namespace, key)
   const hasParts = held !== undefined && partKeysOf(held).length > 0
-  if (hasParts || (held && canGetParts(deps, held, change))) {
+  // The store hides a segment that is itself a part.
+  const getsParts = () =>
+    held &&
+    deps.segments.get(namespace, key) &&
+    canGetParts(held, change.add, (part) => deps.ruleset.segment(namespace, part))
+  if (hasParts || getsParts()) {
     try {
       return (await changeParts(deps, named, change, options)) ?? (await changeUsers(deps, named, change, options))
     } catch (error) {
-      if (hasParts || !(error instanceof FlagsError && causedByParts.includes(error.code))) throw error
+      if (hasParts || !isCausedByParts(error)) throw error
     }
   }
   const next = ({ included = [], ...rest }: Segment) => {
     return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
   }
   return { ...(await deps.segments.revise(namespace, key, next, options)), isWhole: true }
-}
-
-function canGetParts(
-  { ruleset, segments }: Deps,
-  { namespace, key, included = [] }: Segment,
-  change: UsersChange,
-): boolean {
-  if (charactersOf(included) < partedCharactersMin) return false
-  const keys = partKeys(key, newListsMax([...included, ...change.add]))
-  // The store hides a segment that is itself a part.
-  return segments.get(namespace, key) !== undefined && keys.every((part) => !ruleset.segment(namespace, part))
-}
-
-function partKeys(key: string, count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => partKeyOf(key, index))
 }
 
 /** Returns undefined if other writes have changed the segment so much that the locks do not cover its parts. */

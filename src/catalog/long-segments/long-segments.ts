@@ -16,10 +16,11 @@ import {
   splitUp,
   wholeKeyOf,
 } from '../model/segment-parts.ts'
-import type { Catalog } from '../ports.ts'
+import type { Catalog, WriteOptions } from '../ports.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { alreadyThere } from '../writes/resource-writer.ts'
 import type { BatchOptions, DraftedChange, ResourceStore, Written } from '../writes/types.ts'
+import { canGetParts, changesFewUsers, isCausedByParts } from './first-parts.ts'
 import { definitionsIn, wholeEntry, withWholeEntries } from './segment-log.ts'
 
 type Segments = ResourceStore<Segment, SegmentDefinition>
@@ -184,9 +185,9 @@ function writesOf(
 
   const revise: Segments['revise'] = async (namespace, key, next, options) => {
     const held = get(namespace, key)
-    if (!held || !needsParts(next(held), segments.get(namespace, key)))
-      return segments.revise(namespace, key, next, options)
-    return writeWhole(parts, { namespace, key, next: (now = held) => next(now) }, { ...options, change: 'updated' })
+    const writePlain = () => segments.revise(namespace, key, next, options)
+    if (!held) return writePlain()
+    return replace(parts, { namespace, key, next: (now = held) => next(now) }, options, writePlain)
   }
 
   return {
@@ -203,10 +204,8 @@ function writesOf(
     },
 
     async put(namespace, key, body, options) {
-      const held = segments.get(namespace, key)
-      if (!needsParts(body, held)) return segments.put(namespace, key, body, options)
-      const change = held ? 'updated' : 'created'
-      return writeWhole(parts, { namespace, key, next: () => body }, { ...options, change })
+      const writePlain = () => segments.put(namespace, key, body, options)
+      return replace(parts, { namespace, key, next: () => body }, options, writePlain)
     },
 
     async patch(namespace, key, patch, options) {
@@ -258,6 +257,23 @@ interface WholeWrite {
   readonly key: string
   /** Returns the new body. Runs again if another write came first. */
   next(held: Segment | undefined): unknown
+}
+
+/** Writes a segment with parts if it needs them, or if they make small changes cheap. Otherwise calls `writePlain`. */
+async function replace(
+  parts: Parts,
+  write: WholeWrite,
+  options: WriteOptions,
+  writePlain: () => Promise<Written<Segment>>,
+): Promise<Written<Segment>> {
+  const { namespace, key, next } = write
+  const read = (name: string) => parts.segments.get(namespace, name)
+  const [stored, held] = [read(key), readsOf(parts).get(namespace, key)]
+  const body = next(held)
+  const writeParts = () => writeWhole(parts, write, { ...options, change: stored ? 'updated' : 'created' })
+  if (needsParts(body, stored)) return writeParts()
+  if (!held || !canGetParts(held, [], read) || !changesFewUsers(held, body)) return writePlain()
+  return writeParts().catch((error) => (isCausedByParts(error) ? writePlain() : Promise.reject(error)))
 }
 
 /** Writes a segment and its changed parts in one step. */

@@ -5,7 +5,7 @@ import type { Condition, Segment, SegmentDefinition } from '../../evaluation/mod
 import { partKeyOf, partKeysOf, partMark } from '../../evaluation/model/part-keys.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import { digestOf } from '../../evaluation/ruleset/flag-version.ts'
-import { charactersOf, partCharactersMax } from './user-lists.ts'
+import { charactersOf, partCharactersMax, withOrderedUsers } from './user-lists.ts'
 
 /** A segment as people send it. */
 export type SegmentBody = Partial<SegmentDefinition> & { readonly key: string }
@@ -22,7 +22,10 @@ export function needsParts(body: unknown, held: SegmentDefinition | undefined): 
   const { included = [] } = body
   if (!Array.isArray(included) || !included.every((user) => typeof user === 'string')) return false
   if (held && partKeysOf(held).length > 0) return true
-  if (included.length === 0) return false
+  return included.length > 0 && exceedsRegister(body)
+}
+
+function exceedsRegister(body: object): boolean {
   const text = JSON.stringify(body, digitsOf)
   return text.length * 3 > segmentBytesMax && new TextEncoder().encode(text).length > segmentBytesMax
 }
@@ -94,14 +97,20 @@ function newestOf(stored: readonly Partial<Segment>[]): Partial<Segment> {
   return { version, updatedAt, ...(updatedBy !== undefined && { updatedBy }) }
 }
 
-/** Returns a segment and its parts. Users stay in the part that has them. */
+/** Returns a segment and its parts. A list that would fit into one register keeps its order. */
 export function splitUp(body: SegmentBody, read: ReadSegment): readonly [SegmentBody, ...SegmentBody[]] {
   const { key, included = [] } = body
   const held = read(key)
+  const before = (held ? partKeysOf(held) : []).map((part) => read(part)?.included ?? [])
+  const lists = exceedsRegister(body) ? filled(before, included) : withOrderedUsers(before, [...new Set(included)])
+  const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
+  return [withParts(body, parts.length), ...parts]
+}
+
+/** Returns lists with these users. Users stay in the list that has them, and new ones fill the first with room. */
+function filled(before: readonly (readonly string[])[], included: readonly string[]): readonly string[][] {
   const left = new Set(included)
-  const lists = (held ? partKeysOf(held) : []).map((part) =>
-    (read(part)?.included ?? []).filter((user) => left.delete(user)),
-  )
+  const lists = before.map((list) => list.filter((user) => left.delete(user)))
   let index = 0
   let characters = charactersOf(lists[0])
   for (const user of left) {
@@ -112,8 +121,7 @@ export function splitUp(body: SegmentBody, read: ReadSegment): readonly [Segment
     list.push(user)
     characters += more
   }
-  const parts = lists.map((users, at) => ({ key: partKeyOf(key, at), included: users }))
-  return [withParts(body, parts.length), ...parts]
+  return lists
 }
 
 /** Returns a segment that includes this number of parts, instead of its own users and its previous parts. */

@@ -9,6 +9,8 @@ const partsAtOnce = 16
  * need one of Unleash's 100 strategies for each.
  */
 const smallPartsMax = 96
+/** Factor by which insertions can enlarge a part before a replacement divides the whole list again. */
+const unevenFactorMax = 4
 
 type Users = readonly string[]
 
@@ -74,4 +76,24 @@ export function withUsers(lists: readonly Users[], { add, remove }: UsersChange)
     characters += more
   }
   return next
+}
+
+/**
+ * Returns lists that have exactly these users in their order, and differ little from `lists`: each ends with the last
+ * of its users that stays. Divides the users again if that gives uneven lists. Returns at least as many lists.
+ */
+export function withOrderedUsers(lists: readonly Users[], users: Users): readonly Users[] {
+  const positions = new Map(users.map((user, index) => [user, index]))
+  let end = 0
+  const kept = lists.map((list) => {
+    const [start, last] = [end, list.findLast((user) => positions.has(user))]
+    if (last !== undefined) end = Math.max(end, (positions.get(last) as number) + 1)
+    return users.slice(start, end)
+  })
+  const next = withUsers(kept, { add: users.slice(end), remove: [] })
+  const charactersMax = Math.min(partCharactersMax, unevenFactorMax * capacityFor(users))
+  const isEven = next.every((list) => charactersOf(list) <= charactersMax)
+  if (isEven && next.flat().every((user, index) => user === users[index])) return next
+  const divided = withUsers([], { add: users, remove: [] })
+  return [...divided, ...lists.slice(divided.length).map(() => [])]
 }

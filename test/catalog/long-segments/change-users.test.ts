@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { charactersOf, newListsMax, withUsers } from '../../../src/catalog/model/user-lists.ts'
+import { charactersOf, newListsMax, withOrderedUsers, withUsers } from '../../../src/catalog/model/user-lists.ts'
 import { createTestbed } from '../../http/testbed.ts'
 
 const idOf = (index: number) => crypto.randomUUID().slice(0, 29) + String(index).padStart(7, '0')
@@ -26,6 +26,46 @@ test.each([
     expect(catalog.log.size().bytes - bytes).toBeLessThan(10_000)
     expect((await send('GET', `/ruleset?since=${root}`)).text.length).toBeLessThan(17_000)
   }
+})
+
+test.each(['PUT', 'PATCH'] as const)(
+  'a job that sends the whole list with %s writes only what has changed, and reads the list in its order',
+  async (method) => {
+    const { catalog, send } = await createList()
+    const edits = [
+      (list: string[]) => [...list, idOf(1)],
+      (list: string[]) => list.toSpliced(2_000, 0, idOf(2)),
+      (list: string[]) => list.toSpliced(3_000, 1),
+      (list: string[]) => [idOf(3), ...list],
+    ]
+    let included = [...users, 'first']
+    await send(method, '/segments/s', { included })
+    for (const edit of edits) {
+      const [{ bytes }, root] = [catalog.log.size(), catalog.root()]
+      included = edit(included)
+      expect((await send(method, '/segments/s', { included })).json).toMatchObject({ key: 's', included })
+      expect(catalog.log.size().bytes - bytes).toBeLessThan(10_000)
+      expect((await send('GET', `/ruleset?since=${root}`)).text.length).toBeLessThan(17_000)
+    }
+    included.reverse()
+    expect((await send(method, '/segments/s', { included })).json).toMatchObject({ included })
+  },
+)
+
+test('a replaced list has its users in their order, and loses no part', () => {
+  const pool = Array.from({ length: 60 }, (_, id) => String(id).padEnd(4_000, '.'))
+  fc.assert(
+    fc.property(fc.array(fc.oneof(fc.subarray(pool), fc.shuffledSubarray(pool)), { maxLength: 5 }), (versions) => {
+      let lists: ReturnType<typeof withUsers> = []
+      for (const version of versions) {
+        const next = withOrderedUsers(lists, version)
+        expect(next.flat()).toEqual(version)
+        expect(next.length).toBeGreaterThanOrEqual(lists.length)
+        lists = next
+      }
+    }),
+    { numRuns: 30 },
+  )
 })
 
 test('a list that gets parts stays one segment with its order, its versions and its history', async () => {
@@ -55,8 +95,10 @@ test('all users of simultaneous requests are added', async () => {
 })
 
 test('a list whose key is too long for parts stays whole', async () => {
-  const { change } = await createList('k'.repeat(128))
+  const key = 'k'.repeat(128)
+  const { change, send } = await createList(key)
   expect((await change({ add: ['new'] })).json).toMatchObject({ included: [...users, 'new'] })
+  expect((await send('PUT', `/segments/${key}`, { included: users })).json).toMatchObject({ included: users })
 })
 
 test('the parts of a list have each user once after any change, and fit into registers', () => {
