@@ -40,7 +40,7 @@ const random = systemRandom()
 
 /** Generates the registers of one node that has counted for 90 days. */
 function* recordsOf(run: string): Generator<RegisterRecord> {
-  const cells = new CellNumbers(run, () => 20_000)
+  const cells = new CellNumbers(run, () => ({ counts: 20_000, marks: 0 }))
   const [evaluated, clients]: [number[], number[]] = [[], []]
   const cellOf = (i: number) => ({
     namespace: 'default',

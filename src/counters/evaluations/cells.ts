@@ -6,6 +6,10 @@ import { readJson, writeJson } from '../json-value.ts'
 export const missingReason = 'FLAG_NOT_FOUND'
 /** Marks a client family, which is stored as `variation`. Counted about once per hour. */
 export const clientReason = 'CLIENT'
+/** Marks that a flag was evaluated in any environment, although it has no count of its own. */
+export const markReason = 'USED'
+/** A run marks a flag once in each period of this length, because each mark costs bytes on every node. */
+export const markPeriodMs = 21_600_000
 /** Precedes the name of an API key in a cell with `clientReason`. Client families contain no slash. */
 export const servicePrefix = 'key/'
 
@@ -16,7 +20,7 @@ export interface Cell {
   readonly flag: string
   /** Empty if the evaluation returned none. */
   readonly variation: string
-  /** An OpenFeature reason, `missingReason` or `clientReason`. */
+  /** An OpenFeature reason, `missingReason`, `clientReason` or `markReason`. */
   readonly reason: string
 }
 
@@ -26,23 +30,33 @@ const pageCells = 64
 /** Pages are published again after this time, so that they outlive the slices that refer to them. */
 const republishEveryMs = 86_400_000
 
-/** The cell that counts everything beyond the limit. Its flag is empty. */
+/** The cell for everything beyond all limits. Its flag is empty. */
 const others: Cell = { namespace: '', environment: '', flag: '', variation: '', reason: '' }
+/** The cell that counts the evaluations of marked flags. Earlier releases take it for `others`. */
+export const markedOthers: Cell = { ...others, reason: markReason }
+
+export function markOf(namespace: string, flag: string): Cell {
+  return { ...markedOthers, namespace, flag }
+}
+
+/** The maximum cells of a run. */
+export type CellLimits = Record<'counts' | 'marks', number>
 
 /** Numbers the cells of one run in the order of their first evaluation. Slices refer to cells by these numbers. */
 export class CellNumbers {
   readonly #run: RunId
-  readonly #cellsMax: () => number
+  readonly #limits: () => CellLimits
+  readonly #used: CellLimits = { counts: 0, marks: 0 }
   readonly #cells: Cell[] = [others]
   readonly #numbers = new Map<string, number>()
   /** Pages that have changed since they were published. */
   readonly #changed = new Set<number>()
   #publishedMs = 0
 
-  /** Beyond `cellsMax`, all new cells share number 0. */
-  constructor(run: RunId, cellsMax: () => number) {
+  /** Beyond a limit, all new cells share number 0. */
+  constructor(run: RunId, limits: () => CellLimits) {
     this.#run = run
-    this.#cellsMax = cellsMax
+    this.#limits = limits
   }
 
   of(cell: Cell): number {
@@ -50,7 +64,9 @@ export class CellNumbers {
     const name = nameOf(cell)
     const held = this.#numbers.get(name)
     if (held !== undefined) return held
-    if (this.#cells.length > this.#cellsMax()) return 0
+    const kind = reason === markReason ? 'marks' : 'counts'
+    if (this.#used[kind] >= this.#limits()[kind]) return 0
+    this.#used[kind]++
     const number = this.#cells.push({ namespace, environment, flag, variation, reason }) - 1
     this.#numbers.set(name, number)
     this.#changed.add(Math.floor(number / pageCells))

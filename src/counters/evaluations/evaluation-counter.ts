@@ -1,14 +1,27 @@
 import type { Now } from '../../base/clock.ts'
-import { usageCellsInMeshMax, usageCellsMax } from '../../base/limits.ts'
+import { usageCellsInMeshMax, usageCellsMax, usageMarksInMeshMax, usageMarksMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { CounterSource, RunId } from '../counter-register.ts'
-import { type Cell, CellNumbers } from './cells.ts'
+import {
+  type Cell,
+  type CellLimits,
+  CellNumbers,
+  clientReason,
+  markedOthers,
+  markOf,
+  markPeriodMs,
+  markReason,
+  missingReason,
+} from './cells.ts'
 import { SliceWriter } from './slice-writer.ts'
 
 /** Passes on the counts of another component since the last call. */
 export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => void
 
-/** Counts evaluations of this process into slices of time. */
+/**
+ * Counts evaluations of this process into slices of time. Beyond the limit of cells, it counts them together, and marks
+ * their flags as used.
+ */
 export class EvaluationCounter implements CounterSource {
   /** Wall clock at the start of the count. */
   readonly startedMs: number
@@ -18,6 +31,9 @@ export class EvaluationCounter implements CounterSource {
   readonly #counts = new Map<number, number>()
   readonly #feeds: CountSource[] = []
   readonly #nodes: () => number
+  /** The numbers of the marks in this period. */
+  readonly #marked = new Set<number>()
+  #period = 0
   #total = 0
 
   /** `newRun` returns a new id at each call. `nodes` returns the number of nodes that count, including this one. */
@@ -26,7 +42,7 @@ export class EvaluationCounter implements CounterSource {
     this.startedMs = wallMs
     this.#newRun = newRun
     const run = newRun()
-    this.#cells = new CellNumbers(run, this.#cellsMax)
+    this.#cells = new CellNumbers(run, this.#limits)
     this.#slices = new SliceWriter(run, wallMs)
   }
 
@@ -35,9 +51,28 @@ export class EvaluationCounter implements CounterSource {
     return this.#total
   }
 
+  /** A source that counts flags together, in a cell without a flag, must also add their marks. */
   add(cell: Cell, count: number): void {
+    const { namespace, flag, reason } = cell
+    if (reason === markReason) {
+      this.#mark(cell)
+      return
+    }
     this.#total += count
-    const number = this.#cells.of(cell)
+    const number = flag === '' && reason !== missingReason ? 0 : this.#cells.of(cell)
+    const isEvaluation = flag !== '' && reason !== missingReason && reason !== clientReason
+    this.#count(number || this.#cells.of(markedOthers), count)
+    if (number === 0 && isEvaluation) this.#mark(markOf(namespace, flag))
+  }
+
+  #mark(mark: Cell): void {
+    const number = this.#cells.of(mark)
+    if (!this.#marked.has(number)) this.#count(number, 1)
+    // Readers expect cell 0 in each slice that lacks a flag.
+    if (number !== 0) this.#marked.add(number)
+  }
+
+  #count(number: number, count: number): void {
     this.#counts.set(number, (this.#counts.get(number) ?? 0) + count)
   }
 
@@ -71,9 +106,16 @@ export class EvaluationCounter implements CounterSource {
   }
 
   /** Each node stores the counts of all, so the limit of each node decreases with their number. */
-  readonly #cellsMax = (): number => Math.min(usageCellsMax, Math.floor(usageCellsInMeshMax / this.#nodes()))
+  readonly #limits = (): CellLimits => ({
+    counts: Math.min(usageCellsMax, Math.floor(usageCellsInMeshMax / this.#nodes())),
+    // One more for `markedOthers`.
+    marks: 1 + Math.min(usageMarksMax, Math.floor(usageMarksInMeshMax / this.#nodes())),
+  })
 
   #collect(wallMs: number): void {
+    const period = Math.floor(wallMs / markPeriodMs)
+    if (period !== this.#period) this.#marked.clear()
+    this.#period = period
     for (const feed of this.#feeds) feed(wallMs, (cell, count) => this.add(cell, count))
   }
 
@@ -85,7 +127,8 @@ export class EvaluationCounter implements CounterSource {
   }
 
   #startRun(run: RunId, { wallMs }: Now): void {
-    this.#cells = new CellNumbers(run, this.#cellsMax)
+    this.#cells = new CellNumbers(run, this.#limits)
     this.#slices = new SliceWriter(run, wallMs)
+    this.#marked.clear()
   }
 }

@@ -38,7 +38,7 @@ const partial = () =>
     .literal(true)
     .optional()
     .describe(
-      'True if there are more flags than nodes count separately. Some have no counts, and none is reported as unused',
+      'True if there are more flags than nodes count separately. Some have no counts, and none is reported as one-sided',
     )
 
 export const allUsageResponse = () =>

@@ -130,6 +130,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
       for (const tally of tallies) tally.drain(take)
       // Last, so that the frequent counters have consecutive numbers. This reduces the size of a slice to a third.
       for (const tally of tallies) tally.drainClients(nowMs, take)
+      flags.drainMarks(take)
       missing.drain((name, count) => take(missingCell(name), count))
       flags.endDeleted()
     },

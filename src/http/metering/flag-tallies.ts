@@ -1,4 +1,5 @@
 import { usageFlagsMax } from '../../base/limits.ts'
+import { type Cell, markOf } from '../../counters/evaluations/cells.ts'
 import { type FlagEvaluations, FlagSeries, noCounts } from './flag-series.ts'
 import { type CountedFlag, type Counts, FlagTally } from './flag-tally.ts'
 
@@ -12,6 +13,9 @@ export class FlagTallies {
   #byIdentity = new WeakMap<CountedFlag, FlagTally>()
   readonly #byName = new Map<string, FlagTally>()
   readonly #others = new FlagTally({ namespace: '', environment: '', key: '' })
+  /** The flags that `#others` has counted since the last `drainMarks`, by namespace and key, and by identity. */
+  readonly #marks = new Map<string, Cell>()
+  #marked = new WeakSet<CountedFlag>()
   readonly #series: FlagSeries
   /** The evaluations of deleted flags. */
   readonly #ended = noCounts()
@@ -39,6 +43,13 @@ export class FlagTallies {
     return this.#series.of(this.all())
   }
 
+  /** Passes on the flags without a tally of their own that were evaluated since the last call. */
+  drainMarks(take: (cell: Cell, count: number) => void): void {
+    for (const mark of this.#marks.values()) take(mark, 1)
+    this.#marks.clear()
+    this.#marked = new WeakSet()
+  }
+
   /** Removes the tallies of deleted flags, so that new flags have places. Their counts must have been passed on. */
   endDeleted(): void {
     const deleted = [...this.#byName].filter(([, { namespace, key }]) => !this.#exists(namespace, key))
@@ -49,16 +60,23 @@ export class FlagTallies {
       this.#byName.delete(name)
       this.#series.forget(tally)
     }
-    // Flags beyond the limit get a tally of their own with their next evaluation.
     this.#byIdentity = new WeakMap()
   }
 
   #find(flag: CountedFlag): FlagTally {
+    if (this.#marked.has(flag)) return this.#others
     const name = nameOf(flag)
-    const tally = this.#byName.get(name) ?? (this.#byName.size < usageFlagsMax ? new FlagTally(flag) : this.#others)
-    if (tally !== this.#others) this.#byName.set(name, tally)
+    if (this.#byName.size >= usageFlagsMax && !this.#byName.has(name)) return this.#mark(flag)
+    const tally = this.#byName.getOrInsertComputed(name, () => new FlagTally(flag))
     this.#byIdentity.set(flag, tally)
     return tally
+  }
+
+  #mark(flag: CountedFlag): FlagTally {
+    const { namespace, key } = flag
+    this.#marked.add(flag)
+    if (this.#exists(namespace, key)) this.#marks.set(`${namespace}|${key}`, markOf(namespace, key))
+    return this.#others
   }
 }
 

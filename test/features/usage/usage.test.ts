@@ -1,4 +1,7 @@
 import { expect, test, vi } from 'vitest'
+import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-counter.ts'
+import type { RegisterRecord } from '../../../src/crdt/register.ts'
+import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
 import { countedElsewhere, createMemoryUsage } from '../../support/in-memory/usage.ts'
 
@@ -138,4 +141,43 @@ test.each([
   expect(rejected).toMatchObject({ status: 400, json: { errors: [{ path }] } })
   expect((await send('GET', '/flags/f/usage')).json).toMatchObject({ evaluations: 0, lastEvaluatedAt: null })
   expect((await send('POST', '/usage', report(1, [row]))).json).toEqual({ counted: true })
+})
+
+test('flags beyond the limit of counts keep the time of their last evaluation, so that unused ones are found', async () => {
+  const nowMs = Date.now()
+  const at = (agoMs: number) => ({ monotonicMs: nowMs - agoMs, wallMs: nowMs - agoMs })
+  // In a mesh of this size, each node has 2 counts and 6 marks.
+  const counter = new EvaluationCounter(
+    () => 'ffffffff00000001',
+    nowMs - 89 * dayMs,
+    () => 48_000,
+  )
+  const records = new Map<string, RegisterRecord>()
+  const evaluate = (agoMs: number, flags: string) => {
+    counter.flush(at(agoMs), false)
+    for (const flag of flags)
+      for (const environment of ['default', 'qa'])
+        counter.add({ namespace: 'default', environment, flag, variation: 'on', reason: 'STATIC' }, 10)
+    for (const { key, value } of counter.flush(at(agoMs), false))
+      records.set(key, { key, value, seen: noStamp, stamp: makeStamp(nowMs - agoMs, 0, '0'.repeat(16)) })
+  }
+  evaluate(45 * dayMs, 'abc')
+  evaluate(3 * dayMs, 'ab')
+  const { send } = await createTestbed({}, { usage: createMemoryUsage(records) })
+  vi.setSystemTime(nowMs - 60 * dayMs)
+  for (const key of 'abcd') await send('POST', '/flags', { key })
+  vi.useRealTimers()
+  expect((await send('GET', '/reports/stale')).json).toMatchObject({
+    partial: true,
+    flags: [
+      { key: 'c', reasons: ['unused'], lastEvaluatedAt: expect.any(String) },
+      { key: 'd', reasons: ['unused'], lastEvaluatedAt: null },
+    ],
+  })
+  expect((await send('GET', '/flags/b/usage')).json).toMatchObject({
+    evaluations: 0,
+    lastEvaluatedAt: expect.any(String),
+  })
+  evaluate(dayMs, 'efghid')
+  expect((await send('GET', '/reports/stale')).json).toMatchObject({ partial: true, flags: [] })
 })

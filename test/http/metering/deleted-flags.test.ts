@@ -57,12 +57,12 @@ test('no series decreases when a flag gets its own, and a flag that returns begi
   expect([series().get(''), series().get('m0'), series().get('late')]).toEqual([8, 1, 2])
 })
 
-test('usage counts new flags separately after others were deleted', () => {
+test('usage marks flags beyond its limit as used, and counts them after others were deleted', () => {
   const { evaluate, remove, drained } = meterOf()
   const all = Array.from({ length: usageFlagsMax }, (_, i) => `u${i}`)
   for (const key of all) evaluate(key)
   evaluate('late')
-  expect(drained()).not.toContain('late STATIC')
+  expect(drained().filter((cell) => cell.startsWith('late'))).toEqual(['late USED'])
   remove('u0')
   drained()
   evaluate('late')

@@ -1,5 +1,11 @@
 import type { Now } from '../../../base/clock.ts'
-import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
+import {
+  type Cell,
+  clientReason,
+  markPeriodMs,
+  markReason,
+  missingReason,
+} from '../../../counters/evaluations/cells.ts'
 import { countsKeptMs } from '../../../counters/evaluations/slice.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
@@ -24,6 +30,8 @@ export interface FlagTotals {
   evaluations: number
   /** End of the last minute, hour or day with an evaluation, or 0 if there was none in the last 90 days. */
   lastEvaluatedMs: number
+  /** True if the period can have evaluations that `evaluations` lacks. */
+  isMarked: boolean
   /** The served variations. */
   readonly variations: Set<string>
   /** Evaluations by hour, oldest first. */
@@ -43,8 +51,10 @@ export interface MissedFlag {
 }
 
 export interface AllUsage {
-  /** True if there were too many flags to count each separately. A flag without totals can then have evaluations. */
+  /** True if there were too many flags to count each separately. */
   readonly isPartial: boolean
+  /** True if there were even too many to mark them. A flag without totals can then have evaluations. */
+  readonly lacksFlags: boolean
   /** Start of the counts in the mesh, as far as this node knows. At most 90 days ago. */
   readonly countedSinceMs: number
   /** By `flagName`. */
@@ -64,7 +74,7 @@ export function* allUsage(
 ): Generator<undefined, AllUsage> {
   const firstHourMs = (Math.floor(now.wallMs / hourMs) - hours + 1) * hourMs
   const oldestMs = now.wallMs - countsKeptMs
-  let isPartial = false
+  let [isPartial, lacksFlags] = [false, false]
   const flags = new Map<string, FlagTotals>()
   const missed = new Map<string, MissedFlag>()
   let countedSinceMs = usage.evaluations.startedMs
@@ -73,6 +83,7 @@ export function* allUsage(
     if (cell.flag === '' && cell.reason !== missingReason) {
       return (_, __, toMs) => {
         isPartial ||= toMs >= fromMs
+        lacksFlags ||= toMs >= fromMs && cell.reason !== markReason
       }
     }
     if (!wants(cell)) return undefined
@@ -86,6 +97,7 @@ export function* allUsage(
     }
     const totals = totalsOf(flags, cell, hours)
     if (cell.reason === clientReason) return (_, __, toMs) => toMs >= fromMs && totals.clients.add(cell.variation)
+    if (cell.reason === markReason) return markTaker(totals, fromMs, now.wallMs)
     let isServed = false
     return (count, beganMs, toMs) => {
       if (beganMs < countedSinceMs && beganMs > oldestMs) countedSinceMs = beganMs
@@ -102,14 +114,28 @@ export function* allUsage(
 
   const always = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, minutesFromMs: Number.POSITIVE_INFINITY }
   yield* usage.read(now, { ...always, hoursFromMs: hours > 0 ? firstHourMs : Number.POSITIVE_INFINITY, takerOf })
-  return { isPartial, countedSinceMs, flags, missed: [...missed.values()].filter(({ count }) => count > 0) }
+  return { isPartial, lacksFlags, countedSinceMs, flags, missed: [...missed.values()].filter(({ count }) => count > 0) }
+}
+
+function markTaker(totals: FlagTotals, fromMs: number, nowMs: number): TakeCount {
+  return (_, __, toMs) => {
+    totals.lastEvaluatedMs = Math.max(totals.lastEvaluatedMs, Math.min(toMs, nowMs))
+    // A mark also stands for the later evaluations of its period.
+    totals.isMarked ||= toMs + markPeriodMs >= fromMs
+  }
 }
 
 function totalsOf(flags: Map<string, FlagTotals>, { namespace, flag }: Cell, hours: number): FlagTotals {
   const name = flagName(namespace, flag)
   const held = flags.get(name)
   if (held !== undefined) return held
-  const none = { evaluations: 0, lastEvaluatedMs: 0, variations: new Set<string>(), clients: new Set<string>() }
+  const none = {
+    evaluations: 0,
+    lastEvaluatedMs: 0,
+    isMarked: false,
+    variations: new Set<string>(),
+    clients: new Set<string>(),
+  }
   const totals = { namespace, key: flag, ...none, hours: new Array<number>(hours).fill(0) }
   flags.set(name, totals)
   return totals

@@ -1,5 +1,5 @@
 import type { Now } from '../../../base/clock.ts'
-import { type Cell, clientReason, missingReason } from '../../../counters/evaluations/cells.ts'
+import { type Cell, clientReason, markReason, missingReason } from '../../../counters/evaluations/cells.ts'
 import { type Clients, clientsOf } from './clients.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
@@ -54,7 +54,7 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
         return
       }
       lastMs = Math.max(lastMs, Math.min(endMs, now.wallMs))
-      if (!isAsked) return
+      if (!isAsked || cell.reason === markReason) return
       evaluations += count
       const part = partOf(cell, by, [beganMs, endMs])
       const name = Object.values(part).join('|')

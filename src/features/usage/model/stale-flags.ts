@@ -25,8 +25,12 @@ export function staleReasons(flag: AgingFlag, usage: AllUsage, forMs: number, no
   const reasons: StaleReason[] = []
   const knownSinceMs = Math.max(flag.createdMs, usage.countedSinceMs)
   if (knownSinceMs <= nowMs - forMs) {
-    const { evaluations = 0, variations = new Set() } = usage.flags.get(flagName(flag.namespace, flag.key)) ?? {}
-    if (evaluations === 0 && !usage.isPartial) reasons.push('unused')
+    const {
+      evaluations = 0,
+      isMarked = false,
+      variations = new Set(),
+    } = usage.flags.get(flagName(flag.namespace, flag.key)) ?? {}
+    if (evaluations === 0 && !isMarked && !usage.lacksFlags) reasons.push('unused')
     if (variations.size === 1 && !usage.isPartial) reasons.push('oneSided')
   }
   if (flag.expectedUntilMs !== undefined && flag.expectedUntilMs <= nowMs) reasons.push('overdue')
