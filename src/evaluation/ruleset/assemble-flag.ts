@@ -112,6 +112,17 @@ export class AssembledFlag implements FlagSource {
     return { switch: stampOf(this.#registers.switches), targeting: stampOf(this.#registers.targetings) }
   }
 
+  /**
+   * Identifies the own settings of an environment, and for `default` also the definition. Unlike `version`, it ignores
+   * changes in other environments.
+   */
+  versionOfSettings(environment: string): string {
+    const { definition, switches, targetings } = this.#registers
+    const [onOff, targeting] = [this.#held(switches.get(environment)), this.#held(targetings.get(environment))]
+    const shared = environment === defaultEnvironment ? definition.stamp : ''
+    return `${shared}${onOff?.stamp ?? ''}${this.overridden.includes(environment) ? '!' : ' '}${targeting?.stamp ?? ''}`
+  }
+
   /** The environments in which the flag differs from `default` in more than `enabled`. */
   get environmentsWithRules(): readonly string[] {
     return this.environments.filter((name) => this.hasRulesIn(name))

@@ -71,6 +71,7 @@ export class VersionDigest {
 
   /** Undefined is the version of a name that is not in the set. */
   replace(name: string, before: string | undefined, after: string | undefined): void {
+    if (before === after) return
     for (const version of [before, after]) {
       if (version === undefined) continue
       this.#high ^= murmur32Joined(version, name, 1)

@@ -34,6 +34,8 @@ export interface RulesetSize {
 /** Changed flags up to which copies of the list are faster than a new one, which visits each flag. */
 const patchedMax = 16
 
+const noVersions = new VersionDigest()
+
 interface StoredSegment {
   readonly register: SegmentRegister
   readonly segment: Segment | undefined
@@ -58,7 +60,8 @@ export class NamespaceRules implements Others {
   readonly #tests: SegmentTests
   readonly #inherited: InheritedForms
   readonly #invalid: InvalidFlags
-  readonly #digest: VersionDigest
+  /** The settings of each environment. That of `default` also covers definitions and segments. */
+  readonly #digests: Map<string, VersionDigest>
   /** The changed flags with their previous state. */
   readonly #touchedFlags = new Map<string, AssembledFlag | undefined>()
   readonly #touchedSegments = new Set<string>()
@@ -80,7 +83,9 @@ export class NamespaceRules implements Others {
     this.#tests = new SegmentTests((key) => this.#segments.get(key), from ? from.#tests : undefined)
     this.#inherited = new InheritedForms(this.#source.flag, from ? from.#inherited : undefined)
     this.#invalid = new InvalidFlags(this.#source, from ? from.#invalid : undefined)
-    this.#digest = new VersionDigest(from ? from.#digest : undefined)
+    this.#digests = new Map(
+      Array.from(from ? from.#digests : [], ([name, digest]) => [name, new VersionDigest(digest)]),
+    )
     const compiled = from ? [...from.#byEnvironment] : []
     this.#byEnvironment = new Map(
       compiled.map(([environment, rules]) => [
@@ -127,7 +132,7 @@ export class NamespaceRules implements Others {
     const before = this.#segments.get(key)?.register
     const register = new StoredRegister(value, segmentRegisterSchema, before)
     this.#bytes += register.bytes - (before?.bytes ?? 0)
-    this.#digest.replace(
+    this.#digestOf(defaultEnvironment).replace(
       `segment ${key}`,
       before?.live ? before.stamp : undefined,
       register.live ? register.stamp : undefined,
@@ -148,20 +153,7 @@ export class NamespaceRules implements Others {
   /** Applies the values from `take`. Returns the changed flags and segments. */
   assemble(): ChangedVersions {
     const flags = new Map<string, string | null>()
-    // As in the entity tag of a flag.
-    const start = this.#hasNewStart ? ['', ...this.#startingOff].join(';') || ';' : ''
-    for (const [key, before] of this.#touchedFlags) {
-      const flag = this.#flags.get(key)
-      const after = flag?.assembled
-      if (before || after) flags.set(key, after ? after.version + start : null)
-      if (!before !== !after) this.#flagKeys = undefined
-      this.#digest.replace(key, before?.version, after?.version)
-      this.#invalid.changed('flag', key)
-      this.#count(before, -1)
-      this.#count(after, 1)
-      if (flag?.isEmpty()) this.#flags.delete(key)
-      for (const rules of this.#byEnvironment.values()) rules.flagChanged(key)
-    }
+    for (const [key, before] of this.#touchedFlags) this.#assembleFlag(key, before, flags)
     const segments = new Map<string, string | null>()
     for (const key of this.#touchedSegments) {
       const register = this.#segments.get(key)?.register
@@ -174,12 +166,37 @@ export class NamespaceRules implements Others {
     return { flags, segments }
   }
 
-  /** Prepares `assemble`, one flag per step. */
-  *assembleAhead(): Generator<undefined, void> {
-    for (const key of this.#touchedFlags.keys()) {
-      void this.#flags.get(key)?.assembled
+  /**
+   * Does the part of `assemble` that concerns flags, one per step, and adds them to `changed`. Only for a copy that
+   * serves no evaluations yet.
+   */
+  *assembleAhead(changed: Map<string, string | null>): Generator<undefined, void> {
+    for (const [key, before] of this.#touchedFlags) {
+      this.#assembleFlag(key, before, changed)
+      this.#touchedFlags.delete(key)
+      this.#flagList = undefined
       yield
     }
+  }
+
+  #assembleFlag(key: string, before: AssembledFlag | undefined, changed: Map<string, string | null>): void {
+    const flag = this.#flags.get(key)
+    const after = flag?.assembled
+    // As in the entity tag of a flag.
+    const start = this.#hasNewStart ? ['', ...this.#startingOff].join(';') || ';' : ''
+    if (before || after) changed.set(key, after ? after.version + start : null)
+    if (!before !== !after) this.#flagKeys = undefined
+    this.#invalid.changed('flag', key)
+    this.#count(before, -1)
+    this.#count(after, 1)
+    for (const name of new Set([defaultEnvironment, ...(before?.environments ?? []), ...(after?.environments ?? [])]))
+      this.#digestOf(name).replace(key, versionIn(before, name), versionIn(after, name))
+    if (flag?.isEmpty()) this.#flags.delete(key)
+    for (const rules of this.#byEnvironment.values()) rules.flagChanged(key)
+  }
+
+  #digestOf(environment: string): VersionDigest {
+    return this.#digests.getOrInsertComputed(environment, () => new VersionDigest())
   }
 
   /** Compiles all outdated flags for `default` and each environment in use, one per step. */
@@ -221,8 +238,9 @@ export class NamespaceRules implements Others {
   }
 
   /** See `Ruleset.version`. */
-  get version(): string {
-    return [this.#digest.text, ...this.#startingOff].join(';')
+  versionIn(environment: string): string {
+    const [shared, own] = [defaultEnvironment, environment].map((name) => (this.#digests.get(name) ?? noVersions).text)
+    return `${shared}${own}${this.#startingOff.includes(environment) ? ' off' : ''}`
   }
 
   /** The stored size of the flags and segments. */
@@ -366,6 +384,7 @@ export class NamespaceRules implements Others {
     for (const [environment, flags] of this.#environments) {
       if (flags > 0) continue
       this.#environments.delete(environment)
+      this.#digests.delete(environment)
       this.#forget(environment)
     }
     this.#flagList = this.#patchedList()
@@ -393,6 +412,12 @@ export class NamespaceRules implements Others {
     )
     return this.invalidFlags().size + segments.length
   }
+}
+
+/** Returns undefined if there is no flag, or if it does not name the environment. */
+function versionIn(flag: AssembledFlag | undefined, environment: string): string | undefined {
+  const isNamed = environment === defaultEnvironment || flag?.environments.includes(environment)
+  return isNamed ? flag?.versionOfSettings(environment) : undefined
 }
 
 /** The register of a segment. */

@@ -37,7 +37,7 @@ export class Preparation {
   /** Compiles the new flags, one per step. */
   *compile(): Generator<undefined, void> {
     for (const [namespace, next] of this.#next) {
-      yield* next.assembleAhead()
+      yield* next.assembleAhead(this.#touchedIn(namespace).flags)
       this.#settle(namespace, next)
       yield* next.compile()
     }
@@ -61,10 +61,13 @@ export class Preparation {
     return next
   }
 
+  #touchedIn(namespace: string) {
+    return this.#touched.getOrInsertComputed(namespace, () => ({ flags: new Map(), segments: new Map() }))
+  }
+
   #settle(namespace: string, next: NamespaceRules): void {
     const { flags, segments } = next.assemble()
-    const touched = this.#touched.get(namespace) ?? { flags: new Map(), segments: new Map() }
-    this.#touched.set(namespace, touched)
+    const touched = this.#touchedIn(namespace)
     for (const [key, version] of flags) touched.flags.set(key, version)
     for (const [key, version] of segments) touched.segments.set(key, version)
   }

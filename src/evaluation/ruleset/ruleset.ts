@@ -28,8 +28,8 @@ export interface Ruleset {
   invalidFlags(namespace: string): ReadonlySet<string>
   /** Returns the error of a flag in one environment, or ''. Unlike `find`, it does not keep the compiled flag. */
   faultOf(namespace: string, environment: string, key: string): string
-  /** Identifies the flags, segments and created environments of a namespace. Equal on all nodes. */
-  version(namespace: string): string
+  /** Identifies what an environment serves. Changes in other environments do not affect it. Equal on all nodes. */
+  version(namespace: string, environment: string): string
   find(namespace: string, environment: string, key: string): CompiledFlag | undefined
   /** Returns all flags of a namespace in one environment, sorted by key. The array is stable until the next change. */
   all(namespace: string, environment: string): readonly CompiledFlag[]
@@ -125,7 +125,7 @@ export function createRuleset(): Ruleset {
     },
     invalidFlags: (namespace) => rulesOf(namespace).invalidFlags(),
     faultOf: (namespace, environment, key) => rulesOf(namespace).faultOf(environment, key),
-    version: (namespace) => rulesOf(namespace).version,
+    version: (namespace, environment) => rulesOf(namespace).versionIn(environment),
     find: (namespace, environment, key) => rules.get(namespace)?.rules(environment).find(key),
     all: (namespace, environment) => rulesOf(namespace).rules(environment).all(),
     environment: (namespace, asked) => rulesOf(namespace).environment(asked),

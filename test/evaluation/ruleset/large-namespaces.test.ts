@@ -56,19 +56,30 @@ test('environments with equal settings share their compiled rules, and all follo
   expect(values()).toEqual([false, false, false])
 })
 
-test('clients of OFREP download all flags again only after a change of their namespace', async () => {
+test('clients of OFREP download all flags again only after a change of their environment', async () => {
   const { send } = await createTestbed()
   await send('POST', '/import', { segments: [{ key: 's' }], flags: [{ key: 'f', rules: inSegment }] })
+  const path = '/ofrep/v1/evaluate/flags?environment=production'
   let etag = ''
   const statusAfter = async (...change: Parameters<typeof send>) => {
     await send(...change)
-    const { status, headers } = await send('POST', '/ofrep/v1/evaluate/flags', {}, { 'if-none-match': etag })
+    const { status, headers } = await send('POST', path, {}, { 'if-none-match': etag })
     etag = String(headers.etag)
     return status
   }
   expect(await statusAfter('PATCH', '/flags/f', { enabled: true })).toBe(200)
   expect(await statusAfter('POST', '/flags?namespace=other', { key: 'f' })).toBe(304)
   expect(await statusAfter('POST', '/keys', { name: 'shop', role: 'evaluate' })).toBe(304)
+  expect(await statusAfter('PUT', '/environments/pr-1?inherit=true')).toBe(304)
+  expect(await statusAfter('PUT', '/environments/staging')).toBe(304)
+  expect(await statusAfter('PATCH', '/flags/f?environment=staging', { enabled: true, rules: [] })).toBe(304)
+  expect(await statusAfter('PATCH', '/flags/f?environment=staging', { enabled: false })).toBe(304)
+  expect(await statusAfter('DELETE', '/environments/staging')).toBe(304)
+  expect(await statusAfter('PUT', '/environments/production')).toBe(200)
+  expect(await statusAfter('PATCH', '/flags/f?environment=production', { enabled: true })).toBe(200)
+  expect(await statusAfter('PATCH', '/flags/f', { variations: { on: true, off: false, spare: true } })).toBe(200)
+  expect(await statusAfter('PATCH', '/flags/f', { fallthrough: { variation: 'off' } })).toBe(200)
   expect(await statusAfter('PATCH', '/segments/s', { included: ['ann'] })).toBe(200)
+  expect(await statusAfter('DELETE', '/environments/production')).toBe(200)
   expect(await statusAfter('DELETE', '/flags/f')).toBe(200)
 })
