@@ -7,13 +7,6 @@ export interface RecordHashes extends Fingerprint {
   readonly position: number
 }
 
-/**
- * A record with its fingerprint. The numbers are signed, because V8 allocates 16 bytes for each number of 2^31 or more.
- */
-export interface Entry extends RecordHashes {
-  readonly record: RegisterRecord
-}
-
 const numbersPerRecord = 3
 
 /** Returns the hashes of all records, for `hashesAt`. Another thread can compute them. */

@@ -1,5 +1,6 @@
 import { murmur32 } from '../base/hashing/hash.ts'
 import { bucketCount, Digest, fingerprintOf } from './digest.ts'
+import { Entry } from './entry.ts'
 import {
   bucketBits,
   bucketOf,
@@ -10,7 +11,7 @@ import {
   summaryOf,
 } from './key-range.ts'
 import { compareRecords, isConflict } from './merge.ts'
-import type { Entry, RecordHashes } from './record-hashes.ts'
+import type { RecordHashes } from './record-hashes.ts'
 import type { RegisterRecord } from './register.ts'
 import { RegisterSnapshot } from './register-snapshot.ts'
 
@@ -21,6 +22,12 @@ export interface MergeOutcome {
   /** Set if the author of the winner had not seen the loser. */
   readonly conflict: { readonly winner: RegisterRecord; readonly loser: RegisterRecord } | undefined
 }
+
+/**
+ * The newest records, which stay the objects that were merged. Gossip, the disk and the ruleset read them again soon,
+ * and the ruleset need not parse bytes that it recognizes.
+ */
+const recentMax = 2_048
 
 const unchanged: MergeOutcome = { changed: false, conflict: undefined }
 const changedQuietly: MergeOutcome = { changed: true, conflict: undefined }
@@ -33,9 +40,11 @@ const changedQuietly: MergeOutcome = { changed: true, conflict: undefined }
 export class RegisterMap {
   /** One map for all registers, because a lookup costs a third of the hash that finds the bucket of a key. */
   readonly #entries = new Map<string, Entry>()
-  readonly #buckets: Map<string, Entry>[] = Array.from({ length: bucketCount }, () => new Map())
+  readonly #buckets: Entry[][] = Array.from({ length: bucketCount }, () => [])
   readonly #digest = new Digest()
   readonly #snapshots = new Set<RegisterSnapshot>()
+  readonly #recent: string[] = []
+  #nextRecent = 0
   #values = 0
   #tombstones = 0
 
@@ -46,19 +55,20 @@ export class RegisterMap {
   /** Computes the hashes of the record if they are not `known`. */
   merge(record: RegisterRecord, known?: RecordHashes): MergeOutcome {
     const held = this.#entries.get(record.key)
-    if (held !== undefined) {
-      const order = compareRecords(record, held.record)
+    const before = held?.record
+    if (before !== undefined) {
+      const order = compareRecords(record, before)
       if (order === 0) return unchanged
       if (order < 0) {
-        const lost = isConflict(held.record, record)
-        return lost ? { changed: false, conflict: { winner: held.record, loser: record } } : unchanged
+        const lost = isConflict(before, record)
+        return lost ? { changed: false, conflict: { winner: before, loser: record } } : unchanged
       }
     }
-    const position = known?.position ?? held?.position ?? murmur32(record.key) | 0
+    const position = known?.position ?? held?.position ?? murmur32(record.key)
     const { high, low } = known ?? fingerprintOf(record)
-    this.#put(held, { record, position, high: high | 0, low: low | 0 })
-    const lost = held !== undefined && isConflict(record, held.record)
-    return lost ? { changed: true, conflict: { winner: record, loser: held.record } } : changedQuietly
+    this.#put(held, new Entry(record, { position, high, low }))
+    const lost = before !== undefined && isConflict(record, before)
+    return lost ? { changed: true, conflict: { winner: record, loser: before } } : changedQuietly
   }
 
   /** Removes a register without a tombstone. Only for registers that have expired on all nodes. */
@@ -68,9 +78,16 @@ export class RegisterMap {
     const index = bucketOf(held.position)
     for (const snapshot of this.#snapshots) snapshot.keep(key, held.position, held)
     this.#entries.delete(key)
-    this.#bucket(index).delete(key)
+    const bucket = this.#bucket(index)
+    const last = bucket.pop() as Entry
+    last.slot = held.slot
+    if (last !== held) bucket[last.slot] = last
     this.#digest.toggle(index, held)
-    this.#count(held.record, -1)
+    this.#count(held, -1)
+  }
+
+  keys(): Iterable<string> {
+    return this.#entries.keys()
   }
 
   *records(): Iterable<RegisterRecord> {
@@ -87,13 +104,13 @@ export class RegisterMap {
 
   /** Returns the registers of a range. The cost depends on the size of its bucket. */
   entriesIn(range: KeyRange): Entry[] {
-    const entries = [...this.#bucket(bucketOfRange(range)).values()]
-    return range.bits === bucketBits ? entries : entries.filter((entry) => covers(range, entry.position))
+    const entries = this.#bucket(bucketOfRange(range))
+    return range.bits === bucketBits ? [...entries] : entries.filter((entry) => covers(range, entry.position))
   }
 
   summarize(range: KeyRange): RangeSummary {
     if (range.bits === bucketBits) {
-      const count = this.#bucket(range.prefix).size
+      const count = this.#bucket(range.prefix).length
       return { bits: range.bits, prefix: range.prefix, count, fingerprint: this.#digest.bucket(range.prefix) }
     }
     return summaryOf(range, this.entriesIn(range))
@@ -110,25 +127,36 @@ export class RegisterMap {
     this.#snapshots.delete(snapshot)
   }
 
-  #bucket(index: number): Map<string, Entry> {
-    return this.#buckets[index] as Map<string, Entry>
+  #bucket(index: number): Entry[] {
+    return this.#buckets[index] as Entry[]
   }
 
   #put(held: Entry | undefined, entry: Entry): void {
     const index = bucketOf(entry.position)
-    for (const snapshot of this.#snapshots) snapshot.keep(entry.record.key, entry.position, held)
+    const bucket = this.#bucket(index)
+    for (const snapshot of this.#snapshots) snapshot.keep(entry.key, entry.position, held)
     if (held !== undefined) {
       this.#digest.toggle(index, held)
-      this.#count(held.record, -1)
+      this.#count(held, -1)
     }
-    this.#entries.set(entry.record.key, entry)
-    this.#bucket(index).set(entry.record.key, entry)
+    this.#entries.set(entry.key, entry)
+    entry.slot = held?.slot ?? bucket.length
+    bucket[entry.slot] = entry
     this.#digest.toggle(index, entry)
-    this.#count(entry.record, 1)
+    this.#count(entry, 1)
+    this.#noteRecent(entry)
   }
 
-  #count(record: RegisterRecord, by: 1 | -1): void {
-    if (record.value === null) this.#tombstones += by
+  /** The ring holds keys, so that it keeps no replaced value alive. */
+  #noteRecent({ key }: Entry): void {
+    const oldest = this.#recent[this.#nextRecent]
+    this.#recent[this.#nextRecent] = key
+    this.#nextRecent = (this.#nextRecent + 1) % recentMax
+    if (oldest !== undefined && oldest !== key) this.#entries.get(oldest)?.compact()
+  }
+
+  #count({ isTombstone }: Entry, by: 1 | -1): void {
+    if (isTombstone) this.#tombstones += by
     else this.#values += by
   }
 }

@@ -1,5 +1,5 @@
+import type { Entry } from './entry.ts'
 import { bucketOf, bucketOfRange, covers, type KeyRange, type RangeSummary, summaryOf } from './key-range.ts'
-import type { Entry } from './record-hashes.ts'
 
 /** The map of a snapshot. */
 interface Source {
@@ -32,7 +32,7 @@ export class RegisterSnapshot {
     const replaced = this.#replaced.get(bucketOfRange(range))
     if (replaced === undefined) return entries
     const earlier = [...replaced.values()].filter((entry) => entry !== undefined && covers(range, entry.position))
-    return [...entries.filter(({ record }) => !replaced.has(record.key)), ...(earlier as Entry[])]
+    return [...entries.filter(({ key }) => !replaced.has(key)), ...(earlier as Entry[])]
   }
 
   summarize(range: KeyRange): RangeSummary {

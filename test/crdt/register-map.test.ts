@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { compareRecords } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
@@ -138,4 +139,29 @@ test('a register is found by its key, counted by its kind, and removed completel
   for (const key of ['v', 'none', 't']) map.forget(key)
   expect([map.get('v'), map.root()]).toEqual([undefined, empty])
   expect(map.size()).toEqual({ values: 0, tombstones: 0 })
+})
+
+test('older records keep their bytes and their bucket, and release the buffer that they came in', () => {
+  const page = Uint8Array.from({ length: 100_000 }, (_, i) => i * 7)
+  const stamp = makeStamp(1, 0, '0'.repeat(16))
+  const all = Array.from({ length: 6_000 }, (_, i) => {
+    const length = i % 100 === 0 ? 5_000 : i % 300
+    return { key: `k${i}`, stamp, seen: noStamp, value: i % 7 === 3 ? null : page.subarray(i, i + length) }
+  })
+  const map = mapOf(all)
+  for (const record of all.slice(0, 1_000)) {
+    expect(compareRecords(map.get(record.key) as RegisterRecord, record)).toBe(0)
+    expect(map.get(record.key)?.value?.buffer === page.buffer).toBe(false)
+    expect(map.merge(record).changed).toBe(false)
+  }
+  for (const { key } of all.slice(0, 3_000)) map.forget(key)
+  const rest = mapOf(all.slice(3_000))
+  const keysOf = (of: RegisterMap) =>
+    Array.from({ length: 256 }, (_, prefix) =>
+      of
+        .entriesIn({ bits: 8, prefix })
+        .map(({ key }) => key)
+        .sort(),
+    )
+  expect([map.root(), map.size(), keysOf(map)]).toEqual([rest.root(), rest.size(), keysOf(rest)])
 })

@@ -141,11 +141,11 @@ export interface Tables {
   onChanged(registerKeys: readonly string[]): void
 }
 
-export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'records'> }): Tables {
+export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'keys'> }): Tables {
   const listeners: ((registerKeys: readonly string[]) => void)[] = []
 
   const follow: Tables['follow'] = (listener) => {
-    listener(Array.from(deps.collection.records(), ({ key }) => key))
+    listener([...deps.collection.keys()])
     listeners.push(listener)
   }
 

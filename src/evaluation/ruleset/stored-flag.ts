@@ -1,4 +1,3 @@
-import type { z } from 'zod'
 import { memoize } from '../../base/cache/memoize.ts'
 import { environmentsMax } from '../../base/limits.ts'
 import type { FlagPart } from '../../base/register-keys.ts'
@@ -8,7 +7,7 @@ import { definitionRegisterSchema, switchRegisterSchema, targetingRegisterSchema
 import { AssembledFlag, type DefinitionData, partsOf, type SwitchData, stampsOf } from './assemble-flag.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, type StoredStop } from './stops.ts'
-import { StoredRegister } from './stored-register.ts'
+import { RegisterReader, StoredRegister } from './stored-register.ts'
 import type { RegisterValue } from './versions.ts'
 
 type Switches = ReadonlyMap<string, StoredRegister<SwitchData>>
@@ -23,6 +22,9 @@ interface Registers {
   /** The size of all values, without stops. */
   readonly bytes: number
 }
+
+const switchReader = new RegisterReader<SwitchData>(switchRegisterSchema)
+const targetingReader = new RegisterReader<Targeting>(targetingRegisterSchema)
 
 const nothing: Registers = { definition: undefined, switches: new Map(), targetings: new Map(), stops: [], bytes: 0 }
 
@@ -79,10 +81,10 @@ export class StoredFlag {
     const bytes = this.bytes - (replaced?.bytes ?? 0) + (value?.length ?? 0)
     const kept = { ...this.#registers, bytes }
     if (part === 'switch') {
-      return { ...kept, switches: changed(switches, environment, register, switchRegisterSchema) }
+      return { ...kept, switches: changed(switches, environment, register, switchReader) }
     }
     if (part === 'targeting') {
-      return { ...kept, targetings: changed(targetings, environment, register, targetingRegisterSchema) }
+      return { ...kept, targetings: changed(targetings, environment, register, targetingReader) }
     }
     const after = stamp === '' ? undefined : new StoredRegister(register, definitionRegisterSchema, definition)
     return { ...kept, definition: after }
@@ -140,11 +142,11 @@ function changed<Data>(
   registers: ReadonlyMap<string, StoredRegister<Data>>,
   environment: string,
   register: RegisterValue,
-  schema: z.ZodType<Data>,
+  reader: RegisterReader<Data>,
 ): ReadonlyMap<string, StoredRegister<Data>> {
   const after = new Map(registers)
   if (register.stamp === '') after.delete(environment)
-  else after.set(sharedName(environment), new StoredRegister(register, schema, registers.get(environment)))
+  else after.set(sharedName(environment), reader.read(register, registers.get(environment)))
   return after
 }
 

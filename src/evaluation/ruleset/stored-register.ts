@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import { memoize } from '../../base/cache/memoize.ts'
 import { isObject } from '../../base/is-object.ts'
+import { registerSchemaOf } from '../../base/register-schema.ts'
 import { shapeIssues } from '../model/values/shape-issues.ts'
 import { openEnvelope, takeSealed } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
@@ -86,6 +87,40 @@ export class StoredRegister<Data> {
     if (typeof this.#broken !== 'string') this.#broken = issueOf(this.#data, this.#broken)
     return this.#broken
   }
+}
+
+/** Values up to this size are often equal within a write: switches, and environments without rules. */
+const sharedBytesMax = 200
+/** Different values of that size that one write of a flag has. */
+const sharedMax = 8
+
+/** Reads registers of one kind, and returns one object for those that a write has set to the same small value. */
+export class RegisterReader<Data> {
+  readonly #schema: z.ZodType<Data>
+  readonly #recent: { readonly value: Uint8Array; readonly register: StoredRegister<Data> }[] = []
+
+  constructor(schema: z.ZodType<Data>) {
+    this.#schema = schema
+  }
+
+  read(stored: Omit<RegisterValue, 'key'>, before: StoredRegister<Data> | undefined): StoredRegister<Data> {
+    const { stamp, value, seen = '' } = stored
+    if (value === null || value.length > sharedBytesMax) return new StoredRegister(stored, this.#schema, before)
+    for (const { value: other, register } of this.#recent)
+      if (register.stamp === stamp && register.seen === seen && hasEqualBytes(other, value)) return register
+    const register = new StoredRegister(stored, this.#schema, before)
+    // The data of a newer schema depends on `before`.
+    if (registerSchemaOf(value) > schemaVersion || register.seen !== seen) return register
+    if (this.#recent.unshift({ value, register }) > sharedMax) this.#recent.pop()
+    return register
+  }
+}
+
+function hasEqualBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false
+  // The data follows the envelope, so the ends differ first.
+  for (let at = a.length - 1; at >= 0; at--) if (a[at] !== b[at]) return false
+  return true
 }
 
 function issueOf(data: unknown, schema: z.ZodType): string {

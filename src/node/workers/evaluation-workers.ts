@@ -104,7 +104,7 @@ export class EvaluationWorkers {
       this.#workers.delete(worker)
       if (!this.#closing) setTimeout(() => this.#replace(), replaceAfterMs).unref()
     })
-    const registerKeys = [...rules.records()].map(({ key }) => key)
+    const registerKeys = [...rules.keys()]
     const registers = [...outdated.fallbacks(), ...registersOf(rules, registerKeys)]
     const number = Atomics.load(this.#task.shared, newest)
     send(worker, { type: 'peers', headers: this.#peerHeaders })

@@ -1,7 +1,7 @@
 import { packedBytesMax } from '../../crdt/delta.ts'
 import { bucketCount, fingerprintText } from '../../crdt/digest.ts'
+import type { Entry } from '../../crdt/entry.ts'
 import { bucketBits, type KeyRange, partsOf, positionBits, type RangeSummary } from '../../crdt/key-range.ts'
-import type { Entry } from '../../crdt/record-hashes.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
 import type { RegisterSnapshot } from '../../crdt/register-snapshot.ts'

@@ -1,0 +1,70 @@
+import { memoize } from '../base/cache/memoize.ts'
+import type { RecordHashes } from './record-hashes.ts'
+import type { RegisterRecord } from './register.ts'
+import type { Stamp } from './stamp.ts'
+
+/** Values up to this size become text, which needs 16 bytes in addition. An array of bytes needs 100 to 300. */
+const textBytesMax = 2_048
+/** Values up to this size are often equal, such as the switches of all flags. */
+const sharedBytesMax = 200
+const sharedText = memoize(256, (text) => text)
+
+/**
+ * A record in a `RegisterMap`, with its hashes. These are signed, because V8 allocates 16 bytes for each number of 2^31
+ * or more.
+ */
+export class Entry implements RecordHashes {
+  readonly key: string
+  readonly stamp: Stamp
+  readonly position: number
+  readonly high: number
+  readonly low: number
+  /** The index in its bucket. */
+  slot = 0
+  readonly #seen: Stamp
+  /** The record, or after `compact` only its value, with one character per byte. */
+  #content: RegisterRecord | string | null
+
+  constructor(record: RegisterRecord, { position, high, low }: RecordHashes) {
+    this.key = record.key
+    this.stamp = record.stamp
+    this.position = position | 0
+    this.high = high | 0
+    this.low = low | 0
+    this.#seen = record.seen
+    this.#content = record
+  }
+
+  /** After `compact`, each read can return a new object. */
+  get record(): RegisterRecord {
+    const content = this.#content
+    if (content !== null && typeof content === 'object') return content
+    return { key: this.key, stamp: this.stamp, seen: this.#seen, value: content === null ? null : bytesOf(content) }
+  }
+
+  get isTombstone(): boolean {
+    const content = this.#content
+    return content === null || (typeof content === 'object' && content.value === null)
+  }
+
+  /** Keeps the record in less memory, and releases the packet or page that its value is a part of. */
+  compact(): void {
+    const record = this.#content
+    if (record === null || typeof record === 'string') return
+    const { value } = record
+    if (value === null) this.#content = null
+    else if (value.length <= textBytesMax) this.#content = textOf(value)
+    else if (value.length < value.buffer.byteLength) this.#content = { ...record, value: new Uint8Array(value) }
+  }
+}
+
+function textOf({ buffer, byteOffset, length }: Uint8Array): string {
+  const text = Buffer.from(buffer, byteOffset, length).toString('latin1')
+  return length <= sharedBytesMax ? sharedText(text) : text
+}
+
+/** Uses the pool of `Buffer`, but not its class, whose `slice` does not copy. */
+function bytesOf(text: string): Uint8Array {
+  const { buffer, byteOffset, length } = Buffer.from(text, 'latin1')
+  return new Uint8Array(buffer, byteOffset, length)
+}
