@@ -120,7 +120,7 @@ test('a repeated name in JSON has a warning with the line if the values differ, 
   const { send } = await createTestbed()
   const flag = '{"key": "f", "enabled": false,\n"enabled": true, "overrides": {"a": {"x": "on", "x": "on"}}}'
   const path = join(temporaryFolder(), 'a.json')
-  const cause = expect.stringContaining('line 2 repeats the name "enabled"')
+  const cause = expect.stringMatching(/[Ll]ine 2 repeats the name "enabled"/)
   writeFileSync(path, `{"flags": [${flag}]}`)
   expect(await run('diff', '-f', path)).toMatchObject({ code: 2, err: cause })
   expect(await run('apply', '--yes', '-f', path)).toMatchObject({ code: 0, err: cause })

@@ -20,7 +20,7 @@ test('deleted flags can be restored, and a whole write undone', async () => {
 
 test('a restored flag names a schedule that has turned it on in the meantime', async () => {
   const { run } = await createMeshToAsk()
-  const warning = /^warning: \S*switchSchedule ended at .*, so the flag is already on\. Check the date\.$/m
+  const warning = /^warning: The on\/off schedule.* ended at .*, so the flag is already on\. Check the date\.$/m
   await run('create', 'a')
   const at = new Date(Date.now() + 300).toISOString()
   await run('on', 'a', '--at', at)

@@ -25,7 +25,7 @@ test('the dry runs of copy and undo name the environments that require approval'
     ['copy', 'pay', '--to', 'live'],
     ['undo', version],
   ])
-    expect((await run(...command, '--dry-run')).out).toContain('environments.live requires approval')
+    expect((await run(...command, '--dry-run')).out).toContain('The environment live requires approval')
 })
 
 test('previews announce no approval to a key whose changes are reviewed elsewhere', async () => {

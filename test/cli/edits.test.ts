@@ -88,7 +88,7 @@ test('the first misspelled environment of a mesh causes a warning', async () => 
   await run('create', 'f', '--on')
   expect((await run('on', 'f', '-e', 'production')).out).toBe('f is on in production.\n')
   expect((await run('off', 'f', '-e', 'Production')).out).toContain(
-    'environments.Production is in no other flag, and is similar to production',
+    'The environment Production is in no other flag, and is similar to production',
   )
 })
 

@@ -9,5 +9,5 @@ test('text of users stays one visible line in messages, errors and warnings', as
   const { err } = await run('create', 'b')
   expect(err).toContain(shown)
   expect(err).not.toMatch(/\u202e|[^\P{Cc}\n]/u)
-  expect(warningLines([{ path: '', message: typed }])).toBe(`warning: ${shown}\n`)
+  expect(warningLines([{ path: '', message: typed }])).toBe(`warning: ${shown}.\n`)
 })

@@ -101,9 +101,9 @@ test.each([['import'], ['apply', '--yes', '-f']])(
     expect(await flag('office')).toMatchObject(office)
     expect(await flag('branch')).toMatchObject({ variations: { a: { zips: [1067] } } })
     expect(out + err).toMatch(
-      /office.*zips.* 01067 is read as a text.*: write "01067" for a text, or 1067 for a number/,
+      /(?=.*office).*zips.* 01067 is read as a text.*: write "01067" for a text, or 1067 for a number/,
     )
-    expect(out + err).toMatch(/office.*room.* 012 is read as a number/)
+    expect(out + err).toMatch(/(?=.*office).*room.* 012 is read as a number/)
     const isOn = async (user: string) => JSON.parse((await run('eval', 'agent', '-u', user, '--json')).out).value
     expect([await isOn('007'), await isOn('7')]).toEqual([true, false])
   },
@@ -121,7 +121,7 @@ test('an export without its segments is accepted with a warning, unless segments
     return [code, out + err]
   }
   writeFileSync(file, whole.slice(0, whole.indexOf('segments:')))
-  const warned = [0, expect.stringContaining('the export ends before its segments')]
+  const warned = [0, expect.stringMatching(/the export ends before its segments/i)]
   expect([await outcomeOf('diff', '-f'), await outcomeOf('import')]).toEqual([warned, warned])
   const replacing = [
     ['apply', '--prune', '--yes', '-f'],

@@ -1,3 +1,5 @@
+import { utcText } from '../../base/text/utc-text.ts'
+
 /** Formats a duration in the largest useful unit. */
 function lasting(ms: number): string {
   if (ms < 120_000) return `${(ms / 1_000).toFixed(1)} s`
@@ -24,11 +26,6 @@ export function lastEvaluated(at: string): string {
 
 /** Formats a time for sentences: `2027-01-31 10:00 UTC`. Has seconds only for times within the next ten minutes. */
 export function utcTime(at: string | number): string {
-  const time = new Date(at)
-  if (Number.isNaN(time.getTime())) return String(at)
-  const isSoon = time.getTime() > Date.now() && time.getTime() < Date.now() + 600_000
-  return `${time
-    .toISOString()
-    .slice(0, isSoon ? 19 : 16)
-    .replace('T', ' ')} UTC`
+  const untilMs = new Date(at).getTime() - Date.now()
+  return utcText(at, { hasSeconds: untilMs > 0 && untilMs < 600_000 })
 }

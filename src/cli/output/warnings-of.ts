@@ -1,12 +1,9 @@
 import { printable } from '../../base/text/printable.ts'
 import { withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
-import { isSentence } from '../../evaluation/model/description/words.ts'
+import { warningTexts } from '../../evaluation/model/description/warning-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
-
-/** Places that one line names, of those with the same warning. */
-const placesNamed = 3
 
 /** Formats the warnings of a write. With an environment, leaves out that another one exists only in this flag. */
 export function warningsOf(response: unknown, environment?: string): string {
@@ -31,14 +28,7 @@ function withCommand(warning: Warning, { key, namespace }: Pick<Partial<Flag>, '
 
 /** Returns a line for each message, with the places that it concerns. */
 export function warningLines(warnings: readonly Pick<Warning, 'path' | 'message'>[]): string {
-  const pathsOf = Map.groupBy(warnings, ({ message }) => message)
-  return [...pathsOf]
-    .map(([message, found]) => {
-      if (isSentence(message)) return `warning: ${printable(message)}\n`
-      const paths = found.slice(0, placesNamed).map(({ path }) => path)
-      const others = found.length - paths.length
-      const places = `${paths.join(', ')}${others > 0 ? ` and ${others} more` : ''}`
-      return `warning: ${printable([places, message].filter(Boolean).join(' '))}\n`
-    })
+  return warningTexts(warnings)
+    .map((text) => `warning: ${printable(text)}\n`)
     .join('')
 }

@@ -1,5 +1,6 @@
 import type { InputIssue } from '../../base/errors.ts'
-import { pathLabel, withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
+import { pathLabel, withoutEnvironment, withoutResource } from '../../evaluation/model/description/part-labels.ts'
+import { warningText } from '../../evaluation/model/description/warning-text.ts'
 import { capitalized, isSentence } from '../../evaluation/model/description/words.ts'
 import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
@@ -7,9 +8,12 @@ import { taskTexts } from '../texts/tasks.ts'
 const t = taskTexts.faults
 
 /** Describes an issue that the node has found in a flag or in an imported file, in the words of the page. */
-export function issueWords({ path, message }: InputIssue): string {
+export function issueWords(issue: InputIssue): string {
+  // Only warnings have a code.
+  if ('code' in issue) return warningText(issue)
+  const { path, message } = issue
   if (isSentence(message)) return message
-  const { subject, rest } = withoutSubject(path)
+  const { resource = '', key: subject = capitalized(resource), rest } = withoutResource(path)
   const [{ environment }, name] = [withoutEnvironment(rest), pathLabel(rest)]
   const said = path.endsWith('.segment') && message.startsWith('must be 1-') ? t.noSegment : translated(message)
   const part = [name, environment && t.inEnvironment(environment)].filter(Boolean).join(' ')
@@ -24,7 +28,8 @@ const warningsMax = 3
 export function withWarnings(text: string, warnings: readonly InputIssue[]): string {
   const more = warnings.length - warningsMax
   const shown = warnings.slice(0, warningsMax).map(issueWords)
-  return [text, ...shown, ...(more > 0 ? [t.moreWarnings(more)] : [])].join('. ')
+  const sentences = [text, ...shown, ...(more > 0 ? [t.moreWarnings(more)] : [])]
+  return sentences.map((sentence) => sentence.replace(/\.$/, '')).join('. ')
 }
 
 /** Describes an issue next to its field: `At most 1,000`. */
@@ -50,13 +55,4 @@ function translated(message: string): string {
   const limit = /^must be (at (?:most|least)) (-?[\d.]+)$/.exec(message)
   if (limit) return `${limit[1]} ${count(Number(limit[2]))}`
   return message.replaceAll(/\brules\[(\d{1,5})\]/g, (_, index) => t.rule(Number(index) + 1))
-}
-
-/** Separates the flag or segment from a path in a file, such as `flags[0].rules[1]` or `flags["a.b"].rules[1]`. */
-function withoutSubject(path: string): { readonly subject: string; readonly rest: string } {
-  const [, kind, index, quoted, plain, rest] =
-    /^(flags|segments)(?:\[(\d+)\]|\["([^"]*)"\]|\.([\w$-]+))(?:\.(.*))?$/.exec(path) ?? []
-  if (kind === undefined) return { subject: '', rest: path }
-  const numbered = (kind === 'flags' ? t.flag : t.segment)(Number(index) + 1)
-  return { subject: quoted ?? plain ?? numbered, rest: rest ?? '' }
 }

@@ -1,6 +1,12 @@
 import type { ComponentChildren } from 'preact'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
-import { changeVerb, environmentSentence, scheduledSentences } from '../../evaluation/model/description/entry-text.ts'
+import {
+  changeVerb,
+  environmentSentence,
+  proposalVerb,
+  proposedKeys,
+  scheduledSentences,
+} from '../../evaluation/model/description/entry-text.ts'
 import { isolated } from '../../evaluation/model/description/words.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
@@ -37,7 +43,7 @@ export function Entry({ entry, showsKey, hasDetails, children }: EntryProps) {
   const remedy = remedyOf(entry)
   const isUpdate = entry.before !== null && entry.after !== null
   const sentence = entry.kind === 'grant' ? grantText(entry) : environmentSentence(entry, exactTime)
-  const change = entry.kind === 'proposal' ? proposalWords(entry) : isUpdate && first ? first.summary : undefined
+  const change = entry.kind === 'proposal' ? proposalVerb(entry) : isUpdate && first ? first.summary : undefined
   const stops = loggedStopTexts(entry.stops, first !== undefined)
   return (
     <li id={entry.version} class={entry.conflict ? 'event odd' : 'event'}>
@@ -128,13 +134,14 @@ function approvalText(approval: NonNullable<AuditEntry['approval']>): string {
   return approvedBy(approval.by.map(({ name, comment }) => isolated(name) + (comment ? ` “${isolated(comment)}”` : '')))
 }
 
-function Subject({ entry: { kind, key, before, after } }: { readonly entry: AuditEntry }) {
+function Subject({ entry }: { readonly entry: AuditEntry }) {
+  const { kind, key, before, after } = entry
   if (kind === 'flag') return <KeyLink name={key} to={flagPath(key)} />
   const about = kind === 'segment' ? undefined : (after ?? before)
   if (kind === 'proposal')
     return (
       <>
-        {t.kinds[kind]} <KeyLink name={changedKeys((about ?? {}) as LoggedProposal) ?? key} to={proposalPath(key)} />
+        {t.kinds[kind]} <KeyLink name={proposedKeys(entry) ?? key} to={proposalPath(key)} />
       </>
     )
   return (
@@ -145,26 +152,6 @@ function Subject({ entry: { kind, key, before, after } }: { readonly entry: Audi
       </span>
     </>
   )
-}
-
-/** What the audit log stores of a proposal. */
-interface LoggedProposal {
-  readonly changes?: readonly { readonly key: string }[]
-  readonly agrees?: boolean
-}
-
-function proposalWords(entry: AuditEntry): string {
-  const { change, after, approval } = entry
-  const words = t.proposal
-  if (change === 'deleted') return approval ? words.applied : words.withdrawn
-  const { agrees } = (after ?? {}) as LoggedProposal
-  return agrees === undefined ? changeVerb(entry) : agrees ? words.approved : words.declined
-}
-
-/** Names the flags and segments that a proposal changes. Deletions have only its id. */
-function changedKeys({ changes = [] }: LoggedProposal): string | undefined {
-  const [first, ...more] = changes
-  return first && [first.key, more.length > 0 && texts.sentence.more(more.length)].filter(Boolean).join(' ')
 }
 
 function nodeName(id: string): string {

@@ -30,7 +30,6 @@ export const changesTexts = {
     } as Readonly<Record<string, string>>,
     granted: (claim: string, value: string, role: string) => `Access granted: ${claim} = ${value}, ${role}`,
     revoked: (claim: string, value: string, role: string) => `Access removed: ${claim} = ${value}, ${role}`,
-    proposal: { approved: 'approved', declined: 'declined', applied: 'applied', withdrawn: 'withdrawn' },
   },
 
   now: {

@@ -54,7 +54,6 @@ export const dataTexts = {
       `${created} created, ${updated} changed, ${unchanged} unchanged, ${deleted} deleted`,
     leftOut: (shown: number, more: number) =>
       `The list shows ${counted(shown, 'change')}. The import makes ${more.toLocaleString('en')} more.`,
-    alike: (count: number) => (count > 0 ? ` (and ${count} more)` : ''),
     go: 'Import',
     done: (count: number) => `${counted(count, 'change')} imported`,
     changes: { created: 'created', updated: 'changed', deleted: 'deleted' },

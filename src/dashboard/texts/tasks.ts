@@ -102,8 +102,6 @@ export const taskTexts = {
   },
   faults: {
     rule: (number: number) => `Rule ${number}`,
-    flag: (number: number) => `Flag ${number} of the file`,
-    segment: (number: number) => `Segment ${number} of the file`,
     inEnvironment: (name: string) => `in ${name}`,
     sum: (percent: number) =>
       `the percentages add up to ${percent}%. ${percent > 100 ? `Remove ${round(percent - 100)}%` : `Add ${round(100 - percent)}%`}.`,

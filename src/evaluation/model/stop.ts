@@ -46,12 +46,18 @@ export function stopOrigin({ by = 'a user', reason = '' }: Pick<Stop, 'by' | 're
 /** A stop in the audit log, whose entry has its author, time and reason. */
 export type LoggedStop = Pick<Stop, 'environment' | 'action' | 'held'>
 
-const states: Readonly<Record<StopAction, string>> = { off: 'off', back: 'at 0 %', pause: 'paused' }
+type StopStates = Readonly<Record<StopAction, string>>
+
+const usualStates: StopStates = { off: 'stopped', back: 'stopped at 0%', pause: 'paused' }
 
 /** Describes what the differences of a write do not show: an emergency, or a switch-off that found the flag off. */
-export function loggedStopTexts(stops: readonly LoggedStop[] = [], hasDifferences = true): readonly string[] {
+export function loggedStopTexts(
+  stops: readonly LoggedStop[] = [],
+  hasDifferences = true,
+  states = usualStates,
+): readonly string[] {
   return stops.flatMap(({ environment, action, held }) => {
-    if (held) return `held ${states[action]} in ${environment}`
+    if (held) return `${states[action]} in ${environment}`
     return hasDifferences ? [] : `turned off again in ${environment}`
   })
 }

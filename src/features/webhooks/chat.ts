@@ -19,7 +19,8 @@ interface News {
     readonly actor?: string
     readonly reason?: string
     readonly changes?: readonly string[]
-    readonly changesLeftOut?: number
+    readonly summary?: readonly string[]
+    readonly stops?: readonly { readonly environment: string }[]
     /** Of a stale flag. */
     readonly reasons?: readonly ('unused' | 'oneSided' | 'overdue')[]
     readonly variation?: string
@@ -30,11 +31,7 @@ interface News {
   }
 }
 
-const firstWords: Readonly<Record<string, string>> = {
-  'guard.fired': 'A guard stopped a rollout: ',
-  'protection.overridden': 'Without approval: ',
-  'flag.stale': 'Stale: ',
-}
+const verbs: Readonly<Record<string, string>> = { updated: 'changed', rolledBack: 'rolled back' }
 const screens: Readonly<Record<string, string>> = { flag: 'flags', segment: 'segments', proposal: 'proposals' }
 
 /**
@@ -59,10 +56,7 @@ export function summaryOf(bodies: readonly string[]): string {
   const events = bodies.map((body) => JSON.parse(body) as News)
   // The events of one write share their version.
   const writes = [...Map.groupBy(events, ({ type, data }) => data.version ?? type).values()]
-  const lines = writes.slice(-writesMax).map((write) => {
-    const line = writeLine(write)
-    return `• ${line.length > lineCharactersMax ? `${line.slice(0, lineCharactersMax).toWellFormed()}…` : line}`
-  })
+  const lines = writes.slice(-writesMax).map((write) => `• ${shortened(writeLine(write), lineCharactersMax)}`)
   const earlier = writes.slice(0, -writesMax).flat().length
   const all = [`${events.length} events`, ...(earlier > 0 ? [`• ${earlier} earlier ones`] : []), ...lines]
   return JSON.stringify({ type: summaryType, data: { lines: all } })
@@ -96,27 +90,37 @@ function forTeams(text: string, link: string | undefined): object {
   return { type: 'message', attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }] }
 }
 
-function linesOf({ type, data }: News): readonly string[] {
-  const { namespace, kind = 'flag', key, change, actor, reason, changes = [], changesLeftOut = 0 } = data
+function linesOf(news: News): readonly string[] {
+  const { type, data } = news
   if (type === summaryType) return data.lines ?? []
-  if (key === undefined) return ['This is a test message of Flags.']
-  const by = change === 'expired' ? '' : ` by ${actor}`
-  const done = change === undefined ? '' : ` ${change === 'rolledBack' ? 'rolled back' : change}${by}`
+  if (data.key === undefined) return ['This is a test message of Flags.']
+  const reason = data.reason === undefined ? [] : [`“${data.reason}”`]
+  const { kind, actor, summary = [] } = data
+  // Their summary is one sentence with its subject.
+  if ((kind === 'proposal' || kind === 'protection') && summary.length > 0)
+    return [`${summary[0]} (${actor})`, ...reason]
+  return [headline(news), ...reason, ...staleLines(data), ...summary.map((line) => `• ${line}`)]
+}
+
+/** `ada changed the flag checkout` */
+function headline({ type, data: { namespace, kind = 'flag', key, change = '', actor } }: News): string {
   // Proposals have no namespace.
   const place = !namespace || namespace === 'default' ? '' : ` in the namespace ${namespace}`
-  return [
-    `${firstWords[type] ?? ''}${kind} ${key}${place}${done}`,
-    ...(reason === undefined ? [] : [`“${reason}”`]),
-    ...staleLines(data),
-    ...changes.map((one) => `• ${one}`),
-    ...(changesLeftOut > 0 ? [`• ${changesLeftOut} more`] : []),
-  ]
+  const subject = `${kind} ${key}${place}`
+  if (type === 'flag.stale') return `The ${subject} is stale`
+  if (type === 'guard.fired') return `A guard stopped the rollout of ${key}${place}`
+  if (change === 'expired') return `The ${subject} expired`
+  const deed = `${actor === 'schedule' ? 'A schedule' : actor} ${verbs[change] ?? change} the ${subject}`
+  return type === 'protection.overridden' ? `Without approval: ${deed}` : deed
 }
 
 function textOf(lines: readonly string[]): string {
-  const text = lines.map(printable).join('\n')
-  // Slack rejects half of a surrogate pair.
-  return text.length > textCharactersMax ? `${text.slice(0, textCharactersMax - 1).toWellFormed()}…` : text
+  return shortened(lines.map(printable).join('\n'), textCharactersMax)
+}
+
+/** Ends a long text with an ellipsis. Slack rejects half of a surrogate pair. */
+export function shortened(text: string, charactersMax: number): string {
+  return text.length > charactersMax ? `${text.slice(0, charactersMax - 1).toWellFormed()}…` : text
 }
 
 function staleLines({ reasons = [], variation, expectedUntil, owner }: News['data']): string[] {
@@ -128,9 +132,12 @@ function staleLines({ reasons = [], variation, expectedUntil, owner }: News['dat
   return [...reasons.map((one) => `• ${texts[one]}`), ...(owner === undefined ? [] : [`• Owner: ${owner}`])]
 }
 
-function linkTo({ data: { kind = 'flag', key, namespace = 'default' } }: News, pageUrl: string | null) {
+function linkTo({ data: { kind = 'flag', key, namespace, stops } }: News, pageUrl: string | null) {
   const screen = screens[kind]
   if (pageUrl === null || key === undefined || screen === undefined) return undefined
-  const place = !namespace || namespace === 'default' ? '' : `?namespace=${encodeURIComponent(namespace)}`
-  return `${pageUrl.replace(/\/$/, '')}/ui/${screen}/${encodeURIComponent(key)}${place}`
+  const scope = Object.entries({ namespace, env: stops?.[0]?.environment })
+  const query = scope.flatMap(([name, value]) =>
+    value && value !== 'default' ? `${name}=${encodeURIComponent(value)}` : [],
+  )
+  return `${pageUrl.replace(/\/$/, '')}/ui/${screen}/${encodeURIComponent(key)}${query.length > 0 ? `?${query.join('&')}` : ''}`
 }

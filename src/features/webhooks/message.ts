@@ -1,10 +1,12 @@
 import { createHmac } from 'node:crypto'
 import { isObject } from '../../base/is-object.ts'
+import { utcText } from '../../base/text/utc-text.ts'
 import type { ChangedDefinitions } from '../../catalog/audit-log/change-log.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { changeText, describeChanges } from '../../evaluation/model/description/describe-changes.ts'
+import { entrySummaries } from '../../evaluation/model/description/entry-text.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
-import { bodyFor } from './chat.ts'
+import { bodyFor, shortened } from './chat.ts'
 import type { StoredWebhook, WebhookEvent } from './webhooks.ts'
 
 /** An HTTP request to a webhook. */
@@ -25,18 +27,29 @@ export interface News {
 
 /** Maximum characters of the differences in a message, because thousands can wait in memory. */
 const changesCharactersMax = 4_000
+/** Lines of a summary, and characters of each. Together they fit into a message of Slack. */
+const [summaryLinesMax, summaryCharactersMax] = [5, 400]
+const summarizedKinds: ReadonlySet<string> = new Set(['flag', 'segment', 'protection', 'proposal'])
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */
 export function bodyOf(type: WebhookEvent, entry: LogEntry, definitions: ChangedDefinitions): string {
   const { namespace, kind, key, change, version, actor, reason, approval, stops, node } = entry
   const data = { namespace, kind, key, change, version, actor: actor.name, reason, approval, stops, node }
-  return JSON.stringify({ type, timestamp: entry.at, data: { ...data, ...changesIn(entry, definitions) } })
+  return JSON.stringify({
+    type,
+    timestamp: entry.at,
+    data: { ...data, ...changesIn(entry, definitions), ...summaryIn(entry, definitions) },
+  })
 }
 
+/** The words of stops in `changes`, which programs read. */
+const heldStates = { off: 'held off', back: 'held at 0 %', pause: 'held paused' }
+
+/** Returns the differences by path, for programs. */
 function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefinitions) {
   if ((kind !== 'flag' && kind !== 'segment') || !isObject(before) || !isObject(after)) return {}
   const differences = describeChanges(before, after).map(changeText)
-  const texts = [...differences, ...loggedStopTexts(stops, differences.length > 0)]
+  const texts = [...differences, ...loggedStopTexts(stops, differences.length > 0, heldStates)]
   let left = changesCharactersMax
   const changes = texts.filter((text) => {
     left -= text.length
@@ -45,6 +58,16 @@ function changesIn({ kind, stops }: LogEntry, { before, after }: ChangedDefiniti
   // A scheduled step changes no definition.
   if (texts.length === 0) return {}
   return { changes, ...(changes.length < texts.length && { changesLeftOut: texts.length - changes.length }) }
+}
+
+/** Returns the change in the words of the dashboard, for people. */
+function summaryIn(entry: LogEntry, { before, after }: ChangedDefinitions) {
+  if (!summarizedKinds.has(entry.kind)) return {}
+  const definitions = { before: isObject(before) ? before : null, after: isObject(after) ? after : null }
+  const lines = entrySummaries({ ...entry, ...definitions, beforeVersion: entry.before }, utcText)
+  const shown = lines.slice(0, summaryLinesMax).map((line) => shortened(line, summaryCharactersMax))
+  const more = lines.length - shown.length
+  return lines.length === 0 ? {} : { summary: more > 0 ? [...shown, `${more} more`] : shown }
 }
 
 export interface Unsigned {

@@ -30,6 +30,6 @@ test('the history shows an emergency, and a switch-off that found the flag off',
   await node.send('POST', '/flags', pay)
   for (const query of ['?hold=true', '']) await node.send('PATCH', `/flags/pay${query}`, { enabled: false })
   const page = await openPage(node, '/ui/flags/pay/history')
-  await page.text('held off in default')
+  await page.text('stopped in default')
   await page.text('turned off again in default')
 })

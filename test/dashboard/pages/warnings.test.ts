@@ -26,7 +26,7 @@ test('the preview of an import names a mistake that many flags have once', async
   const flags = ['a', 'b', 'c'].map((key) => ({ key, enabled: true }))
   await page.enter('Or paste JSON or YAML', JSON.stringify({ flags }))
   await page.click('Preview changes')
-  await page.text(/must be true to turn the flag on there, because new flags start off \(and 2 more\)/)
+  await page.text(/stays off, because new flags start off there\. The same applies to the flag .*, the flag /)
   expectNoToast()
 })
 

@@ -76,7 +76,7 @@ test('every command that changes a protected environment creates a proposal', as
   await run('protect', 'production')
   const file = join(temporaryFolder(), 'f.json')
   writeFileSync(file, JSON.stringify({ flags: [{ key: 'f', environments: { production: { enabled: true } } }] }))
-  expect((await run('diff', '-f', file)).out).toContain('environments.production requires approval')
+  expect((await run('diff', '-f', file)).out).toContain('The environment production requires approval')
   const at = ['--at', '2099-01-01T00:00:00Z']
   for (const argv of [
     ['on', 'f', 'g', '-e', 'production'],
@@ -96,5 +96,5 @@ test('who proposes a change with a command learns of likely mistakes in it', asy
   await run('protect', 'default', '--approvals', '1')
   const { code, err } = await run('rollout', 'f', '0.5')
   expect(code).toBe(3)
-  expect(err).toMatch(/Proposed it: https:\S+\nwarning: flags\.f\.fallthrough\.rollout\.weights "on" goes to 0\.5 %/)
+  expect(err).toMatch(/Proposed it: https:\S+\nwarning: The rollout of the flag f: "on" goes to 0\.5%/)
 })

@@ -12,13 +12,13 @@ const data = {
   actor: 'ada',
   reason: 'errors <!channel> & *more*',
   changes: ['enabled: true -> false'],
-  changesLeftOut: 2,
+  summary: ['Switch: on → off', '2 more'],
 }
 const body = (type: string, more = {}) =>
   JSON.stringify({ type, timestamp: '2027-01-31T09:00:00Z', data: { ...data, ...more } })
-const text = `flag new-checkout in the namespace shop updated by ada
+const text = `ada changed the flag new-checkout in the namespace shop
 “errors <!channel> & *more*”
-• enabled: true -> false
+• Switch: on → off
 • 2 more`
 const link = 'https://flags.example/ui/flags/new-checkout?namespace=shop'
 
@@ -54,15 +54,19 @@ test('other receivers get the message of a webhook, and hosts with similar names
 
 test('a chat learns why a message matters, and gets short texts', () => {
   const slack = (type: string, more = {}) => JSON.parse(bodyFor('https://hooks.slack.com/x', body(type, more), null))
-  expect(slack('guard.fired').text).toMatch(/^A guard stopped a rollout: flag new-checkout/)
+  expect(slack('guard.fired').text).toMatch(/^A guard stopped the rollout of new-checkout/)
   expect(slack('protection.overridden').text).toMatch(/^Without approval: /)
+  const stopped = body('guard.fired', { stops: [{ environment: 'production' }] })
+  expect(bodyIn('slack', stopped, 'https://flags.example')).toContain(`${link}&env=production|Open`)
+  const approved = { kind: 'proposal', summary: ['Proposal approved'], reason: undefined }
+  expect(slack('proposal.changed', approved).text).toBe('Proposal approved (ada)')
   const stale = { namespace: 'default', key: 'old', reasons: ['oneSided', 'overdue'], variation: 'on', owner: 'web' }
   const news = JSON.stringify({ type: 'flag.stale', data: { ...stale, expectedUntil: '2026-06-30T00:00:00Z' } })
   expect(JSON.parse(bodyFor('https://hooks.slack.com/x', news, null)).text).toBe(
-    'Stale: flag old\n• All users have the variation on\n• Its removal was expected on 2026-06-30\n• Owner: web',
+    'The flag old is stale\n• All users have the variation on\n• Its removal was expected on 2026-06-30\n• Owner: web',
   )
   for (const filler of ['', 'x']) {
-    const { blocks } = slack('flag.changed', { changes: [filler + '😀'.repeat(2_000)] })
+    const { blocks } = slack('flag.changed', { summary: [filler + '😀'.repeat(2_000)] })
     expect(blocks).toHaveLength(1)
     expect(blocks[0].text.text).toHaveLength(3_000)
     expect(blocks[0].text.text.isWellFormed()).toBe(true)
@@ -75,9 +79,9 @@ test('a text of a user stays one line in a chat', () => {
   const forged = body('flag.changed', { reason: 'Alert: x\n• enabled: false -> true', actor: 'ada\u2028\u202e' })
   const slack = JSON.parse(bodyIn('slack', forged, null)).blocks[0].text.text
   expect(slack.split(/[\n\u2028]/)).toEqual([
-    'flag new-checkout in the namespace shop updated by ada\\u2028\\u202e',
+    'ada\\u2028\\u202e changed the flag new-checkout in the namespace shop',
     '“Alert: x\\n• enabled: false -> true”',
-    '• enabled: true -> false',
+    '• Switch: on → off',
     '• 2 more',
   ])
   expect(JSON.parse(bodyIn('teams', forged, null)).attachments[0].content.body).toHaveLength(4)

@@ -91,6 +91,7 @@ test('a message about a change describes all differences, or counts those that i
   await expect.poll(() => received.length).toBe(3)
   const data = received.map(({ body }) => JSON.parse(body).data)
   expect([data[1].changes, data[1].changesLeftOut]).toEqual([['owner: nothing -> "web"'], undefined])
+  expect(data[1].summary).toEqual(['Owner: added "web"'])
   expect(data[2]).toMatchObject({ changes: ['owner: "web" -> "shop"'], changesLeftOut: 1 })
 })
 
@@ -119,8 +120,8 @@ test('a chat gets a switch-off before the summary of an earlier import, and othe
   // Polling moves the fake time too, so the counts in between depend on the speed of the other receiver.
   await expect.poll(() => nodes[0]?.counters.delivered).toBe(604)
   expect(accepted).toEqual([
-    'flag f7 updated by anonymous\n• enabled: true -> false',
-    expect.stringMatching(/^301 events\n• flag f\d+ imported by anonymous, with 299 more: .*\n• flag f8 .*owner/),
+    'anonymous changed the flag f7\n• Switch: on → off',
+    expect.stringMatching(/^301 events\n• anonymous imported the flag f\d+, with 299 more: .*\n• .* flag f8; Owner/),
   ])
   expect([other.received.length, nodes[0]?.waiting]).toEqual([302, 0])
 })
@@ -136,7 +137,7 @@ test('a chat that fails gets the summary again', async () => {
   await pass(6)
   await expect.poll(() => nodes[0]?.counters.delivered).toBe(20)
   const [first, second] = slack.received.map(({ body }) => JSON.parse(body).text)
-  expect(first).toMatch(/^20 events\n• 10 earlier ones\n• flag f10 created/)
+  expect(first).toMatch(/^20 events\n• 10 earlier ones\n• anonymous created the flag f10/)
   expect([second, slack.received.length]).toEqual([first, 2])
 })
 

@@ -1,4 +1,7 @@
 import type { Command } from 'commander'
+import { printable } from '../../../base/text/printable.ts'
+import { warningPlace } from '../../../evaluation/model/description/warning-text.ts'
+import { capitalized } from '../../../evaluation/model/description/words.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
@@ -146,7 +149,9 @@ async function undo({ api, namespace }: Session, body: object): Promise<Report> 
 
 function textOf(report: Report, isDryRun: boolean): string {
   const { created, updated, deleted, kept = [], approvals = [] } = report
-  const stays = kept.map(({ path, message }) => `${path} stays: it ${message}\n`).join('')
+  const stays = kept
+    .map(({ path, message }) => `${printable(capitalized(warningPlace(path)))} stays: it ${printable(message)}\n`)
+    .join('')
   const start = isDryRun ? 'An undo would have this effect' : 'Undone'
   return `${start}: ${created} restored, ${updated} changed, ${deleted} deleted.\n${stays}${warningsOf(report)}${warningLines(approvals.map(needsApproval))}`
 }

@@ -1,7 +1,10 @@
+import { firstNames } from '../../../base/text/list-text.ts'
 import { defaultEnvironment } from '../effective-settings.ts'
 import type { FlagDefinition } from '../model.ts'
+import { type LoggedStop, loggedStopTexts } from '../stop.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeSettings } from './settings-text.ts'
+import { summarizeChanges } from './summarize-changes.ts'
 import { counted } from './words.ts'
 
 /** The parts of an entry of the audit log that say what happened. */
@@ -13,6 +16,14 @@ export interface LoggedChange {
   readonly beforeVersion: string | null
   readonly before: object | null
   readonly after: object | null
+  /** Set for changes of protected environments, and for a proposal that was applied. */
+  readonly approval?: object | undefined
+}
+
+/** What the log stores of a proposal. A decision has only `agrees`, and a deletion nothing. */
+interface LoggedProposal {
+  readonly changes?: readonly { readonly key: string }[]
+  readonly agrees?: boolean
 }
 
 /** What the log stores of approvals, freezes and the settings of namespaces, which share the kind `protection`. */
@@ -35,6 +46,24 @@ const verbs = {
 export function changeVerb({ change, beforeVersion, after }: LoggedChange): string {
   if (change !== 'rolledBack') return verbs[change]
   return after === null ? verbs.deleted : beforeVersion === null ? 'restored' : verbs.rolledBack
+}
+
+/** Names what has happened to a proposal, of which the log knows only that it was changed or deleted. */
+export function proposalVerb(entry: LoggedChange): string {
+  if (entry.change === 'deleted') return entry.approval ? 'applied' : 'withdrawn'
+  const { agrees } = (entry.after ?? {}) as LoggedProposal
+  return agrees === undefined ? changeVerb(entry) : agrees ? 'approved' : 'declined'
+}
+
+/** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
+export function proposedKeys({ before, after }: LoggedChange): string | undefined {
+  const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
+  return (
+    firstNames(
+      changes.map(({ key }) => key),
+      1,
+    ) || undefined
+  )
 }
 
 /** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */
@@ -68,4 +97,28 @@ export function scheduledSentences(entry: LoggedChange & { readonly version: str
     const [was, is] = [atMs - 1, atMs].map((ms) => describeSettings(flag, environment ?? defaultEnvironment, ms))
     return was === is ? [] : { environment, summary: `${was} → ${is}` }
   })
+}
+
+/** Says what an entry has changed: a text for each environment, such as `[qa] Switch: on → off`, and its stops. */
+export function entrySummaries(
+  entry: LoggedChange & {
+    readonly version: string
+    readonly at: string
+    readonly stops?: readonly LoggedStop[] | undefined
+  },
+  time: TimeText,
+): readonly string[] {
+  const { before, after, at, stops } = entry
+  if (entry.kind === 'proposal') {
+    const keys = proposedKeys(entry)
+    return [`Proposal ${keys ? `for ${keys} ` : ''}${proposalVerb(entry)}`]
+  }
+  const sentence = environmentSentence(entry, time)
+  if (sentence !== undefined) return [sentence]
+  const changes = before && after ? summarizeChanges(before, after, { atMs: Date.parse(at), time }) : []
+  const byEnvironment = Map.groupBy([...changes, ...scheduledSentences(entry)], ({ environment }) => environment)
+  const summaries = [...byEnvironment].map(
+    ([environment, own]) => `${environment ? `[${environment}] ` : ''}${own.map(({ summary }) => summary).join('. ')}`,
+  )
+  return [...summaries, ...loggedStopTexts(stops, changes.length > 0)]
 }

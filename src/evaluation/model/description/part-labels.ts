@@ -37,6 +37,22 @@ export function fallthroughLabel(flag: FlagDefinition, environment = 'default'):
   return rules.length + Object.keys(overrides).length > 0 ? partLabel('fallthrough') : 'Everyone'
 }
 
+/**
+ * Separates the flag or segment from a path in a file or a batch, such as `flags[0].rules[1]` or `flags["a.b"].rules`.
+ * `resource` names it by its position or its key: `flag 1 of the file`, or `the flag a.b`.
+ */
+export function withoutResource(path: string): {
+  readonly resource?: string
+  readonly key?: string | undefined
+  readonly rest: string
+} {
+  const [, kind, index, quoted, plain, rest = ''] =
+    /^(flag|segment)s(?:\[(\d+)\]|\["([^"]*)"\]|\.([\w$-]+))(?:\.(.*))?$/.exec(path) ?? []
+  if (kind === undefined) return { rest: path }
+  const key = quoted ?? plain
+  return { resource: key === undefined ? `${kind} ${Number(index) + 1} of the file` : `the ${kind} ${key}`, key, rest }
+}
+
 /** Separates the environment from a path such as `environments.qa.rules[1]` or `environments["eu.prod"].rules`. */
 export function withoutEnvironment(path: string): { readonly environment: string | undefined; readonly rest: string } {
   const [, plain, quoted, rest = path] = /^environments(?:\.([\w$-]+)|\["([^"]*)"\])\.(.*)$/.exec(path) ?? []

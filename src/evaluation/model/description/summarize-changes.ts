@@ -1,7 +1,7 @@
 import { partsOf } from '../edits/parts.ts'
 import type { Experiment, FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../model.ts'
 import { bucketsCount } from '../names.ts'
-import { weightsOf } from '../served.ts'
+import { servedIn, weightsOf } from '../served.ts'
 import { sameJson } from '../values/same-json.ts'
 import { serveLines, type TimeText, weightsText } from './definition-text.ts'
 import { type ChangedSetting, describeChanges } from './describe-changes.ts'
@@ -46,7 +46,12 @@ export function summarizeChanges(
     const named = { ...change, label: label ?? partLabel(name) }
     const values = [left, right].map((parts) => parts.get(path) ?? parts.get(name))
     const sentences = attempt(() => {
-      if (name === 'fallthrough') return serveSentences(flag, named.label, values as (Serve | undefined)[], options)
+      if (name === 'fallthrough') {
+        const isOn = (version: object | null) =>
+          servedIn(version as FlagDefinition, environment ?? 'default', options.atMs).enabled
+        const goesOn = before !== null && after !== null && !isOn(before) && isOn(after)
+        return serveSentences(flag, { label: named.label, goesOn }, values as (Serve | undefined)[], options)
+      }
       if (name === 'experiment') return experimentSentences(values as (Experiment | undefined)[], options)
       return name === 'rules' ? ruleSentences(change, options) : []
     })
@@ -107,10 +112,13 @@ function experimentSentences(
   ]
 }
 
-/** Describes what changes immediately, then the schedule, the guards and the other settings of a rollout. */
+/**
+ * Describes what changes immediately, then the schedule, the guards and the other settings of a rollout. If the flag
+ * goes on, no user had the former percentages, so the sentence leaves them out.
+ */
 function serveSentences(
   flag: FlagDefinition,
-  label: string,
+  { label, goesOn }: { readonly label: string; readonly goesOn: boolean },
   [before, after]: readonly (Serve | undefined)[],
   options: SummaryOptions,
 ): readonly string[] {
@@ -125,7 +133,7 @@ function serveSentences(
   const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
     without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
   return [
-    ...(was === is ? [] : [`${label}: ${was} → ${is}`]),
+    ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
     ...(canceled.length > 0 ? [`Canceled ${steps(canceled)}`] : []),
     ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
     ...guards('Removed', former?.guards, next?.guards),
