@@ -57,7 +57,7 @@ export interface FlagTab extends Lazy<FlagProps> {
 
 /** The places for panels, with the properties that their components receive. */
 export interface PanelProps {
-  /** Next to the kill switch of a flag. */
+  /** Next to the kill switch of a flag, and next to a rollout without a schedule. */
   readonly 'flag actions': FlagProps
   /** Among the buttons that add settings to the targeting. */
   readonly offers: FlagProps

@@ -123,7 +123,7 @@ test('on and off with a time become steps of the schedule', async () => {
   expect((await run('off', 'a', 'b', '--at', end, '-e', 'qa')).out).toBe(`a, b are off in qa from ${end}.\n`)
   await run('on', 'a', '--at', start, '-e', 'qa')
   expect((await run('rollout', 'a', '50', '--at', start)).out).toBe(
-    `Set a to 50% of users from ${start}. The flag is off: turn it on with flags-mesh on a.\n`,
+    `Set a to 50% of users from ${start}. The flag is off. After flags-mesh on a, it is on for everyone.\n`,
   )
   const { flags } = JSON.parse((await run('list', '--json')).out)
   const off = { at: end, enabled: false }

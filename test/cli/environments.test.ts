@@ -75,7 +75,7 @@ test('a change of default names the environments that keep settings of their own
 
   const unchanged = ' Unchanged in production, which has settings of its own.\n'
   for (const where of [['-e', 'production'], []]) {
-    const off = ` The flag is off: turn it on with ${['flags-mesh on checkout', ...where].join(' ')}.`
+    const off = ` The flag is off. After ${['flags-mesh on checkout', ...where].join(' ')}, it is on: 1 target, then everyone.`
     const end = where.length > 0 ? ` in production.${off}\n` : `.${off}${unchanged}`
     expect(await said('target', 'checkout', 'ann', '--serve', 'on', ...where)).toContain(`for ann${end}`)
   }

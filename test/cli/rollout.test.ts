@@ -26,7 +26,7 @@ test('rollout names a flag that is off, unless a schedule turns it on', async ()
   await run('environment', 'production')
   const rolled = await run('rollout', 'f', '25', '-e', 'production')
   expect(rolled.out).toBe(
-    'Set f to 25% of users in production. The flag is off: turn it on with flags-mesh on f -e production.\n',
+    'Set f to 25% of users in production. The flag is off. After flags-mesh on f -e production, it is on for 25%.\n',
   )
   expect((await run('rollout', 'f', '25')).out).toBe(
     'Set f to 25% of users. Unchanged in production, which has settings of its own.\n',

@@ -24,7 +24,7 @@ test('apply leaves a held flag off and says why, unless it has --turn-on', async
 
 test.each([['list'], ['get', 'pay'], ['why', 'pay'], ['guards', 'pay']])('%s names a held stop', async (...command) => {
   const { run } = await stopped()
-  expect((await run(...command)).err).toMatch(/^pay is stopped: admin turned it off at 2\S+ \(errors\)\.$/m)
+  expect((await run(...command)).err).toMatch(/^pay is stopped: admin turned it off at 2\S+ \S+ UTC \(errors\)\.$/m)
 })
 
 test('on names the stop that it ends, and the percentage that users then get', async () => {

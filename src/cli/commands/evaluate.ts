@@ -6,7 +6,7 @@ import { stepPlace, stepWords } from '../../evaluation/compile/explain/step-word
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
-import { tellStops } from '../connection/read-stops.ts'
+import { readHeldStops, reportStops } from '../connection/read-stops.ts'
 import { absoluteTime, type Session, type Start, talking } from '../connection/session.ts'
 import { splitSetting } from '../input/patch-from.ts'
 import { formatTable } from '../output/table.ts'
@@ -74,7 +74,8 @@ export function addEvaluateCommands(program: Command, start: Start): void {
           () =>
             `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(rowsOf(result))}`,
         )
-        if (options.at === undefined) await tellStops({ ...session, environment: environment ?? 'default' }, key)
+        if (options.at === undefined)
+          reportStops(session, await readHeldStops({ ...session, environment: environment ?? 'default' }, key))
       }),
     )
 }

@@ -1,13 +1,30 @@
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
+import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { RejectedError } from '../command-error.ts'
+import { readOptional } from './read-optional.ts'
 import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'
 
 /** Returns the names of all environments, `default` first. */
 export async function environmentNames(session: Session): Promise<readonly string[]> {
   return (await readEnvironments(session)).map(({ name }) => name)
+}
+
+/** Names the environment that the user probably means, or else all of them. */
+export function unknownEnvironmentText(environment: string, names: readonly string[]): string {
+  const similar = names.find((name) => areSimilar(name, environment))
+  const advice = similar === undefined ? `Choose one of ${names.join(', ')}.` : `Did you mean ${similar}?`
+  return `There is no environment ${environment}. ${advice}`
+}
+
+/** Warns of a misspelled filter, whose result would look like that of a quiet environment. */
+export async function warnOfUnknownEnvironment(session: Session, environment: string): Promise<void> {
+  const query = { namespace: session.namespace }
+  const found = await readOptional<ApiResponse<'environments'>>(session, 'the environments', '/environments', query)
+  const names = found?.environments.map(({ name }) => name)
+  if (names && !names.includes(environment)) session.warn(unknownEnvironmentText(environment, names))
 }
 
 export async function readEnvironments({

@@ -1,24 +1,41 @@
+import { printable } from '../../base/text/printable.ts'
 import { stopText } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'
-import { readOptional } from './read-optional.ts'
-import type { Session } from './session.ts'
+import { utcTime } from '../output/ago.ts'
+import { readAvailable, readOptional } from './read-optional.ts'
+import { type Session, scopeOptions } from './session.ts'
 
-/** Returns the emergencies in the namespace and environment of the session, newest first. */
-export async function readHeldStops(
-  { api, namespace, environment }: Session,
-  key?: string,
-): Promise<readonly ListedStop[]> {
-  const query = { namespace, environment, key, held: 'true' }
-  return (await readOptional<{ readonly stops: ListedStop[] }>(api, '/stops', query))?.stops ?? []
+type Stops = { readonly stops: readonly ListedStop[] }
+
+/** Returns the emergencies in the namespace and environment of the session, newest first. Warns if the node fails. */
+export async function readHeldStops(session: Session, key?: string): Promise<readonly ListedStop[]> {
+  return (await readOptional<Stops>(session, 'which flags are stopped', '/stops', queryOf(session, key)))?.stops ?? []
 }
 
-/** Returns one line for each stop. */
-export function stopLines(stops: readonly ListedStop[]): string {
-  return stops.map((stop) => `${stop.key} is stopped: ${stopText(stop)}.\n`).join('')
+/** Does the same for commands that must not overlook a stop. Throws CommandError if the node fails. */
+export async function requireHeldStops(session: Session, key?: string): Promise<readonly ListedStop[]> {
+  return (await readAvailable<Stops>(session.api, '/stops', queryOf(session, key)))?.stops ?? []
 }
 
-/** Names the emergencies of a flag on standard error, so that programs can still read the output. */
-export async function tellStops(session: Session, key: string): Promise<void> {
-  const stops = await readHeldStops(session, key)
-  if (stops.length > 0) session.terminal.err(stopLines(stops))
+function queryOf({ namespace, environment }: Session, key: string | undefined) {
+  return { namespace, environment, key, held: 'true' }
+}
+
+/** Returns `pay is stopped: ann turned it off in qa at 2027-01-31 10:00 UTC (slow queries).` */
+export function stopSentence(stop: ListedStop): string {
+  return `${printable(stop.key)} is stopped: ${stopText(stop, utcTime(stop.at))}.`
+}
+
+/** Returns the advice for a stopped release. */
+export function resumeAdvice(key: string, scope: Pick<Session, 'namespace' | 'environment'>): string {
+  return printable(`After the fix: flags-mesh release ${key} --resume${scopeOptions(scope)}`)
+}
+
+/** Names stops on standard error, so that programs can still read the output. A guard stops only releases. */
+export function reportStops({ terminal, namespace }: Session, stops: readonly ListedStop[]): void {
+  for (const stop of stops) {
+    const advice =
+      stop.by === 'guard' ? `${resumeAdvice(stop.key, { namespace, environment: stop.environment })}\n` : ''
+    terminal.err(`${stopSentence(stop)}\n${advice}`)
+  }
 }

@@ -27,6 +27,7 @@ export const commonTexts = {
     omitted: 'Cannot check which SDKs receive the flag.',
     preview: 'Cannot preview the change.',
     segments: 'Cannot load the segments.',
+    steps: 'Cannot load the steps of the last release.',
     stops: 'Cannot check which flags are stopped.',
     stale: 'Cannot check which flags are stale.',
   },

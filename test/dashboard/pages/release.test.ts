@@ -43,6 +43,25 @@ test('four clicks start a guarded release in production, which Rollouts follows 
   await expect.poll(() => textOf('.stopped')).toEqual([])
 })
 
+test('a paused release continues with its own steps and interval', async () => {
+  const { node, rollout } = await company()
+  const page = await openPage(node, '/ui/flags/pay?env=production')
+  await page.click('Release…')
+  await page.enter('Steps (%)', '2 20 100')
+  await page.enter('Time between steps', '86400000')
+  await page.click('Start release')
+  await page.text(/On for 2% \(20% from /)
+  page.open('/ui/rollouts?env=production')
+  await page.click('Pause')
+  await page.text(/Manual.*pay/)
+  await page.click('Release…')
+  await page.text(/Now On for 2%.*On for 20%.*On for everyone/)
+  await page.click('Start release')
+  await page.text(/Scheduled.*pay.*2%.*20% /)
+  const [first, second] = (await rollout())?.schedule ?? []
+  expect(Date.parse(second?.at ?? '') - Date.parse(first?.at ?? '')).toBe(86_400_000)
+})
+
 test('Targeting adds a guard with a tolerance, next to the schedule, and removes it', async () => {
   const { node, rollout } = await company()
   await node.send('POST', '/flags/pay/rollout?environment=production', { percentage: 30 })

@@ -89,7 +89,7 @@ test('guards shows the evidence, and both commands say which data is missing', a
   const { run, as } = await createNodeToAsk()
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')
-  expect((await run('guards', 'f')).out).toMatch(/^The rollout of f has no guards in default\. Add one: /)
+  expect((await run('guards', 'f')).out).toMatch(/^f has no guards in default\. Add one: /)
   await run('set', 'f', 'fallthrough.rollout.guards=[{"event":"error","against":"off","then":"off"}]')
   await run('experiment', 'f', '--event', 'error')
   await as(adminKey, 'POST', '/track', { events: [{ event: 'error', context: { targetingKey: 'ann' } }] })

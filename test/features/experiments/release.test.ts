@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { runCli } from '../../../src/cli/cli.ts'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { rolloutIn } from '../../../src/evaluation/model/served.ts'
@@ -51,6 +51,7 @@ test('a dry run and a declined question change nothing, and an event that arrive
     err: '',
   })
   expect((await live('release pay --guard Error --dry-run')).err).toContain('Did you mean error?')
+  expect((await live('release pay --guard crash --dry-run')).err).toContain('Programs report error.')
   expect((await live('release pay --dry-run')).err).toContain('no guard watches this release')
   const terminal = { ...recordingTerminal().terminal, confirm: async () => false }
   expect(await runCli(['release', 'pay', '-e', 'production'], env, async () => undefined, terminal)).toBe(1)
@@ -58,8 +59,9 @@ test('a dry run and a declined question change nothing, and an event that arrive
 })
 
 test.each([
-  ['release pay', 1, 'Choose one with -e: default, production, staging.'],
-  ['release pay -e prod', 1, 'There is no environment prod.'],
+  ['release pay', 1, 'Choose one with -e: production, staging, default.'],
+  ['release pay -e prod', 1, 'There is no environment prod. Did you mean production? Nothing'],
+  ['release pay -e live', 1, 'There is no environment live. Choose one of default, production, staging.'],
   ['release pay -e production --steps 50 25', 1, 'The steps must grow'],
   ['release pay -e production --steps half', 2, 'A step is a number from 0 to 100'],
   ['release pay -e production --every 0m', 2, 'such as 30m, 1h or 2d'],
@@ -110,8 +112,75 @@ test('a stopped release is listed first, and starts again only with --resume', a
   expect((await live('guards search')).out).toContain('Waits for the flag to be on')
   expect(await live('release search')).toMatchObject({ code: 1, err: expect.stringContaining('add --resume') })
   expect((await live('release search --resume')).code).toBe(0)
-  expect([await steps('search'), (await rollout('search'))?.guards?.length]).toEqual([[5, 25, 50, 100], 1])
+  expect([await steps('search'), (await rollout('search'))?.guards?.length]).toEqual([[25, 100], 1])
   expect((await live('rollouts')).out).not.toContain('stopped')
+})
+
+test('a release resumes with its own steps and interval, from the start if it was off', async () => {
+  const { live, steps, rollout, as } = await company()
+  await live('release pay --steps 1 10 30 100 --every 2d --guard error')
+  // As the button Run next step does.
+  const [next, ...schedule] = (await rollout())?.schedule ?? []
+  const change = (rollout: object) =>
+    as(adminKey, 'PATCH', '/flags/pay?environment=production', { fallthrough: { rollout } })
+  await change({ weights: next?.weights, schedule })
+  await live('off pay --hold')
+  expect((await live('release pay --resume')).out).toMatch(/^Resumed the release of pay in production\./)
+  const [second, third] = (await rollout())?.schedule ?? []
+  expect([await steps(), Date.parse(third?.at ?? '') - Date.parse(second?.at ?? '')]).toEqual([
+    [1, 10, 30, 100],
+    172_800_000,
+  ])
+
+  await live('rollout pay 20')
+  await live('release pay --resume --every 5m')
+  expect(await steps()).toEqual([20, 30, 100])
+  expect((await live('release pay --dry-run')).err).toMatch(/replaces the schedule of pay, whose next step is 30% from/)
+})
+
+test('a release without earlier steps resumes with the usual ones, and with its guarded variation', async () => {
+  const { run, live } = await company()
+  await run('create', 'size', '--variation', 'small=20', 'medium=30', 'large=50')
+  for (const line of ['rollout size large=5 small=95', 'guards add size --event error', 'off size --hold'])
+    await live(line)
+  expect((await live('release size --resume')).err).toMatch(
+    /On: 5% large, 95% small.*the history has no earlier steps/s,
+  )
+})
+
+test('commands do not take a failed request for the absence of stops', async () => {
+  const { live, flag } = await company()
+  for (const line of ['release pay --guard error', 'off pay --hold']) await live(line)
+  const [stopped, send] = [await flag('pay'), fetch]
+  vi.stubGlobal('fetch', (target: string, init: RequestInit) =>
+    String(target).includes('/stops')
+      ? Response.json({ detail: 'The node is busy.' }, { status: 503 })
+      : send(target, init),
+  )
+  onTestFinished(() => void vi.unstubAllGlobals())
+  for (const line of ['release pay', 'rollouts'])
+    expect(await live(line)).toEqual({ code: 1, out: '', err: 'The node is busy.\n' })
+  expect(await flag('pay')).toEqual(stopped)
+  expect(await live('list')).toMatchObject({
+    code: 0,
+    err: 'warning: could not read which flags are stopped: The node is busy.\n',
+  })
+})
+
+test('advice leads to the right environment, says who gets the feature, and does not end an emergency', async () => {
+  const { run, live } = await company()
+  expect((await live('guards pay')).out).toContain('Add one: flags-mesh release pay --guard error -e production')
+  expect((await live('target pay ann --serve on')).out).toContain(
+    'After flags-mesh on pay -e production, it is on: 1 target, then everyone.',
+  )
+  await live('release pay --guard error')
+  expect((await run('guards', 'pay')).out).toBe(
+    'pay has no guards in default. It has guards in production: flags-mesh guards pay -e production\n',
+  )
+  for (const command of ['rollouts', 'audit'])
+    expect((await run(command, '-e', 'prod')).err).toContain('There is no environment prod. Did you mean production?')
+  await live('off pay --hold --reason slow')
+  expect((await live('rollout pay 20')).out).toMatch(/ in production\. pay is stopped: admin .* UTC \(slow\)\.\n$/)
 })
 
 test('guards are added and removed alone, and an environment keeps the rollout that it inherits', async () => {

@@ -7,6 +7,7 @@ import { parseDuration } from '../../../evaluation/model/relative-time.ts'
 import { stepsMs } from '../../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import type { ApiClient } from '../../connection/api-client.ts'
+import { warnOfUnknownEnvironment } from '../../connection/read-environments.ts'
 import { readNodeNames } from '../../connection/read-node-names.ts'
 import { absoluteTime, type Start, talking } from '../../connection/session.ts'
 import { entryDetails } from '../../output/entry-details.ts'
@@ -42,14 +43,16 @@ export function addAuditCommands(program: Command, start: Start): void {
     .option('--to <time>', 'end time')
     .option('--limit <number>', 'maximum number of entries', '100')
   talking(audit, 'namespace').action(
-    start(async ({ api, namespace, print, warn, terminal }, options: AuditOptions) => {
+    start(async (session, options: AuditOptions) => {
+      const { api, namespace, print, warn, terminal } = session
       // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.
       const { limit, key, actor, environment } = options
       if (!/^[1-9]\d{0,8}$/.test(limit)) throw new UsageError(`--limit must be a whole number from 1, not ${limit}.`)
       const [from, to] = [options.since ?? options.from, options.to].map(pastTime)
+      if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
       const isAsked = (entry: Entry) => environment === undefined || affects(entry, environment)
       const { entries, hasMore } = await collect(api, { namespace, key, actor, from, to }, Number(limit), isAsked)
-      const nameOf = await readNodeNames(api)
+      const nameOf = await readNodeNames(session)
       const isFiltered = [key, actor, environment, from, to].some((filter) => filter !== undefined)
       const empty = isFiltered ? 'No change matches.' : 'Nothing has changed yet. Create a flag: flags-mesh create KEY'
       await print({ entries }, () => (entries.length > 0 ? tableOf(entries, nameOf, terminal.columns) : `${empty}\n`))

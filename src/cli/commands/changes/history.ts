@@ -57,13 +57,14 @@ export function addHistoryCommands(program: Command, start: Start): void {
 }
 
 /** Returns the versions of a flag, newest first, and a table of them. With `before`, only those before this time. */
-async function historyOf({ api, namespace, terminal }: Session, key: string, before?: string) {
+async function historyOf(session: Session, key: string, before?: string) {
+  const { api, namespace, terminal } = session
   const path = pathOf('flags', key, 'history')
   const answer = (await api.request({ method: 'GET', path, query: { namespace } })) as ApiResponse<'history'>
   const versions = answer.versions.filter(({ at }) => before === undefined || at < before)
   const query = { namespace: namespace ?? 'default', key, limit: String(Math.min(answer.versions.length, entriesMax)) }
   const log = (await api.request({ method: 'GET', path: '/audit', query })) as ApiResponse<'audit'>
-  const nameOf = await readNodeNames(api)
+  const nameOf = await readNodeNames(session)
   const rows = versions.map((one) => {
     // A scheduled step has the version of the write that has planned it.
     const entry = log.entries.find(({ version, at }) => version === one.version && at === one.at)

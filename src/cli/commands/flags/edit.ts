@@ -84,7 +84,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
       const ended = held ? endedSchedule(key, rolloutIn(held, environment ?? 'default')?.schedule ?? []) : ''
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
-      const off = offText(session, key, flag)
+      const off = await offText(session, key, flag)
       const message = `${rolloutText(flag, environment, at)}${kept}${ended}${off}${unchangedText([flag], environment, 'fallthrough')}\n`
       await print(flag, () => `${message}${warningsOf(flag, environment)}`)
     }),

@@ -4,7 +4,7 @@ import { describeNextStep, describeSettings } from '../../../evaluation/model/de
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'
-import { readHeldStops, stopLines, tellStops } from '../../connection/read-stops.ts'
+import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
 import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
 import { ago, utcTime } from '../../output/ago.ts'
@@ -54,7 +54,7 @@ export function addFlagCommands(program: Command, start: Start): void {
       const listed = new Set(flags.map(({ key }) => key))
       const stops = (await readHeldStops(session)).filter(({ key }) => listed.has(key))
       await print({ flags }, () => tableOf(flags, environment, terminal.columns))
-      if (stops.length > 0) terminal.err(stopLines(stops))
+      reportStops(session, stops)
     }),
   )
 
@@ -66,7 +66,7 @@ export function addFlagCommands(program: Command, start: Start): void {
       const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
       const yaml = await yamlOf(flag)
       await print(flag, () => yaml)
-      await tellStops(session, key)
+      reportStops(session, await readHeldStops(session, key))
     }),
   )
 

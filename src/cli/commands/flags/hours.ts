@@ -49,7 +49,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       const query = { namespace, environment, reason }
       const changed = (await api.request({ method: 'PATCH', path, query, ifMatch: version, body })) as Flag
       const when = always ? 'at all times' : `${days ?? 'every day'} ${time ?? '00:00-24:00'} ${timeZone ?? 'UTC'}`
-      const details = `${offText(session, key, changed)}${unchangedText([changed], environment, 'rules')}`
+      const details = `${await offText(session, key, changed)}${unchangedText([changed], environment, 'rules')}`
       await print(changed, () => `${key} follows its rules ${when}.${details}\n${warningsOf(changed, environment)}`)
     }),
   )

@@ -1,10 +1,6 @@
 import { type Command, Option } from 'commander'
-import { printable } from '../../../base/text/printable.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
-import { uncapitalized } from '../../../evaluation/model/description/words.ts'
 import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
-import { withSettingsIn } from '../../../evaluation/model/edits/with-settings.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
@@ -13,8 +9,10 @@ import { followRenames } from '../../connection/follow-renames.ts'
 import { inheriting } from '../../connection/read-environments.ts'
 import { readHeldStops } from '../../connection/read-stops.ts'
 import { parseLater, type Session, type Start, talking } from '../../connection/session.ts'
+import { utcTime } from '../../output/ago.ts'
 import { endedSchedule, environmentList, inheritedText } from '../../output/change-text.ts'
 import { warnOfProduction } from '../../output/production-warning.ts'
+import { turnedOnText } from './off-text.ts'
 import { type EditOptions, editing, patch } from './patch.ts'
 
 interface SwitchOptions extends EditOptions {
@@ -72,9 +70,7 @@ async function endedStopsText(session: Session, flags: readonly Flag[]): Promise
   const texts = flags.map((flag) => {
     const stop = stops.find(({ key }) => key === flag.key)
     if (!stop) return ''
-    const resumed = withSettingsIn(flag, environment, { enabled: true, switchSchedule: undefined })
-    const served = uncapitalized(describeSettings(resumed, environment, Date.now()))
-    return ` This ends a stop: ${stopText(stop)}. ${flag.key} is now ${printable(served)}.`
+    return ` This ends a stop: ${stopText(stop, utcTime(stop.at))}. ${flag.key} is now ${turnedOnText(flag, environment)}.`
   })
   return texts.join('')
 }

@@ -63,7 +63,7 @@ export function addTargetCommand(program: Command, start: Start): void {
         serve === undefined
           ? `Removed ${users.join(', ')} from the targets of ${key}`
           : `Set ${key} to ${serve} for ${users.join(', ')}`
-      const off = serve === undefined ? '' : offText(session, key, response)
+      const off = serve === undefined ? '' : await offText(session, key, response)
       const details = `${off}${unchangedText([response], environment, 'overrides')}`
       await print(response, () => `${effect}${placeOf(environment)}.${details}\n${warningsOf(response, environment)}`)
     }),

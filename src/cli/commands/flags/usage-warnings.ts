@@ -16,12 +16,12 @@ const dayMs = 86_400_000
 
 /** Returns a warning for each flag that services have evaluated in the last day. */
 export async function usageWarnings(session: Session, keys: readonly string[]): Promise<readonly string[]> {
-  const { api, namespace } = session
+  const { namespace } = session
   const used = keys.length > detailedMax ? await usedKeys(session, keys) : keys
   const query = { namespace, by: 'environment', from: new Date(Date.now() - dayMs).toISOString() }
   const warnings: string[] = []
   for (const key of used.slice(0, detailedMax)) {
-    const usage = await readOptional<Usage>(api, pathOf('flags', key, 'usage'), query)
+    const usage = await readOptional<Usage>(session, `the usage of ${key}`, pathOf('flags', key, 'usage'), query)
     if (!usage?.evaluations) continue
     const { evaluations, counts, clients, services = clients } = usage
     const places = listed(counts.map(({ environment }) => environment))
@@ -34,8 +34,9 @@ export async function usageWarnings(session: Session, keys: readonly string[]): 
   return others.length > 0 ? [...warnings, `also in use: ${others.join(', ')}`] : warnings
 }
 
-async function usedKeys({ api, namespace = 'default' }: Session, keys: readonly string[]): Promise<readonly string[]> {
+async function usedKeys(session: Session, keys: readonly string[]): Promise<readonly string[]> {
+  const { namespace = 'default' } = session
   type Day = { readonly flags: readonly { readonly key: string; readonly evaluations: number }[] }
-  const { flags = [] } = (await readOptional<Day>(api, '/usage', { namespace })) ?? {}
+  const { flags = [] } = (await readOptional<Day>(session, 'which flags are in use', '/usage', { namespace })) ?? {}
   return flags.filter(({ key, evaluations }) => evaluations > 0 && keys.includes(key)).map(({ key }) => key)
 }

@@ -47,6 +47,7 @@ export function RolloutScreen() {
         {running && <Now running={running} />}
         <span class="grow" />
         {running && <Steps running={running} />}
+        {flag && running && !running.next && <Panels place="flag actions" flag={flag} />}
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
       {flag && <Stops flag={flag} environment={environment.value} hasActions />}

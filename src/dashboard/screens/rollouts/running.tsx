@@ -34,10 +34,10 @@ export function Steps({ running }: { readonly running: Running }) {
   const { flag, next, rollout } = running
   const name = environment.value
   if (!next || !may('write')) return null
-  async function hold(target: Parameters<typeof holdAt>[2], reason: string): Promise<void> {
+  async function hold(target: Parameters<typeof holdAt>[2], reason: string, done = t.held): Promise<void> {
     try {
       await holdAt(running, name, target, reason)
-      showWritten(t.held(flag.key, describeShares(flag, target.weights)))
+      showWritten(done(flag.key, describeShares(flag, target.weights)))
     } catch (error) {
       showProblem(error)
     }
@@ -49,7 +49,7 @@ export function Steps({ running }: { readonly running: Running }) {
     <span class="share">
       <Button
         look="pause"
-        onClick={() => void hold({ weights: weightsOf({ rollout }, Date.now()), schedule: [] }, t.paused)}
+        onClick={() => void hold({ weights: weightsOf({ rollout }, Date.now()), schedule: [] }, t.paused, t.pausedAt)}
       >
         {t.pause}
       </Button>

@@ -1,7 +1,7 @@
 import type { Guard } from '../model.ts'
 import { similarEvent } from '../values/similar-names.ts'
 import { nameText } from './value-text.ts'
-import { counted } from './words.ts'
+import { counted, listed } from './words.ts'
 
 /** Users with a variation (`n`), and those of them with an event (`x`). */
 interface Outcomes {
@@ -54,6 +54,11 @@ export function guardState(finding: GuardFinding): { readonly text: string; read
   return { text, isAlarming: false }
 }
 
+/** Names a finding among those of its rollout: `error`, or `error with large` if several variations are guarded. */
+export function findingName({ event, variation }: GuardFinding, all: readonly GuardFinding[]): string {
+  return all.some((other) => other.variation !== variation) ? `${event} with ${variation}` : event
+}
+
 /** Compares the rates: `23% of the users with on had the event error (128 of 556), and 2.9% with off (38 of 1,300)`. */
 export function describeRates(finding: Pick<GuardFinding, 'event' | 'variation' | 'against' | 'served' | 'control'>) {
   const { event, variation, against, served, control } = finding
@@ -62,10 +67,15 @@ export function describeRates(finding: Pick<GuardFinding, 'event' | 'variation' 
   return `${rate(served)} of the users with ${variation} had the event ${event} ${counts(served)}, and ${rate(control)} with ${against} ${counts(control)}`
 }
 
+/** Events that a warning offers instead. */
+const offeredEventsMax = 5
+
 /** Warns of a guard whose event is not among those that have arrived. Returns undefined if it is. */
 export function unreportedEventText(event: string, environment: string, arrived: readonly string[]) {
   if (arrived.includes(event)) return undefined
   const similar = similarEvent(arrived, event)
-  const advice = similar ? `Did you mean ${nameText(similar)}?` : 'Report it with track() or POST /track.'
+  const isFew = arrived.length > 0 && arrived.length <= offeredEventsMax
+  const others = isFew ? ` Programs report ${listed(arrived.map(nameText))}.` : ''
+  const advice = similar ? `Did you mean ${nameText(similar)}?` : `Report it with track() or POST /track.${others}`
   return `No program has reported the event ${nameText(event)} in ${environment}, and the guard cannot act without it. ${advice}`
 }

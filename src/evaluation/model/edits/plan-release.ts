@@ -2,21 +2,22 @@ import { patchIn, settingsIn } from '../effective-settings.ts'
 import type { FlagDefinition, Guard, Rollout, Weight } from '../model.ts'
 import { bucketsCount } from '../names.ts'
 import { rolloutIn, servedIn, weightsOf } from '../served.ts'
-import { mainVariation, toBasisPoints, toPercent } from '../values/percentage.ts'
+import { mainVariation, toBasisPoints } from '../values/percentage.ts'
 import { defaultControl } from './default-control.ts'
+import { areGrowing, formerPace, type LoggedFlag, type Pace, percentageOf, usualPace } from './release-pace.ts'
 import { withSettingsIn } from './with-settings.ts'
-
-/** The percentages of a release, unless the user chooses others. */
-const usualSteps = [5, 25, 50, 100]
 
 /** The settings of a guard. It compares with the variation of the other users by default. */
 export type GuardRequest = Omit<Guard, 'against'> & { readonly against?: string | undefined }
 
 export interface ReleaseRequest {
   readonly environment: string
-  /** Ascending percentages. The first applies immediately. Default: `defaultSteps`. */
+  /** Ascending percentages. The first applies immediately. Default: `defaultPace`. */
   readonly steps?: readonly number[] | undefined
-  readonly everyMs: number
+  /** Default: `defaultPace`. */
+  readonly everyMs?: number | undefined
+  /** The newest entries of the audit log of the flag, to continue its last release. */
+  readonly log?: readonly LoggedFlag[] | undefined
   /** Default: `defaultVariation`. */
   readonly variation?: string | undefined
   /** Replace the guards of the rollout for the same events. The others stay. */
@@ -46,7 +47,7 @@ export class ReleaseError extends Error {}
  * loses it, and the other users keep theirs. Throws ReleaseError.
  */
 export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs: number): ReleasePlan {
-  const { environment, everyMs, variation = defaultVariation(flag, environment, nowMs) } = request
+  const { environment, log = [], variation = defaultVariation(flag, environment, nowMs) } = request
   const names = Object.keys(flag.variations)
   if (variation === undefined || !names.includes(variation))
     throw new ReleaseError(`Choose the variation to release. ${flag.key} has ${names.join(', ')}.`)
@@ -54,7 +55,8 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
   const current = currentPercentage(flag, environment, variation, nowMs)
   if (current === 100)
     throw new ReleaseError(`All users of ${flag.key} in ${environment} already have the variation ${variation}.`)
-  const { steps = defaultSteps(current) } = request
+  const pace = defaultPace(log, environment, variation, current)
+  const { steps = pace.steps, everyMs = pace.everyMs } = request
   checkSteps(steps, current)
 
   const held: Partial<Rollout> = rolloutIn(flag, environment) ?? {}
@@ -120,7 +122,7 @@ export function guardControl(flag: FlagDefinition, environment: string, { weight
   return weights.toSorted((a, b) => b.weight - a.weight)[0]?.variation ?? usual
 }
 
-/** Returns `on`, or the only variation that is new to users. Returns undefined if the user has to choose. */
+/** Returns `on`, or the only variation that is new to users or guarded. Returns undefined if the user has to choose. */
 export function defaultVariation(flag: FlagDefinition, environment: string, nowMs: number): string | undefined {
   const { offVariation } = settingsIn(flag, environment).targeting
   const others = Object.keys(flag.variations).filter((name) => name !== offVariation)
@@ -128,25 +130,28 @@ export function defaultVariation(flag: FlagDefinition, environment: string, nowM
   const unserved = others.filter(
     (name) => !(enabled && weights.some((one) => one.variation === name && one.weight > 0)),
   )
-  return mainVariation(flag) ?? [others, unserved].find((names) => names.length === 1)?.[0]
+  const [guard] = rolloutIn(flag, environment)?.guards ?? []
+  const guarded = guard ? weights.map(({ variation }) => variation).filter((name) => name !== guard.against) : []
+  return mainVariation(flag) ?? [others, unserved, guarded].find((names) => names.length === 1)?.[0]
 }
 
 /** Returns the percentage of the rollout that has a variation. It is 0 while the flag is off. */
 export function currentPercentage(flag: FlagDefinition, environment: string, variation: string, nowMs: number): number {
   if (!servedIn(flag, environment, nowMs).enabled) return 0
-  const weights = weightsOf(settingsIn(flag, environment).targeting.fallthrough, nowMs)
-  return toPercent(weights.reduce((sum, one) => sum + (one.variation === variation ? one.weight : 0), 0))
+  return percentageOf(weightsOf(settingsIn(flag, environment).targeting.fallthrough, nowMs), variation)
 }
 
-/** Returns the usual steps from the current percentage on. */
-export function defaultSteps(current: number): readonly number[] {
-  return current === 0 ? usualSteps : [current, ...usualSteps.filter((step) => step > current)]
+/** Returns the pace of the last release in the log, or else the usual one, from the current percentage on. */
+export function defaultPace(log: readonly LoggedFlag[], environment: string, variation: string, current: number): Pace {
+  const { steps, everyMs } = formerPace(log, environment, variation) ?? usualPace
+  const later = steps.filter((step) => step > current)
+  return { steps: current === 0 ? later : [current, ...later], everyMs }
 }
 
 function checkSteps(steps: readonly number[], current: number): void {
   const [first] = steps
-  if (first === undefined || steps.some((step, index) => step <= (steps[index - 1] ?? -1)))
-    throw new ReleaseError(`The steps must grow, such as ${usualSteps.join(' ')}.`)
+  if (first === undefined || !areGrowing(steps))
+    throw new ReleaseError(`The steps must grow, such as ${usualPace.steps.join(' ')}.`)
   if (first < current)
     throw new ReleaseError(
       `The rollout is at ${current}%, so users would lose the feature. Begin with ${current} or more.`,

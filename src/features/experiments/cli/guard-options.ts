@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
-import { environmentNames } from '../../../cli/connection/read-environments.ts'
+import { environmentNames, unknownEnvironmentText } from '../../../cli/connection/read-environments.ts'
 import { readOptional } from '../../../cli/connection/read-optional.ts'
-import { type Session, scopeOptions } from '../../../cli/connection/session.ts'
+import type { Session } from '../../../cli/connection/session.ts'
 import { unreportedEventText } from '../../../evaluation/model/description/guard-text.ts'
 import type { GuardRequest } from '../../../evaluation/model/edits/plan-release.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
@@ -48,20 +48,25 @@ export function guardOf(event: string, { worseBy, better, then: action = 'off' }
  * because a guard in `default` or in a misspelled environment leaves production unguarded.
  */
 export async function chosenEnvironment(session: Session): Promise<string> {
-  const { environment, namespace } = session
+  const { environment } = session
   const names = await environmentNames(session)
   const [only = defaultEnvironment] = names
   if (names.length <= 1 || (environment !== undefined && names.includes(environment))) return environment ?? only
-  const choice = `Choose one with -e: ${names.join(', ')}.`
-  if (environment === undefined)
-    throw new CommandError(`There are several environments. Nothing was changed. ${choice}`)
-  const creation = `flags-mesh environments create ${environment}${scopeOptions({ namespace })}`
-  throw new CommandError(`There is no environment ${environment}. Nothing was changed. ${choice} Or run ${creation}`)
+  if (environment !== undefined)
+    throw new CommandError(`${unknownEnvironmentText(environment, names)} Nothing was changed.`)
+  const choices = names.toSorted((a, b) => Number(a === defaultEnvironment) - Number(b === defaultEnvironment))
+  throw new CommandError(
+    `There are several environments. Nothing was changed. Choose one with -e: ${choices.join(', ')}.`,
+  )
 }
 
 /** Warns of each event that no program has reported in the environment. */
-export async function warnOfEvents({ api, namespace, warn }: Session, environment: string, events: readonly string[]) {
-  const arrived = await readOptional<EventsResponse>(api, '/guards/events', { namespace, environment })
+export async function warnOfEvents(session: Session, environment: string, events: readonly string[]) {
+  const { namespace, warn } = session
+  const arrived = await readOptional<EventsResponse>(session, 'the reported events', '/guards/events', {
+    namespace,
+    environment,
+  })
   for (const event of new Set(events)) {
     const text = arrived && unreportedEventText(event, environment, arrived.events)
     if (text) warn(text)

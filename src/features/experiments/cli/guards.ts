@@ -3,13 +3,15 @@ import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { followRename } from '../../../cli/connection/follow-renames.ts'
-import { readHeldStops, stopLines } from '../../../cli/connection/read-stops.ts'
+import { readAvailable } from '../../../cli/connection/read-optional.ts'
+import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { unchangedText } from '../../../cli/output/change-text.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { describeGuard, guardState } from '../../../evaluation/model/description/guard-text.ts'
+import { listed } from '../../../evaluation/model/description/words.ts'
 import { guardControl, guardsPatch, withGuards } from '../../../evaluation/model/edits/plan-release.ts'
 import type { Flag, Guard, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
@@ -65,24 +67,36 @@ export function addGuardCommands(program: Command, start: Start): void {
 }
 
 async function showGuards(session: Session, key: string): Promise<void> {
-  const { api, namespace, environment, print, terminal } = session
+  const { api, namespace, environment, print } = session
   const path = pathOf('flags', key, 'guards')
   const report = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as GuardsResponse
   const stops = await readHeldStops({ ...session, environment: environment ?? 'default' }, key)
   const isOff = stops.some(({ action }) => action === 'off')
-  const advice = `Add one: flags-mesh guards add ${key} --event error${scopeOptions(session)}`
-  const none = `The rollout of ${key} has no guards in ${environment ?? 'default'}. ${advice}\n`
-  await print(report, () => (report.guards.length === 0 ? none : describeGuards(report, isOff)))
-  if (stops.length > 0) terminal.err(stopLines(stops))
+  const none = report.guards.length === 0 ? await noGuardsText(session, key) : undefined
+  await print(report, () => none ?? describeGuards(report, isOff))
+  reportStops(session, stops)
+}
+
+/** Names the environments that have guards, or else the command that adds one. */
+async function noGuardsText(session: Session, key: string): Promise<string> {
+  const { api, namespace, environment = 'default' } = session
+  const flag = await readAvailable<Flag>(api, pathOf('flags', key), { namespace })
+  const guarded = Object.keys(flag?.environments ?? {}).filter((name) => flag && rolloutIn(flag, name)?.guards?.length)
+  const command = flag && rolloutIn(flag, environment) ? `guards add ${key} --event` : `release ${key} --guard`
+  const advice =
+    guarded.length > 0
+      ? `It has guards in ${listed(guarded)}: flags-mesh guards ${key}${scopeOptions({ namespace, environment: guarded[0] })}`
+      : `Add one: flags-mesh ${command} error${scopeOptions(session)}`
+  return `${printable(`${key} has no guards in ${environment}. ${advice}`)}\n`
 }
 
 function describeGuards({ guards, warnings }: GuardsResponse, isOff: boolean): string {
-  const share = ({ n, x }: { readonly n: number; readonly x: number }) => (isOff ? '' : `${x} of ${n}`)
+  const share = ({ n, x }: { readonly n: number; readonly x: number }) => (isOff ? '-' : `${x} of ${n}`)
   const rows = guards.map((finding) => {
     const { event, variation, against, served, control } = finding
     const state = isOff ? 'Waits for the flag to be on' : guardState(finding).text
     const guard = describeGuard(finding as unknown as Guard)
-    return [event, variation, share(served), `${share(control)} (${against})`.trimStart(), state, guard]
+    return [event, variation, share(served), `${share(control)} (${against})`, state, guard]
   })
   const table = formatTable([['EVENT', 'VARIATION', 'USERS WITH IT', 'COMPARED WITH', 'STATE', 'GUARD'], ...rows])
   return `${table}${describeWarnings(warnings)}`

@@ -4,26 +4,28 @@ import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { followRename } from '../../../cli/connection/follow-renames.ts'
-import { readHeldStops } from '../../../cli/connection/read-stops.ts'
+import { readAvailable } from '../../../cli/connection/read-optional.ts'
+import { requireHeldStops, stopSentence } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { confirmed } from '../../../cli/input/confirm.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { describeGuard } from '../../../evaluation/model/description/guard-text.ts'
-import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import { lateApprovalText, planLines } from '../../../evaluation/model/description/release-text.ts'
+import { describeNextStep } from '../../../evaluation/model/description/settings-text.ts'
 import { planRelease, ReleaseError, type ReleasePlan } from '../../../evaluation/model/edits/plan-release.ts'
+import { formerPace, type LoggedFlag, paceEntries } from '../../../evaluation/model/edits/release-pace.ts'
 import type { Flag, RolloutAlgorithm } from '../../../evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
 import { parseDuration } from '../../../evaluation/model/relative-time.ts'
-import { stopText } from '../../../evaluation/model/stop.ts'
 import { parsePercentage, percentageForm } from '../../../evaluation/model/values/percentage.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
 
 interface ReleaseOptions extends GuardOptions {
   readonly steps?: readonly string[]
-  readonly every: number
+  readonly every?: number
   readonly guard?: readonly string[]
   readonly variation?: string
   readonly by?: string
@@ -34,7 +36,12 @@ interface ReleaseOptions extends GuardOptions {
   readonly reason?: string
 }
 
-const hourMs = 3_600_000
+const example = `
+Example:
+  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --guard error -e production
+
+A guard needs events: your service calls track('error', user) for each user who has an error, with or without the feature.
+If there are several environments, -e is required. flags-mesh rollouts follows the release.`
 
 /** `release KEY`: turns a flag on, schedules its steps and adds its guards, in one write. */
 export function addReleaseCommand(program: Command, start: Start): void {
@@ -46,21 +53,17 @@ export function addReleaseCommand(program: Command, start: Start): void {
       '--steps <percentages...>',
       'the first applies immediately (default: 5 25 50 100, from the current percentage on)',
     )
-    .addOption(
-      new Option('--every <time>', 'time between the steps, such as 30m or 1d')
-        .argParser(parseInterval)
-        .default(hourMs, '1h'),
-    )
+    .option('--every <time>', 'time between the steps, such as 30m or 1d (default: 1h)', parseInterval)
     .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')
   withGuardOptions(release)
     .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'hash for the SDKs of another server').choices(rolloutAlgorithms))
-    .option('--resume', 'release again after a guard, an alert or off --hold has stopped the flag')
+    .option('--resume', 'continue a stopped or paused release, by default with its steps and its interval')
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
-  talking(release, 'namespace', 'environment').action(start(runRelease))
+  talking(release.addHelpText('after', example), 'namespace', 'environment').action(start(runRelease))
 }
 
 async function runRelease(session: Session, named: string, options: ReleaseOptions): Promise<void> {
@@ -72,14 +75,14 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   const key = await followRename(session, named)
   const flag = (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } })) as Flag
   const environment = await chosenEnvironment(session)
-  const [stop] = await readHeldStops({ ...session, environment }, key)
+  const [stop] = await requireHeldStops({ ...session, environment }, key)
   if (stop && !options.resume)
-    throw new CommandError(
-      `${key} is stopped: ${stopText(stop)}. Nothing was changed. After you have fixed the cause, add --resume.`,
-    )
+    throw new CommandError(`${stopSentence(stop)} Nothing was changed. After you have fixed the cause, add --resume.`)
 
   const guards = [...new Set(events.flatMap(parseList))].map((event) => guardOf(event, options))
-  const request = { environment, steps, everyMs: options.every, variation, guards, split: { bucketBy, algorithm } }
+  const log = options.resume ? await readLog(session, key) : []
+  const split = { bucketBy, algorithm }
+  const request = { environment, steps, everyMs: options.every, log, variation, guards, split }
   const planNow = () => {
     try {
       return planRelease(flag, request, Date.now())
@@ -91,6 +94,10 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   const text = planText(plan, environment)
   if (options.dryRun) await print(planJson(plan, environment), () => text)
   else terminal.err(text)
+  const replaced = describeNextStep(flag, environment, Date.now(), utcTime)
+  if (replaced !== undefined) warn(`this plan replaces the schedule of ${key}, whose next step is ${replaced}`)
+  if (options.resume && !steps && !formerPace(log, environment, plan.variation))
+    warn('the history has no earlier steps, so the plan has the usual ones. Choose others with --steps')
   if (plan.guards.length === 0) warn('no guard watches this release. Add one, such as --guard error')
   await warnOfEvents(
     session,
@@ -107,28 +114,26 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
     .request({ method: 'PATCH', path: pathOf('flags', key), query, ifMatch: flag.version, body })
     .catch((error) => {
       const isProposed = error instanceof CommandError && error.exitCode === 3
-      if (isProposed && plan.stepsMs.length > 1)
-        warn('the steps keep their times, so a late approval skips the first ones')
+      if (isProposed && plan.stepsMs.length > 1) warn(lateApprovalText)
       throw error
     })
   session.changedEnvironments.markNamed([environment])
   const follow = `flags-mesh rollouts${scopeOptions({ namespace, environment })}`
   await print(
     written,
-    () => `Started the release of ${key} in ${environment}. Follow it: ${follow}\n${warningsOf(written, environment)}`,
+    () =>
+      `${options.resume ? 'Resumed' : 'Started'} the release of ${key} in ${environment}. Follow it: ${follow}\n${warningsOf(written, environment)}`,
   )
 }
 
-function planText({ flag, stepsMs, guards }: ReleasePlan, environment: string): string {
-  const rows = [
-    ...stepsMs.map((atMs, index) => [
-      '',
-      index === 0 ? 'now' : utcTime(atMs),
-      describeSettings(flag, environment, atMs),
-    ]),
-    ...guards.map((guard) => ['', 'guard', describeGuard(guard)]),
-  ]
-  return `${printable(`Plan for ${flag.key} in ${environment}:`)}\n${formatTable(rows)}`
+async function readLog({ api, namespace = 'default' }: Session, key: string): Promise<readonly LoggedFlag[]> {
+  const query = { namespace, key, limit: String(paceEntries) }
+  return (await readAvailable<ApiResponse<'audit'>>(api, '/audit', query))?.entries ?? []
+}
+
+function planText(plan: ReleasePlan, environment: string): string {
+  const rows = planLines(plan, environment, utcTime).map(({ label, text }) => ['', label, text])
+  return `${printable(`Plan for ${plan.flag.key} in ${environment}:`)}\n${formatTable(rows)}`
 }
 
 function planJson({ flag, variation, control, patch }: ReleasePlan, environment: string): object {

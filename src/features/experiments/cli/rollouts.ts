@@ -1,17 +1,15 @@
 import type { Command } from 'commander'
-import { printable } from '../../../base/text/printable.ts'
-import { environmentNames } from '../../../cli/connection/read-environments.ts'
-import { readOptional } from '../../../cli/connection/read-optional.ts'
+import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
+import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
-import { readHeldStops } from '../../../cli/connection/read-stops.ts'
+import { requireHeldStops, resumeAdvice, stopSentence } from '../../../cli/connection/read-stops.ts'
 import { type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import { guardState } from '../../../evaluation/model/description/guard-text.ts'
+import { findingName, guardState } from '../../../evaluation/model/description/guard-text.ts'
 import { describeNextStep, describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import type { Flag, Weight } from '../../../evaluation/model/model.ts'
 import { rolloutIn, runningIn, servedIn } from '../../../evaluation/model/served.ts'
-import { stopText } from '../../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../../schemas/stops.ts'
 import type { GuardedRollout } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
@@ -38,6 +36,7 @@ export function addRolloutsCommand(program: Command, start: Start): void {
       const { api, namespace, environment, print } = session
       const all = await readPages<Flag>(api, 'flags', { namespace })
       const flags = new Map(all.map((flag) => [flag.key, flag]))
+      if (environment !== undefined) await warnOfUnknownEnvironment(session, environment)
       const names = environment === undefined ? await environmentNames(session) : [environment]
       const found = (await Promise.all(names.map((name) => rolloutsIn(session, flags, name)))).flat()
       const listed = found.toSorted((a, b) => (b.stop?.at ?? '').localeCompare(a.stop?.at ?? ''))
@@ -49,8 +48,8 @@ export function addRolloutsCommand(program: Command, start: Start): void {
 async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, environment: string) {
   const { api, namespace } = session
   const [stops, guarded] = await Promise.all([
-    readHeldStops({ ...session, environment }),
-    readOptional<{ readonly rollouts: readonly GuardedRollout[] }>(api, '/guards', { namespace, environment }),
+    requireHeldStops({ ...session, environment }),
+    readAvailable<{ readonly rollouts: readonly GuardedRollout[] }>(api, '/guards', { namespace, environment }),
   ])
   const nowMs = Date.now()
   const running = runningIn(flags.values(), environment, nowMs).map(({ flag }) => flag.key)
@@ -67,18 +66,19 @@ async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, en
 function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<string, Flag>, session: Session) {
   if (listed.length === 0)
     return `No release is in progress. Start one: flags-mesh release KEY --guard error${scopeOptions(session)}\n`
-  const rows = listed.map((rollout) => {
-    const { key, environment, stop } = rollout
-    const flag = flags.get(key) as Flag
-    const next = stop ? 'stopped' : (describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none')
-    return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
-  })
-  const stops = listed.flatMap(({ key, environment, stop }) => {
-    const resume = `flags-mesh release ${key} --resume${scopeOptions({ namespace: session.namespace, environment })}`
-    return stop
-      ? `${key} is stopped: ${stopText(stop, utcTime(stop.at))}.\nAfter the fix: ${printable(resume)}\n\n`
-      : []
-  })
+  // Stopped, scheduled and guarded releases come before the percentages that rest, also in other environments.
+  const rank = ({ stop, next, guards }: ListedRollout) => [stop, next, guards, true].findIndex(Boolean)
+  const rows = listed
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((rollout) => {
+      const { key, environment, stop } = rollout
+      const flag = flags.get(key) as Flag
+      const next = stop ? 'stopped' : (describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none')
+      return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
+    })
+  const stops = listed.flatMap(({ key, environment, stop }) =>
+    stop ? `${stopSentence(stop)}\n${resumeAdvice(key, { namespace: session.namespace, environment })}\n\n` : [],
+  )
   const warnings = listed.flatMap(({ key, environment, warnings = [] }) =>
     warnings.map((warning) => `${key} in ${environment}: ${warning}`),
   )
@@ -89,8 +89,5 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
 function guardsText({ guards = [], stop }: ListedRollout): string {
   if (guards.length === 0) return 'none'
   if (stop) return [...new Set(guards.map(({ event }) => event))].join(', ')
-  const isSeveral = new Set(guards.map(({ variation }) => variation)).size > 1
-  return guards
-    .map((one) => `${one.event}${isSeveral ? ` with ${one.variation}` : ''}: ${guardState(one).text}`)
-    .join('; ')
+  return guards.map((finding) => `${findingName(finding, guards)}: ${guardState(finding).text}`).join('; ')
 }

@@ -4,6 +4,7 @@ import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
+import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import { Stops } from '../../../dashboard/flags/stops.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../../dashboard/flags/unsaved.tsx'
@@ -12,14 +13,14 @@ import { needsApproval } from '../../../dashboard/state/approvals.ts'
 import { environments, isProduction, may, environment as selected } from '../../../dashboard/state/scope.ts'
 import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
+import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { describeGuard } from '../../../evaluation/model/description/guard-text.ts'
-import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import { intervalText, lateApprovalText, planLines } from '../../../evaluation/model/description/release-text.ts'
 import { capitalized } from '../../../evaluation/model/description/words.ts'
 import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
 import {
   currentPercentage,
-  defaultSteps,
+  defaultPace,
   defaultVariation,
   type GuardRequest,
   planRelease,
@@ -27,11 +28,14 @@ import {
   type ReleasePlan,
   type ReleaseRequest,
 } from '../../../evaluation/model/edits/plan-release.ts'
-import { parseDuration } from '../../../evaluation/model/relative-time.ts'
+import { paceEntries } from '../../../evaluation/model/edits/release-pace.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
+
+/** 10 minutes to a week. */
+const usualIntervalsMs = [10, 30, 60, 240, 1_440, 10_080].map((minutes) => minutes * 60_000)
 
 /** Starts a release in the selected environment. Shown while some users lack the feature. */
 export function Release({ flag }: FlagProps) {
@@ -66,12 +70,22 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const names = Object.keys(flag.variations)
   const [variation, setVariation] = useState(defaultVariation(flag, environment, Date.now()) ?? '')
   const [typedSteps, setSteps] = useState<string>()
-  const [every, setEvery] = useState('1h')
+  const [chosenEveryMs, setEveryMs] = useState<number>()
   const [guard, setGuard] = useState<GuardRequest>(rolloutIn(flag, environment)?.guards?.[0] ?? usualGuard)
-  const steps = typedSteps ?? defaultSteps(currentPercentage(flag, environment, variation, now.value)).join(', ')
+  const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
+  const pace = defaultPace(
+    entries ?? [],
+    environment,
+    variation,
+    currentPercentage(flag, environment, variation, now.value),
+  )
+  const [steps, everyMs] = [typedSteps ?? pace.steps.join(', '), chosenEveryMs ?? pace.everyMs]
+  const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
+  // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
+  const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
-  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs: parseDuration(every) ?? 0 })
+  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
@@ -90,6 +104,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     }
   }
 
+  if (isLoading) return null
   return (
     <ReasonDialog
       heading={t.heading(flag.key)}
@@ -113,8 +128,14 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       )}
       <div class="pairs">
         <TextField label={t.steps} value={steps} required onText={setSteps} />
-        <SelectField label={t.every} value={every} options={t.intervals} onChoose={setEvery} />
+        <SelectField
+          label={t.every}
+          value={everyMs}
+          options={Object.fromEntries(intervalsMs.toSorted((a, b) => a - b).map((ms) => [ms, intervalText(ms)]))}
+          onChoose={(text) => setEveryMs(Number(text))}
+        />
       </div>
+      <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
       {isValid ? (
         <Plan plan={plan} environment={environment} />
@@ -123,7 +144,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           {plan}
         </p>
       )}
-      {isProposed && plan.stepsMs.length > 1 && <p class="note">{t.lateApproval}</p>}
+      {isProposed && plan.stepsMs.length > 1 && <p class="note">{lateApprovalText}</p>}
       <Unsaved flags={[flag]} environments={affected} onOpen={onClose} />
     </ReasonDialog>
   )
@@ -141,24 +162,12 @@ function planOf(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 's
   }
 }
 
-function Plan({
-  plan: { flag, stepsMs, guards },
-  environment,
-}: {
-  readonly plan: ReleasePlan
-  readonly environment: string
-}) {
+function Plan({ plan, environment }: { readonly plan: ReleasePlan; readonly environment: string }) {
   return (
     <ol class="plan" aria-label={t.plan}>
-      {stepsMs.map((atMs, index) => (
+      {planLines(plan, environment, weekdayTime).map(({ label, text }) => (
         <li>
-          <span class="quiet">{index === 0 ? t.now : weekdayTime(new Date(atMs).toISOString())}</span>{' '}
-          <bdi>{describeSettings(flag, environment, atMs)}</bdi>
-        </li>
-      ))}
-      {(guards.length > 0 ? guards.map(describeGuard) : [t.unguarded]).map((text) => (
-        <li>
-          <span class="quiet">{t.guard}</span> <bdi>{capitalized(text)}</bdi>
+          <span class="quiet">{capitalized(label)}</span> <bdi>{capitalized(text)}</bdi>
         </li>
       ))}
     </ol>

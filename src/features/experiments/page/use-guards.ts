@@ -3,7 +3,7 @@ import { now } from '../../../dashboard/components/format.ts'
 import type { GuardBadge, UseGuards } from '../../../dashboard/page-feature.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
-import { type GuardFinding, guardState } from '../../../evaluation/model/description/guard-text.ts'
+import { findingName, type GuardFinding, guardState } from '../../../evaluation/model/description/guard-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
 
 /** Updates with the clock of the page, and after changes of flags. */
@@ -11,11 +11,10 @@ export const useGuards: UseGuards = (environment) => {
   const version = useMemo(() => ({}), [now.value, flags.value])
   const query = { namespace: namespace.value, environment }
   const { body, problem } = useResponse<{ readonly rollouts: readonly GuardedRollout[] }>('/guards', query, version)
-  const badges = body?.rollouts.map(({ key, guards, warnings }) => {
-    const isSeveral = new Set(guards.map(({ variation }) => variation)).size > 1
-    const nameOf = ({ event, variation }: GuardFinding) => (isSeveral ? `${event} with ${variation}` : event)
-    return [key, guards.map((finding) => badgeOf(finding, warnings, nameOf(finding)))] as const
-  })
+  const badges = body?.rollouts.map(
+    ({ key, guards, warnings }) =>
+      [key, guards.map((finding) => badgeOf(finding, warnings, findingName(finding, guards)))] as const,
+  )
   return { body: badges && new Map(badges), problem }
 }
 
