@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util'
-import { type Running, startServer } from './shapes/servers.ts'
+import { profile, profiledOptions } from './shapes/profile.ts'
+import { isBare, type Running, startServer } from './shapes/servers.ts'
 import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
 import { users } from './support/company.ts'
 import { cpuUsOf } from './support/process-stats.ts'
@@ -10,8 +11,9 @@ import { RequestSender } from './support/send-requests.ts'
 /**
  * Measures the processor time per request for the shapes of requests that production sends, with the flags of the
  * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
- * `--compare REV` measures the nodes of that revision instead, and stores nothing.
- * `node bench/shapes.ts [NAME...] [--rounds 7] [--turn-ms 150] [--compare REV]`
+ * `--compare REV` adds the nodes of that revision to the turns, and stores nothing. `--profile N` prints where each
+ * shape spends its time, with the N most expensive functions. It needs `perf`.
+ * `node bench/shapes.ts [NAME...] [--rounds 7] [--turn-ms 150] [--compare REV] [--profile 20]`
  */
 
 const { values, positionals } = parseArgs({
@@ -20,42 +22,50 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string', default: '7' },
     'turn-ms': { type: 'string', default: '150' },
     compare: { type: 'string' },
+    profile: { type: 'string' },
   },
 })
 const [rounds, turnMs] = [Number(values.rounds), Number(values['turn-ms'])]
 /** Processor time in which V8 optimizes the code that all shapes of a server share, and the code of one shape. */
 const [serverWarmUpMs, warmUpMs] = [3_000, 500]
-const warm = new Set<Server | undefined>()
-const root = values.compare === undefined ? undefined : checkOut(values.compare)
+const profiledTurns = 8
+const warm = new Set<Running>()
+const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
 // The certificate of the servers with TLS is that of the tests.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
+if (values.profile !== undefined) process.env.NODE_OPTIONS = profiledOptions
 
 const names = Object.keys(shapes).filter(
   (name) => positionals.length === 0 || positionals.some((one) => one === name || shapes[one]?.goal?.[1] === name),
 )
-const running = new Map<Server, Promise<Running>>()
-const serverOf = (server: Server = 'node') => running.getOrInsertComputed(server, () => startServer(server, root))
+const running = new Map<string, Promise<Running>>()
+const serverOf = (server: Server = 'node', root?: string) =>
+  running.getOrInsertComputed(`${server} ${root}`, () => startServer(server, root))
 await Promise.all(names.map((name) => serverOf(shapes[name]?.server)))
 
 const turns = new Map<string, Turn>()
 for (const name of names) {
   console.error(`warming up: ${name}`)
-  turns.set(name, await prepare(shapes[name] as Shape))
+  const shape = shapes[name] as Shape
+  turns.set(name, await prepare(shape))
+  if (otherRoot && !isBare(shape.server)) turns.set(`${name} ${values.compare}`, await prepare(shape, otherRoot))
 }
 console.error('measuring')
 for (let round = 0; round < rounds; round++) for (const turn of turns.values()) turn.us.push(await turn.measure())
 
 const results = Object.fromEntries(names.map((name) => [name, resultOf(name)]))
-console.table(results, ['us', 'bytes', 'times', 'of', 'goal'])
+console.table(results, ['us', 'bytes', 'times', 'of', 'goal', ...(otherRoot ? ['ofRevision'] : [])])
 console.log(`medians of ${rounds} rounds in turn, 64 connections, ${machine()}`)
-if (positionals.length === 0 && root === undefined) keep('shapes', { rounds, turnMs, results })
-const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => times > goal)
+if (values.profile !== undefined) for (const name of names) await printProfile(name, Number(values.profile))
+else if (positionals.length === 0 && !otherRoot) keep('shapes', { rounds, turnMs, results })
+const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => goal > 0 && times > goal)
 if (missed.length > 0) console.log(`above the goal: ${missed.map(([name]) => name).join(', ')}`)
 process.exit(missed.length === 0 ? 0 : 1)
 
 interface Turn {
-  /** Sends the same number of requests each time. Returns the microseconds per request. */
-  measure(): Promise<number>
+  readonly pid: number
+  /** Sends the same number of requests for each turn. Returns the microseconds per request. */
+  measure(turns?: number): Promise<number>
   readonly us: number[]
   /** The mean size of the responses. */
   readonly bytes: number
@@ -65,14 +75,27 @@ interface Turn {
 function resultOf(name: string) {
   const { label, goal: [goal, of] = [] } = shapes[name] as Shape
   const { us, bytes } = turns.get(name) as Turn
-  const ratios = turns.get(of ?? '')?.us.map((other, round) => (us[round] as number) / other)
-  const times = ratios && Math.round(100 * percentile(ratios, 50)) / 100
-  return { label, us: tenth(percentile(us, 50)), bytes: Math.round(bytes), times, of, goal }
+  function ratioTo(otherName = ''): number | undefined {
+    const ratios = turns.get(otherName)?.us.map((other, round) => (us[round] as number) / other)
+    return ratios && Math.round(100 * percentile(ratios, 50)) / 100
+  }
+  const [times, ofRevision] = [ratioTo(of), ratioTo(`${name} ${values.compare}`)]
+  return { label, us: tenth(percentile(us, 50)), bytes: Math.round(bytes), times, of, goal, ofRevision }
 }
 
-async function prepare(shape: Shape): Promise<Turn> {
-  const { url: origin, pid } = await serverOf(shape.server)
-  const requests = (await requestsOf(shape)).map(bytesOf)
+async function printProfile(name: string, functionsMax: number): Promise<void> {
+  const { pid, measure } = turns.get(name) as Turn
+  const { parts, functions } = await profile(pid, () => measure(profiledTurns))
+  const sums = Object.entries(parts).map(([part, us]) => `${part} ${tenth(us)}`)
+  console.log(`\n${name}, us per request: ${sums.join(', ')}`)
+  for (const [called, us] of Object.entries(functions).slice(0, functionsMax))
+    console.log(`${us.toFixed(2).padStart(7)} ${called.slice(0, 110)}`)
+}
+
+async function prepare(shape: Shape, root?: string): Promise<Turn> {
+  const server = await serverOf(shape.server, root)
+  const { url: origin, pid, threads = 1 } = server
+  const requests = (await requestsOf(shape, server)).map(bytesOf)
   const sender = new RequestSender({ origin, requests, status: shape.status ?? 200, reconnects: shape.reconnects })
   async function measure(count: number): Promise<number> {
     const before = cpuUsOf(pid)
@@ -81,17 +104,16 @@ async function prepare(shape: Shape): Promise<Turn> {
   }
   const bytes = await sender.send(users.length)
   let count = users.length
-  // Each worker optimizes its own code.
-  const ms = (warm.has(shape.server) ? warmUpMs : serverWarmUpMs) * (shape.server === 'workers' ? 2 : 1)
-  warm.add(shape.server)
+  // Each thread optimizes its own code.
+  const ms = (warm.has(server) ? warmUpMs : serverWarmUpMs) * threads
+  warm.add(server)
   for (const end = cpuUsOf(pid) + ms * 1_000; cpuUsOf(pid) < end; )
     count = Math.ceil((turnMs * 1_000) / (await measure(count)))
-  return { measure: () => measure(count), us: [], bytes }
+  return { pid, measure: (turns = 1) => measure(turns * count), us: [], bytes }
 }
 
 /** Returns the requests of all users with a key. Gives a bare server its response. */
-async function requestsOf({ server, namespace = 'shop', key, request, status }: Shape): Promise<Request[]> {
-  const own = await serverOf(server)
+async function requestsOf({ namespace = 'shop', key, request, status }: Shape, own: Running): Promise<Request[]> {
   const node = own.makeKey ? own : await serverOf()
   const common = { 'user-agent': 'node', 'content-type': 'application/json' }
   const secret = { 'x-api-key': String(await node.makeKey?.(namespace, key)) }

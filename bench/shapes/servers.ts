@@ -9,7 +9,11 @@ import { startOnNodeCore } from '../support/sides.ts'
 import type { Server } from './shapes.ts'
 
 /** A running server. Bare servers have no keys. */
-export type Running = Pick<CompanyNode, 'url' | 'pid'> & Partial<Pick<CompanyNode, 'makeKey'>>
+export type Running = Pick<CompanyNode, 'url' | 'pid'> & Partial<Pick<CompanyNode, 'makeKey'>> & { readonly threads?: number }
+
+export function isBare(server: Server | undefined): boolean {
+  return server?.startsWith('http') ?? false
+}
 
 const [certFile, keyFile] = ['cert', 'key'].map((kind) =>
   join(import.meta.dirname, `../../test/http/fixtures/first.${kind}.pem`),
@@ -19,9 +23,10 @@ const [certFile, keyFile] = ['cert', 'key'].map((kind) =>
 export function startServer(server: Server, root?: string): Promise<Running> {
   const starts: Record<Server, () => Promise<Running>> = {
     http: () => startBare(),
-    https: () => startBare(certFile, keyFile),
+    https: () => startBare('--cert', certFile, '--key', keyFile),
+    httpThreads: async () => ({ ...(await startBare('--threads', '2')), threads: 2 }),
     node: () => startEdited(root),
-    workers: () => startCompanyNode({ root, args: ['--workers', '2'] }),
+    workers: async () => ({ ...(await startEdited(root, ['--workers', '2'])), threads: 2 }),
     tls: () => startCompanyNode({ root, args: ['--tls-cert', certFile, '--tls-key', keyFile] }),
     traced: () => startTraced(root),
     isolated: () => startIsolated(root),
@@ -29,15 +34,15 @@ export function startServer(server: Server, root?: string): Promise<Running> {
   return starts[server]()
 }
 
-async function startBare(...tlsFiles: string[]): Promise<Running> {
-  const { origin: url, pid, child } = await startOnNodeCore('bare', ['bare-server.ts', ...tlsFiles])
+async function startBare(...args: string[]): Promise<Running> {
+  const { origin: url, pid, child } = await startOnNodeCore('bare', ['bare-server.ts', ...args])
   process.once('exit', () => child.kill('SIGKILL'))
   return { url, pid }
 }
 
 /** One import gives all flags the same version, which would compress better than real flags. */
-async function startEdited(root: string | undefined): Promise<Running> {
-  const node = await startCompanyNode({ root })
+async function startEdited(root: string | undefined, args: readonly string[] = []): Promise<Running> {
+  const node = await startCompanyNode({ root, args })
   for (const { key } of flags) await send(node, 'PATCH', `/flags/${key}?namespace=tested`, { owner: 'growth' })
   return node
 }

@@ -2,7 +2,7 @@ import { flags, oneFlag, type User } from '../support/company.ts'
 import type { Namespace } from '../support/company-node.ts'
 
 /** The servers of the benchmark. */
-export type Server = 'node' | 'workers' | 'isolated' | 'tls' | 'traced' | 'http' | 'https'
+export type Server = 'node' | 'workers' | 'isolated' | 'tls' | 'traced' | 'http' | 'https' | 'httpThreads'
 
 /** One request of a shape. */
 export interface Request {
@@ -25,8 +25,8 @@ export interface Shape {
   /** Default: 200. For 304, each request has the entity tag of an earlier response. */
   readonly status?: 304 | 404
   readonly reconnects?: true
-  /** The maximum processor time, as a multiple of that of another shape. */
-  readonly goal?: readonly [times: number, of: string]
+  /** The maximum processor time, as a multiple of that of another shape. A reference has no maximum. */
+  readonly goal?: readonly [times: number | undefined, of: string]
 }
 
 const ofrep = '/ofrep/v1/evaluate/flags'
@@ -69,6 +69,7 @@ const page = { ...browser, request: to(ofrep, ofPage) } as const
 
 export const shapes: Readonly<Record<string, Shape>> = {
   bare: { label: 'One flag from bare `node:http`', server: 'http', request: one },
+  bareThreads: { label: 'The same, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
   one: { label: 'One flag', request: one, goal: [1, 'bare'] },
   workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
   proxy: { label: 'Behind a load balancer that adds request ids', request: fromProxy, goal: [1.5, 'one'] },
@@ -89,6 +90,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
   bareTls: { label: 'One flag from bare `node:https`', server: 'https', request: one },
   tls: { label: 'TLS', server: 'tls', request: one, goal: [1, 'bareTls'] },
   bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
+  bareAllThreads: { label: 'The same, two threads', server: 'httpThreads', request: all, goal: [undefined, 'bareAll'] },
   all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
   allWorkers: { label: '350 flags, two workers', server: 'workers', request: all, goal: [1.2, 'all'] },
   allIsolated: { label: '350 flags, a node without peers', server: 'isolated', request: all, goal: [1.2, 'all'] },
