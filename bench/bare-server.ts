@@ -26,9 +26,9 @@ const respond: RequestListener = (request, response) => {
   request.on('end', () => {
     const path = (request.url ?? '').split('?', 1)[0] as string
     if (request.method === 'PUT') {
- responses.set(path, Buffer.concat(chunks))
- otherThreads.postMessage([path, responses.get(path)])
- }
+      responses.set(path, Buffer.concat(chunks))
+      otherThreads.postMessage([path, responses.get(path)])
+    }
     const body = request.method === 'PUT' ? nothing : (responses.get(path) ?? nothing)
     response.writeHead(200, { 'content-type': 'application/json; charset=utf-8', 'content-length': body.length })
     response.end(body)
@@ -42,6 +42,7 @@ server.keepAliveTimeout = 600_000
 await once(server.listen({ port: workerData ?? 0, host: '127.0.0.1', reusePort: threads > 1 }), 'listening')
 const { port } = server.address() as AddressInfo
 if (isMainThread) {
-  for (let i = 1; i < threads; i++) await once(new Worker(import.meta.filename, { workerData: port, argv: process.argv.slice(2) }), 'message')
+  for (let i = 1; i < threads; i++)
+    await once(new Worker(import.meta.filename, { workerData: port, argv: process.argv.slice(2) }), 'message')
   console.log(`${cert ? 'https' : 'http'}://127.0.0.1:${port}`)
 } else parentPort?.postMessage('listening')

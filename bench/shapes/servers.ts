@@ -9,7 +9,8 @@ import { startOnNodeCore } from '../support/sides.ts'
 import type { Server } from './shapes.ts'
 
 /** A running server. Bare servers have no keys. */
-export type Running = Pick<CompanyNode, 'url' | 'pid'> & Partial<Pick<CompanyNode, 'makeKey'>> & { readonly threads?: number }
+export type Running = Pick<CompanyNode, 'url' | 'pid'> &
+  Partial<Pick<CompanyNode, 'makeKey'>> & { readonly threads?: number }
 
 export function isBare(server: Server | undefined): boolean {
   return server?.startsWith('http') ?? false

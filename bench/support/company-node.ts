@@ -1,10 +1,14 @@
 import type { ChildProcess } from 'node:child_process'
+import { buildServer } from '../../scripts/runtime.ts'
 import { type NodeProcess, spawnMain, whenReady } from '../../test/support/cluster/launch.ts'
 import { fiveFlags, flags, segments } from './company.ts'
 import { onCore } from './wrk.ts'
 
 const adminKey = 'the-admin-key-of-the-benchmark'
 const meshKey = Buffer.alloc(32, 'benchmark').toString('base64')
+
+/** The bundles of other checkouts. */
+const programs = new Map<string, string>()
 
 const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
 
@@ -36,6 +40,7 @@ export async function startGuardedNode({ root, args = [], env }: Launch = {}): P
   const child = spawnMain([...alone, '--mesh-port', '0', ...args], {
     within: onCore(0),
     root,
+    program: root && programs.getOrInsertComputed(root, buildServer),
     env: { ...secrets, ...env },
   })
   process.once('exit', () => child.kill('SIGKILL'))

@@ -1,5 +1,6 @@
 import { murmur32 } from '../../src/base/hashing/hash.ts'
 import { type Random, seededRandom, unit } from '../../src/base/random.ts'
+import { type Assignment, assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
 import type { ExperimentReport } from '../../src/features/experiments/model/experiment-report.ts'
 import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'
 import type { Arms, Outcomes } from '../../src/features/experiments/model/statistics/difference.ts'
@@ -72,9 +73,10 @@ export function runRollout(seed: number, rollout: Rollout, look: (look: Look) =>
       const context = { targetingKey: `${seed}-${subject}` }
       const nowMs = startMs + step * stepMs + Math.floor((stepMs * (visits % subjects)) / subjects)
       const [served, other] = [mesh.all[visits % nodes], mesh.all[(visits + 1) % nodes]]
-      const variation = mesh.compiled.evaluate(context, nowMs).variation as keyof Rates
+      const assignment = assignmentOf(mesh.compiled.evaluate(context, nowMs), context, nowMs) as Assignment
+      const variation = assignment.variation as keyof Rates
       if (lost === 0 || variation === 'off' || unit(random) >= lost)
-        served?.tracker.served(mesh.compiled, context, nowMs)
+        served?.tracker.served(mesh.compiled, assignment, nowMs)
       const arm = all[variation === 'on' ? 'variation' : 'control']
       arm.n++
       for (const [place, [event, rate]] of Object.entries(rates).entries()) {

@@ -1,10 +1,11 @@
+import type { Assignment } from '../evaluation/compile/serve/split.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
 import type { CompiledFlag } from '../evaluation/ruleset/ruleset.ts'
 
 /** Receives the variations that rollouts assign, and the later events of the same subjects, from all APIs. */
 export interface OutcomeObserver {
-  /** Takes an evaluation of a flag with `recordsExposure` that a rollout has decided. Runs on the fast path. */
-  served(flag: CompiledFlag, context: EvaluationContext, nowMs: number, trust?: Trust): void
+  /** Takes what a rollout of a flag with `recordsExposure` has assigned. Runs on the fast path. */
+  served(flag: CompiledFlag, assignment: Assignment, nowMs: number, trust?: Trust): void
   track(outcome: TrackedOutcome, nowMs: number, trust?: Trust): Tracked
   /** Returns the maximum evaluation steps of `track`, which count towards the limit of a request. */
   stepsOf(outcome: Omit<TrackedOutcome, 'context'>): number

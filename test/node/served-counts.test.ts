@@ -2,11 +2,12 @@ import { expect, test } from 'vitest'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { joinClientLabel } from '../../src/http/metering/client-label.ts'
+import { createEnrollment } from '../../src/http/metering/enrollment.ts'
 import { ServedCounts } from '../../src/node/workers/served-counts.ts'
 
 test('the report of a worker names a service that evaluates rarely, among many versions of a browser', () => {
   const flag = createRuleset().draft(parseFlag('default', { key: 'f', enabled: false }), 'default')
-  const counts = new ServedCounts(() => {})
+  const counts = new ServedCounts(createEnrollment(() => {}, undefined))
   const labels = Array.from({ length: 100 }, (_, i) => joinClientLabel(`Mozilla/5.0 Firefox/${i}`, 'shop'))
   for (const userAgent of labels.with(50, joinClientLabel('curl/8', 'nightly'))) {
     counts.request(0)

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import type { TrackedOutcome } from '../../src/counters/outcome-observer.ts'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
+import { assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
@@ -50,7 +51,8 @@ export function meshOf(nodes: number, document: object = checkout, digest = sha2
       },
       serve: (context: EvaluationContext, nowMs = startMs) => {
         const evaluation = compiled.evaluate(context, nowMs)
-        if (evaluation.reason === 'SPLIT') tracker.served(compiled, context, nowMs)
+        const assignment = assignmentOf(evaluation, context, nowMs)
+        if (assignment) tracker.served(compiled, assignment, nowMs)
         return evaluation.variation
       },
       track: (outcome: Partial<TrackedOutcome> & Pick<TrackedOutcome, 'event' | 'context'>, nowMs = startMs + 1_000) =>

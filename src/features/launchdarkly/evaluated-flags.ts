@@ -4,7 +4,7 @@ import type { Evaluation, Rule } from '../../evaluation/model/model.ts'
 import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import type { EvaluatedDocument, EvaluatedFormat } from '../../http/compat/evaluate-all.ts'
-import type { EvaluationRequest } from '../../http/metering/evaluation-meter.ts'
+import type { EvaluationRequest } from '../../http/metering/enrollment.ts'
 import type { Scope } from '../../http/schemas.ts'
 
 /** SDKs compare versions only for changes of single flags, which the node does not send. */

@@ -17,6 +17,7 @@ import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import { single } from '../query.ts'
 import type { PageHeaders } from '../server/allow-browsers.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
+import { pollOf } from '../stream/poll.ts'
 import { returnBuffer } from '../transport/body-buffers.ts'
 import { selectionOf } from '../views/selection.ts'
 import { knows } from '../writes/writing.ts'
@@ -82,9 +83,11 @@ export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
     if (json === undefined) return undefined
 
     if (question !== undefined) clients.answer(question)
-    if (flagConfigEtag === undefined && usual.headers['if-none-match'] !== undefined) {
-      const contact = { ...scope, headers: usual.headers, ip: usual.address, caller, asked: [{}, body] }
-      clients.polled(contact, { kind: 'OpenFeature', isEvaluated: true, isUnchanged: json === null, startedMs })
+    if (flagConfigEtag === undefined) {
+      const { namespace, environment } = scope
+      const contact = { namespace, environment, headers: usual.headers, ip: usual.address, caller, asked: [{}, body] }
+      const poll = pollOf(contact, { kind: 'OpenFeature', isEvaluated: true, isUnchanged: json === null, startedMs })
+      if (poll) clients.polled(poll)
     }
     const headers = evaluationHeaders(bulk.root, ofrepWarnings(deps, scope, body, context))
     headers.etag = etag

@@ -1,10 +1,14 @@
 import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import type { Weights } from '../../evaluation/compile/serve/split.ts'
 import type { Caller, Callers } from '../access/callers.ts'
-import type { CountedEvaluation, EvaluationMeter, EvaluationRequest } from '../metering/evaluation-meter.ts'
+import type { CountedEvaluation } from '../metering/enrollment.ts'
+import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { CountedFlag } from '../metering/flag-tally.ts'
+import type { Visitor } from '../metering/page-subjects.ts'
 import type { Scope } from '../schemas.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
+import type { Poll } from '../stream/poll.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { App } from '../types.ts'
 
@@ -23,19 +27,23 @@ export interface WorkerApi {
   /** Counts the confirmations that clients have sent to a worker. */
   confirm(texts: readonly string[]): void
   /** Records the exposures and polls of requests that a worker has answered. */
-  record(observations: readonly Observation[]): void
+  record(observations: Observations): void
   /** Returns the result of `peerAgreement`. */
   peerHeaders(): Readonly<Record<string, string>>
 }
 
-/** What only the main thread can record of a request. */
-export type Observation = Exposures | { readonly poll: Parameters<ConnectedClients['polled']> }
+/** What only the main thread can record, because it applies to the whole node. */
+export interface Observations {
+  readonly exposures: Exposures[]
+  readonly polls: Poll[]
+}
 
-/** The variations that rollouts have assigned in one request. */
+/** The variations that one rollout has assigned within a few milliseconds. */
 export interface Exposures {
-  readonly scope: Scope
-  readonly request: Pick<EvaluationRequest, 'context' | 'nowMs' | 'trust'>
-  readonly served: [key: string, variation: string | undefined][]
+  readonly flag: CountedFlag
+  readonly weights: Weights
+  readonly nowMs: number
+  readonly subjects: [variation: string, subject: string, bucket: number, visitor: Visitor | null][]
 }
 
 export interface KeyHolder {
@@ -69,7 +77,7 @@ export interface ServedEvaluations {
 interface WorkerDeskDeps {
   readonly callers: Callers | undefined
   readonly catalog: Pick<Catalog, 'ruleset'>
-  readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'enroll' | 'unnamedEnvironments'>
+  readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'expose' | 'unnamedEnvironments'>
   readonly cuts: ConnectionCuts
   readonly clients: Pick<ConnectedClients, 'answer' | 'polled'>
   readonly peerHeaders: WorkerApi['peerHeaders']
@@ -81,22 +89,20 @@ const hourMs = 3_600_000
 export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
   const { callers, catalog, meter, cuts, clients, countHot, peerHeaders } = deps
 
-  /** The flag can have changed since the worker evaluated it. A subject counts if it still has the same variation. */
-  function enroll({ scope, request, served }: Exposures): void {
-    for (const [key, variation] of served) {
-      const flag = catalog.ruleset.find(scope.namespace, scope.environment, key)
-      const evaluation = flag?.evaluate(request.context, request.nowMs)
-      if (flag && evaluation && evaluation.variation === variation) meter.enroll(flag, evaluation, request)
-    }
+  function expose({ flag: { namespace, environment, key }, weights, nowMs, subjects }: Exposures): void {
+    const flag = catalog.ruleset.find(namespace, environment, key)
+    // The flag can have changed since the worker evaluated it.
+    const variations = catalog.ruleset.flag(namespace, key)?.variations ?? {}
+    if (!flag || !weights.ranges.every(({ variation }) => Object.hasOwn(variations, variation))) return
+    for (const [variation, subject, bucket, visitor] of subjects)
+      meter.expose(flag, { variation, weights, subject, bucket }, nowMs, visitor ?? undefined)
   }
 
   app.decorate('workers', {
     peerHeaders,
-    record(observations) {
-      for (const observation of observations) {
-        if ('poll' in observation) clients.polled(...observation.poll)
-        else enroll(observation)
-      }
+    record({ exposures, polls }) {
+      for (const ofRollout of exposures) expose(ofRollout)
+      for (const poll of polls) clients.polled(poll)
     },
     holderOf(secret) {
       const nowMs = nodeTime.wallMs()

@@ -2,55 +2,39 @@ import type { FastifyRequest } from 'fastify'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { type Cell, missingReason } from '../../counters/evaluations/cells.ts'
 import type { OutcomeObserver, Trust } from '../../counters/outcome-observer.ts'
-import type { PossibleResult } from '../../evaluation/compile/bulk-table.ts'
-import type { EvaluationContext, Reason } from '../../evaluation/model/model.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import type { EventSink } from '../ports.ts'
 import { BufferedCounts, type ResultCounts } from './buffered-counts.ts'
 import { clientLabel } from './client-label.ts'
+import {
+  type CountedEvaluation,
+  createEnrollment,
+  type Enrollment,
+  type EvaluationRequest,
+  type Expose,
+} from './enrollment.ts'
 import type { FlagEvaluations } from './flag-series.ts'
 import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
 import { FrequentNames } from './frequent-names.ts'
-import { countsIn, PageSubjects, type ReporterTrust, trustIn } from './page-subjects.ts'
+import { PageSubjects, trustIn, type Visitor, visitorOf } from './page-subjects.ts'
 import { UnnamedEnvironments } from './unnamed-environments.ts'
 
-export interface CountedEvaluation {
-  readonly variation?: string | undefined
-  readonly reason: Reason
-  readonly errorCode?: string | undefined
-}
-
-/** Client, context and time of an evaluation. */
-export interface EvaluationRequest {
-  readonly context: EvaluationContext
-  /** Wall clock. */
-  readonly nowMs: number
-  /** The header with the name of the key, from `clientLabel`. Shows which clients still use a flag. */
-  readonly userAgent?: string | undefined
-  /** True if the request evaluates all flags, so that each counts on its own. */
-  readonly isBulk?: boolean
-  /** Weight of the evaluation in experiments, guards and bandits. undefined means full weight. */
-  readonly trust?: ReporterTrust | undefined
-}
-
 /** Counts evaluations by flag, environment, variation and reason, for the metrics and for the mesh. */
-export interface EvaluationMeter {
+export interface EvaluationMeter extends Enrollment {
   /** Returns the client of a request, for `count`. */
   askerOf(request: FastifyRequest): Pick<EvaluationRequest, 'userAgent' | 'trust'>
   /** Returns the weight of a subject in guards and bandits, or undefined for full weight. */
   weightOf(request: EvaluationRequest): Trust | undefined
   /**
-   * Counts an evaluation with one lookup and one addition. Also records an exposure if the variations of the flag are
-   * compared. Does both for the flags that it depends on.
+   * Counts an evaluation with one lookup and one addition. Also enrolls it. Does both for the flags that it depends
+   * on.
    */
   count(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
-  /** Does the same without counting, for clients that report which flags they use. */
-  enroll(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
   /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the results of `counts`. */
   countAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
-  /** Does the same without counting. */
-  enrollAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
+  /** Records an exposure, also of another thread. */
+  readonly expose: Expose
   /** Adds counts of another thread, without exposures. */
   add(
     flag: CountedFlag,
@@ -89,20 +73,17 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
   }
   const untold = new BufferedCounts(add)
   const pages = new PageSubjects()
-  const weightOf: EvaluationMeter['weightOf'] = ({ trust, context, nowMs }) =>
-    trust && { decides: pages.decides(trust, context, nowMs) }
-  const enroll: EvaluationMeter['enroll'] = (flag, evaluation, request) => {
-    if (isExposure(flag, evaluation, request)) outcomes.served(flag, request.context, request.nowMs, weightOf(request))
-    if (events) tellEvaluated(events, flag, evaluation, request)
-  }
-  const enrollAll: EvaluationMeter['enrollAll'] = (counts, numbers, request) => {
-    if (events) for (const number of numbers) reportServed(events, counts.answers[number], request)
-  }
+  const trustFor = (visitor: Visitor | undefined, nowMs: number) =>
+    visitor && { decides: pages.admit(...visitor, nowMs) }
+  const expose: Expose = (flag, assignment, nowMs, visitor) =>
+    outcomes.served(flag, assignment, nowMs, trustFor(visitor, nowMs))
+  const { enroll, enrollAll } = createEnrollment(expose, events)
 
   return {
     add,
     askerOf: (request) => ({ userAgent: clientLabel(request), trust: trustIn(request.caller, request.ip) }),
-    weightOf,
+    weightOf: ({ trust, context, nowMs }) => trustFor(visitorOf(trust, context), nowMs),
+    expose,
     count: counting(add, enroll),
     enroll,
     enrollAll,
@@ -162,37 +143,6 @@ export function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['e
       enroll(asked.flag, asked.evaluation, request)
     }
   }
-}
-
-/** True if experiments, guards or bandits compare the subject of this evaluation. */
-export function isExposure(flag: CompiledFlag, { reason }: CountedEvaluation, { trust }: EvaluationRequest): boolean {
-  return flag.recordsExposure && reason === 'SPLIT' && countsIn(trust, flag.environment)
-}
-
-function reportServed(events: EventSink, result: PossibleResult | undefined, request: EvaluationRequest): void {
-  if (result) tellEvaluated(events, result.flag, result.evaluation, request)
-}
-
-function tellEvaluated(
-  events: EventSink,
-  flag: CompiledFlag,
-  evaluation: CountedEvaluation,
-  request: EvaluationRequest,
-): void {
-  const { namespace, environment, key, version } = flag
-  const { variation, reason, errorCode } = evaluation
-  const { context, nowMs } = request
-  events.evaluated({
-    namespace,
-    environment,
-    key,
-    version,
-    variation,
-    reason,
-    errorCode,
-    subject: context.targetingKey,
-    nowMs,
-  })
 }
 
 function missingCell(name: string): Cell {

@@ -20,19 +20,6 @@ const hourMs = 3_600_000
 export class PageSubjects {
   #hour = 0
   readonly #subjects = new BoundedCache<string, Set<string>>(pageNetworksMax)
-  /** The last context and its decision, because a bulk evaluation asks once for each compared flag. */
-  #last: { readonly context: EvaluationContext; readonly decides: boolean } | undefined
-
-  /** True if guards and bandits count the subject, not only experiments. */
-  decides({ pageAddress }: ReporterTrust, context: EvaluationContext, nowMs: number): boolean {
-    if (pageAddress === undefined) return true
-    if (this.#last?.context !== context) {
-      // Uses the whole context, because a rollout can split by any attribute.
-      const subject = hash('sha256', canonicalJson(context), 'base64url').slice(0, 16)
-      this.#last = { context, decides: this.admit(pageAddress, subject, nowMs) }
-    }
-    return this.#last.decides
-  }
 
   /** True if the subject is one of the first of its network in this hour. */
   admit(address: string, subject: string, nowMs: number): boolean {
@@ -48,7 +35,22 @@ export class PageSubjects {
   }
 }
 
-/** The weight of evaluations and events from a caller. Plain data, so that worker threads can pass it on. */
+/** A visitor of a page: the address, and a hash of the context. */
+export type Visitor = readonly [address: string, subject: string]
+
+/** The last context and its hash, because a bulk evaluation asks once for each compared flag. */
+let last: { readonly context: EvaluationContext; readonly subject: string } | undefined
+
+/** Returns undefined for callers without a browser key. */
+export function visitorOf(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
+  if (trust?.pageAddress === undefined) return undefined
+  // Uses the whole context, because a rollout can split by any attribute.
+  if (last?.context !== context)
+    last = { context, subject: hash('sha256', canonicalJson(context), 'base64url').slice(0, 16) }
+  return [trust.pageAddress, last.subject]
+}
+
+/** The weight of evaluations and events from a caller. */
 export interface ReporterTrust {
   /** The address of a client with a browser key. undefined for other keys. */
   readonly pageAddress: string | undefined

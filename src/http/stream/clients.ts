@@ -1,8 +1,6 @@
-import type { IncomingHttpHeaders } from 'node:http'
 import type { Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest } from 'fastify'
-import { murmur32 } from '../../base/hashing/hash.ts'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
 import type { ClientGroup, ClientScope } from '../../counters/client-census.ts'
 import type { NodeReceipt } from '../../schemas/receipt.ts'
@@ -17,6 +15,7 @@ import {
   instanceIn,
   programOf,
 } from './client.ts'
+import { type Poll, pollerOf, statedIntervalIn } from './poll.ts'
 import { ProgramStreams } from './program-streams.ts'
 import { readQuestion, StreamClient } from './stream-client.ts'
 
@@ -44,15 +43,6 @@ const reconnectMs = 3_000
 
 interface Polling extends Client {
   everyMs: number
-}
-
-interface Poll {
-  readonly kind: ClientKind
-  /** True if the node evaluates the flags for a user. */
-  readonly isEvaluated: boolean
-  /** True if the client already had the current flags. */
-  readonly isUnchanged: boolean
-  readonly startedMs: number
 }
 
 type ClientCounts = Omit<NodeReceipt, 'hasVersion' | 'servedForMs' | 'enabled' | 'former'>
@@ -129,21 +119,14 @@ export class ConnectedClients {
     return true
   }
 
-  /**
-   * A client has received all flags, or that they are unchanged. Programs that evaluate for many users send no entity
-   * tag, and keep no responses.
-   */
-  polled(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: Poll): void {
-    const program = programOf(contact)
-    if (isEvaluated && contact.headers['if-none-match'] === undefined) return
+  /** A client has received all flags, or that they are unchanged. */
+  polled({ id, description, loadedBy, statedIntervalMs, startedMs }: Poll): void {
     // Clients with a stream also load changes that do not fit an event.
-    if (!isUnchanged && this.#streamsOf.has(program)) return
-    const poller = pollerOf(contact, program)
-    const name = isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked)).toString(36)}` : poller
+    if (loadedBy !== undefined && this.#streamsOf.has(loadedBy)) return
     const nowMs = performance.now()
-    const everyMs = intervalOf(this.#polling.get(name), contact.headers, nowMs)
-    this.#polling.delete(name)
-    this.#polling.set(name, { description: describe(contact, kind), seenMs: nowMs, currentMs: startedMs, everyMs })
+    const everyMs = intervalOf(this.#polling.get(id), statedIntervalMs, nowMs)
+    this.#polling.delete(id)
+    this.#polling.set(id, { description, seenMs: nowMs, currentMs: startedMs, everyMs })
     if (this.#polling.size > pollingClientsMax) this.#unlistOldest()
   }
 
@@ -156,7 +139,7 @@ export class ConnectedClients {
     if (!client) return false
     const nowMs = performance.now()
     this.#polling.delete(id)
-    const everyMs = intervalOf(client, headers, nowMs)
+    const everyMs = intervalOf(client, statedIntervalIn(headers), nowMs)
     this.#polling.set(id, { ...client, seenMs: nowMs, currentMs: nowMs, everyMs })
     return true
   }
@@ -255,15 +238,9 @@ export class ConnectedClients {
   }
 }
 
-/** Identifies a polling client. A program has one for each environment that it polls. */
-function pollerOf({ namespace, environment }: ClientScope, program: string): string {
-  return `${namespace} ${environment} ${program}`
-}
-
 /** Returns the interval that the SDK states, or one above the observed intervals. */
-function intervalOf(client: Polling | undefined, headers: IncomingHttpHeaders, nowMs: number): number {
-  const stated = Number(headers['unleash-interval'])
-  if (stated > 0) return Math.min(stated, intervalMsMax)
+function intervalOf(client: Polling | undefined, statedMs: number | undefined, nowMs: number): number {
+  if (statedMs !== undefined) return Math.min(statedMs, intervalMsMax)
   return client ? Math.max(nowMs - client.seenMs, client.everyMs * 0.8) : firstIntervalMs
 }
 

@@ -1,6 +1,7 @@
 import type { App } from '../types.ts'
 import { contactOf } from './client.ts'
 import type { ConnectedClients } from './clients.ts'
+import { pollOf } from './poll.ts'
 
 /** Notes polls and reports of clients at the routes that state a `client`. See `ConnectedClients`. */
 export function noteClients(app: App, clients: ConnectedClients): void {
@@ -17,7 +18,8 @@ export function noteClients(app: App, clients: ConnectedClients): void {
       if (reports) clients.reported(request)
       else if (!isStream && !isForStream && (isUnchanged || reply.statusCode === 200)) {
         const startedMs = performance.now() - reply.elapsedTime
-        clients.polled(contactOf(request), { kind, isEvaluated, isUnchanged, startedMs })
+        const poll = pollOf(contactOf(request), { kind, isEvaluated, isUnchanged, startedMs })
+        if (poll) clients.polled(poll)
       }
       done()
     })

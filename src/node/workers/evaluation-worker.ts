@@ -1,6 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { connectionsMax } from '../../base/limits.ts'
 import { createEvaluationServer } from '../../http/fast-path/evaluation-server.ts'
+import { createEnrollment } from '../../http/metering/enrollment.ts'
 import { pageHeaders } from '../../http/server/allow-browsers.ts'
 import { closeAfterResponses, sweepUntilClosed } from '../../http/transport/closing.ts'
 import { createNodeLog } from '../telemetry/log.ts'
@@ -42,7 +43,7 @@ const relay = new ObservationRelay((json) => {
   Atomics.add(shared, backlog, json.length)
   tell({ type: 'observed', json })
 })
-const counts = new ServedCounts(relay.enroll)
+const counts = new ServedCounts(createEnrollment(relay.expose, undefined))
 const keys = new KnownKeys((secret) => tell({ type: 'whoHolds', secret }))
 const { server, endStreams } = createEvaluationServer({
   catalog: { ruleset: copy.ruleset, root: () => copy.root },

@@ -1,6 +1,8 @@
-import type { Exposures, Observation } from '../../http/fast-path/worker-api.ts'
-import { type EvaluationMeter, type EvaluationRequest, isExposure } from '../../http/metering/evaluation-meter.ts'
-import type { ConnectedClients } from '../../http/stream/clients.ts'
+import type { Weights } from '../../evaluation/compile/serve/split.ts'
+import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
+import type { Exposures, Observations } from '../../http/fast-path/worker-api.ts'
+import type { Expose } from '../../http/metering/enrollment.ts'
+import type { Poll } from '../../http/stream/poll.ts'
 
 /** Milliseconds for which observations wait. Waking the main thread takes longer than an evaluation. */
 const waitMs = 10
@@ -8,36 +10,39 @@ const waitMs = 10
 /** Collects the exposures and polls of a worker, and sends them to the main thread in batches. */
 export class ObservationRelay {
   readonly #send: (json: string) => void
-  readonly #waiting: Observation[] = []
-  /** The request of the last exposure. Its flags share one copy of the context. */
-  #last: { readonly request: EvaluationRequest; readonly exposures: Exposures } | undefined
+  #batch: Observations | undefined
+  /** The exposures of the batch. Environments can share the weights of a flag. */
+  readonly #exposures = new Map<CompiledFlag, Map<Weights, Exposures>>()
 
-  /** `send` receives a list of observations as JSON, which threads exchange faster than objects. */
+  /** `send` receives the observations as JSON, which threads exchange faster than objects. */
   constructor(send: (json: string) => void) {
     this.#send = send
   }
 
-  readonly enroll: EvaluationMeter['enroll'] = (flag, evaluation, request) => {
-    if (!isExposure(flag, evaluation, request)) return
-    if (this.#last?.request !== request) {
-      const [{ namespace, environment }, { context, nowMs, trust }] = [flag, request]
-      const exposures = { scope: { namespace, environment }, request: { context, nowMs, trust }, served: [] }
-      this.#last = { request, exposures }
-      this.#add(exposures)
-    }
-    this.#last.exposures.served.push([flag.key, evaluation.variation])
+  readonly expose: Expose = (flag, { variation, weights, subject, bucket }, nowMs, visitor) => {
+    const rollouts = this.#exposures.getOrInsertComputed(flag, () => new Map())
+    const { subjects } = rollouts.getOrInsertComputed(weights, () => {
+      const { namespace, environment, key } = flag
+      const exposures = { flag: { namespace, environment, key }, weights, nowMs, subjects: [] }
+      this.#openBatch().exposures.push(exposures)
+      return exposures
+    })
+    subjects.push([variation, subject, bucket, visitor ?? null])
   }
 
-  readonly polled: ConnectedClients['polled'] = ({ caller, ...contact }, poll) => {
-    this.#add({ poll: [{ ...contact, caller: caller && { id: caller.id, name: caller.name } }, poll] })
+  readonly polled = (poll: Poll): void => {
+    this.#openBatch().polls.push(poll)
   }
 
   flush(): void {
-    this.#last = undefined
-    if (this.#waiting.length > 0) this.#send(JSON.stringify(this.#waiting.splice(0)))
+    if (this.#batch) this.#send(JSON.stringify(this.#batch))
+    this.#batch = undefined
+    this.#exposures.clear()
   }
 
-  #add(observation: Observation): void {
-    if (this.#waiting.push(observation) === 1) setTimeout(() => this.flush(), waitMs)
+  #openBatch(): Observations {
+    if (!this.#batch) setTimeout(() => this.flush(), waitMs)
+    this.#batch ??= { exposures: [], polls: [] }
+    return this.#batch
   }
 }

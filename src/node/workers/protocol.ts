@@ -60,6 +60,6 @@ export type FromWorker =
   | { readonly type: 'listening' }
   | { readonly type: 'whoHolds'; readonly secret: string }
   | { readonly type: 'answered'; readonly answered: Served }
-  /** A list of observations. */
+  /** Exposures and polls: see `Observations`. */
   | { readonly type: 'observed'; readonly json: string }
   | { readonly type: 'confirmed'; readonly texts: readonly string[] }

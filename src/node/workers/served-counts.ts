@@ -1,6 +1,7 @@
 import type { Served } from '../../http/fast-path/worker-api.ts'
 import { BufferedCounts } from '../../http/metering/buffered-counts.ts'
-import { type CountedEvaluation, counting, type EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
+import type { CountedEvaluation, Enrollment } from '../../http/metering/enrollment.ts'
+import { counting, type EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
 import { nameOf } from '../../http/metering/flag-tallies.ts'
 import type { CountedFlag } from '../../http/metering/flag-tally.ts'
 import { RecentClients } from '../../http/metering/recent-clients.ts'
@@ -16,23 +17,24 @@ interface FlagCounts {
 export class ServedCounts {
   readonly cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   readonly count: EvaluationMeter['count']
+  readonly countAll: EvaluationMeter['countAll']
   readonly #evaluations = new Map<CountedFlag, FlagCounts>()
   readonly #missing = new Map<string, [CountedFlag, number]>()
   readonly #unnamed = new Map<string, [Scope, number]>()
   #requests = 0
   #seconds = 0
 
-  constructor(enroll: EvaluationMeter['enroll']) {
+  constructor({ enroll, enrollAll }: Enrollment) {
     this.count = counting(this.#add, enroll)
+    this.countAll = (counts, numbers, request) => {
+      this.#untold.count(counts, numbers, request.userAgent)
+      enrollAll(counts, numbers, request)
+    }
   }
 
   readonly request = (seconds: number): void => {
     this.#requests++
     this.#seconds += seconds
-  }
-
-  readonly countAll: EvaluationMeter['countAll'] = (counts, numbers, { userAgent }) => {
-    this.#untold.count(counts, numbers, userAgent)
   }
 
   countMissing(flag: CountedFlag): void {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { CompiledFlag } from '../../../src/evaluation/compile/compiled-flag.ts'
-import { splitOf } from '../../../src/evaluation/compile/serve/split.ts'
+import { assignmentOf } from '../../../src/evaluation/compile/serve/split.ts'
 import { weightsInForce } from '../../../src/evaluation/compile/time/schedule.ts'
 import { rulesetOf } from '../testbed.ts'
 
@@ -36,10 +36,10 @@ function flagOf(rollout: object, more: object = {}): CompiledFlag {
 function splitAt(day: string, rollout: object) {
   const flag = flagOf(rollout, { experiment })
   const context = { targetingKey: 'u', org: 'o' }
-  const split = splitOf(flag.evaluate(context, dayMs(day)))
-  if (!split) return undefined
-  const ranges = split.ranges.map(({ variation, end, endAfter }) => [variation, end, endAfter])
-  return { subject: split.subject(context, dayMs(day)), ranges, ramp: split.ramp }
+  const assignment = assignmentOf(flag.evaluate(context, dayMs(day)), context, dayMs(day))
+  if (!assignment) return undefined
+  const ranges = assignment.weights.ranges.map(({ variation, end, endAfter }) => [variation, end, endAfter])
+  return { subject: assignment.subject, ranges, ramp: assignment.weights.ramp }
 }
 
 test('a result of an experiment names the subject and the ranges of buckets', () => {
@@ -78,7 +78,8 @@ test('on a linear ramp it says from where to where the ranges move, and when', (
 test('two rollouts have the same hash function exactly if all subjects have the same bucket', () => {
   const bucketingOf = (more: object) => {
     const flag = flagOf({ weights: weigh(10_000), ...more }, { experiment })
-    return splitOf(flag.evaluate({ targetingKey: 'u', org: 'o' }, 0))?.bucketing
+    const context = { targetingKey: 'u', org: 'o' }
+    return assignmentOf(flag.evaluate(context, 0), context, 0)?.weights.bucketing
   }
   const plain = bucketingOf({})
   expect([{ salt: 'f' }, { bucketBy: 'targetingKey' }, { weights: weigh(1, 9_999) }].map(bucketingOf)).toEqual([
@@ -92,7 +93,8 @@ test('two rollouts have the same hash function exactly if all subjects have the 
 
 test('a rollout that draws at random for each evaluation has no subjects', () => {
   const lots = { weights: weigh(10_000), algorithm: 'unleash', bucketBy: 'random' }
-  expect(splitAt('06-01', lots)).toMatchObject({ subject: undefined, ranges: [['a', 10_000, 10_000]] })
+  expect(flagOf(lots, { experiment }).evaluate({ targetingKey: 'u' }, 0).reason).toBe('SPLIT')
+  expect(splitAt('06-01', lots)).toBeUndefined()
 })
 
 test('only flags with an experiment, a guard or a bandit report the split of their subjects', () => {
@@ -101,7 +103,8 @@ test('only flags with an experiment, a guard or a bandit report the split of the
   const weights = weigh(5_000, 5_000)
   const compared = (rollout: object, more?: object) => {
     const flag = flagOf(rollout, more)
-    return [flag.recordsExposure, splitOf(flag.evaluate({ targetingKey: 'u' }, 0)) !== undefined]
+    const context = { targetingKey: 'u' }
+    return [flag.recordsExposure, assignmentOf(flag.evaluate(context, 0), context, 0) !== undefined]
   }
   expect(compared({ weights })).toEqual([false, false])
   expect(compared({ weights }, { experiment })).toEqual([true, true])

@@ -11,11 +11,8 @@ export interface SplitRange {
   readonly endAfter: number
 }
 
-/** How a rollout assigned the subject of a result with the reason SPLIT. Used to compare variations. */
-export interface Split {
-  /** Returns undefined if the context has no subject, or if the rollout is random for each evaluation. */
-  subject(context: EvaluationContext, nowMs: number): string | undefined
-  bucket(subject: string): number
+/** The weights of a rollout at one time. Plain data, so that worker threads can pass it on. */
+export interface Weights {
   /** Identifies the hash function. Splits with the same text assign each subject to the same bucket. */
   readonly bucketing: string
   readonly ranges: readonly SplitRange[]
@@ -23,12 +20,35 @@ export interface Split {
   readonly ramp: { readonly fromMs: number; readonly toMs: number } | undefined
 }
 
-/** Stored separately, because evaluations are serialized as they are. */
-const splits = new WeakMap<Evaluation, Split>()
+/** How a rollout assigns the subjects of a result with the reason SPLIT. */
+interface Split {
+  readonly weights: Weights
+  /** Returns undefined if the context has no subject, or if the rollout is random for each evaluation. */
+  subject(context: EvaluationContext, nowMs: number): string | undefined
+  bucket(subject: string): number
+}
 
-/** Returns undefined except for rollouts of flags whose variations are compared. */
-export function splitOf(evaluation: Evaluation): Split | undefined {
-  return splits.get(evaluation)
+/** The variation that a rollout has given to a subject. Used to compare variations. */
+export interface Assignment {
+  readonly variation: string
+  readonly weights: Weights
+  readonly subject: string
+  readonly bucket: number
+}
+
+/** Stored separately, because evaluations are serialized as they are. */
+const splits = new WeakMap<object, Split>()
+
+/** Returns undefined except for subjects of rollouts whose variations are compared. */
+export function assignmentOf(
+  evaluation: Partial<Pick<Evaluation, 'variation'>>,
+  context: EvaluationContext,
+  nowMs: number,
+): Assignment | undefined {
+  const split = splits.get(evaluation)
+  const subject = split?.subject(context, nowMs)
+  if (!split || subject === undefined) return undefined
+  return { variation: evaluation.variation ?? '', weights: split.weights, subject, bucket: split.bucket(subject) }
 }
 
 interface ServedShare {
@@ -36,7 +56,7 @@ interface ServedShare {
   readonly evaluation: Evaluation | undefined
 }
 
-/** Records how a rollout assigns subjects, for `splitOf`. */
+/** Records how a rollout assigns subjects, for `assignmentOf`. */
 export function noteSplits(
   { algorithm = 'flags', bucketBy = 'targetingKey', salt, buckets: count, curve }: Rollout,
   flagKey: string,
@@ -52,7 +72,11 @@ export function noteSplits(
       return { variation, end, endAfter: Math.round(next?.ends[place] ?? end) }
     })
     const ramp = next && { fromMs: allocation.fromMs, toMs: next.fromMs }
-    const split: Split = { subject, bucket: (text) => Math.floor(buckets.bucket(text)), bucketing, ranges, ramp }
+    const split: Split = {
+      weights: { bucketing, ranges, ramp },
+      subject,
+      bucket: (text) => Math.floor(buckets.bucket(text)),
+    }
     for (const { evaluation } of allocation.shares) if (evaluation) splits.set(evaluation, split)
   }
 }

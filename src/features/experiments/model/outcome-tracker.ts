@@ -1,7 +1,7 @@
 import { sampledVariationsMax } from '../../../base/limits.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome, Trust } from '../../../counters/outcome-observer.ts'
-import { type Split, splitOf } from '../../../evaluation/compile/serve/split.ts'
-import type { Evaluation, EvaluationContext, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
+import { type Assignment, assignmentOf, type Weights } from '../../../evaluation/compile/serve/split.ts'
+import type { Evaluation, Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
 import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { ArrivedEvents } from './arrived-events.ts'
@@ -18,11 +18,6 @@ import type { Outcomes } from './statistics/difference.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
-interface Result {
-  readonly context: EvaluationContext
-  readonly evaluation: Evaluation
-}
-
 /** Connects evaluations with later events of the same subjects. */
 export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
@@ -33,7 +28,7 @@ export class OutcomeTracker implements OutcomeObserver {
   /** Cached by compiled flag, which is replaced with each change. */
   readonly #comparisons = new WeakMap<CompiledFlag, readonly Comparison[]>()
   readonly #watchers = new WeakMap<readonly CompiledFlag[], ReadonlyMap<string, readonly CompiledFlag[]>>()
-  readonly #strata = new WeakMap<Split, Stratum>()
+  readonly #strata = new WeakMap<Weights, Stratum>()
 
   constructor(
     ruleset: Ruleset,
@@ -49,9 +44,11 @@ export class OutcomeTracker implements OutcomeObserver {
     this.#leftOut = leftOut
   }
 
-  /** Records that a rollout served this flag. Call it only for flags with `recordsExposure`. */
-  served(flag: CompiledFlag, context: EvaluationContext, nowMs: number, trust: Trust = {}): void {
-    this.#expose(flag, { context, evaluation: flag.evaluate(context, nowMs) }, nowMs, trust)
+  served(flag: CompiledFlag, assignment: Assignment, nowMs: number, trust: Trust = {}): void {
+    for (const served of this.#servedBy(flag, assignment, nowMs, trust)) this.#samples.expose(served, nowMs)
+    if (trust.decides !== false) return
+    const deciding = this.#comparisonsOf(flag).filter(({ kind }) => kind !== 'experiment')
+    this.#leaveOut(deciding, 'address', assignment.subject, nowMs)
   }
 
   /**
@@ -65,13 +62,14 @@ export class OutcomeTracker implements OutcomeObserver {
     const seen = exposure && this.#ruleset.find(namespace, environment, exposure.flag)
     const evaluation = seen && this.#evaluationOf(seen, outcome, exposure?.variation, nowMs)
     const isExposed = evaluation?.reason === 'SPLIT' && evaluation.variation === exposure?.variation
-    if (seen && isExposed) this.#expose(seen, { context, evaluation }, nowMs, trust)
+    const exposed = isExposed && assignmentOf(evaluation, context, nowMs)
+    if (seen && exposed) this.served(seen, exposed, nowMs, trust)
     const flags = this.#watchersOf(namespace, environment).get(event) ?? []
     if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
     let isSplit = isExposed
     for (const flag of flags) {
-      const evaluation = this.#evaluationOf(flag, outcome, undefined, nowMs)
-      const served = this.#servedBy(flag, { context, evaluation }, nowMs, trust)
+      const assignment = assignmentOf(this.#evaluationOf(flag, outcome, undefined, nowMs), context, nowMs)
+      const served = assignment ? this.#servedBy(flag, assignment, nowMs, trust) : []
       for (const one of served) this.#trackServed(one, event, value, nowMs)
       isSplit ||= served.length > 0
     }
@@ -173,14 +171,6 @@ export class OutcomeTracker implements OutcomeObserver {
     return evaluation
   }
 
-  #expose(flag: CompiledFlag, result: Result, nowMs: number, trust: Trust): void {
-    for (const served of this.#servedBy(flag, result, nowMs, trust)) this.#samples.expose(served, nowMs)
-    if (trust.decides !== false) return
-    const subject = splitOf(result.evaluation)?.subject(result.context, nowMs)
-    const deciding = this.#comparisonsOf(flag).filter(({ kind }) => kind !== 'experiment')
-    if (subject !== undefined) this.#leaveOut(deciding, 'address', subject, nowMs)
-  }
-
   #leaveOut(comparisons: readonly Comparison[], cause: LeftOutCause, subject: string, nowMs: number): void {
     for (const { id } of comparisons) this.#leftOut.note(id, cause, this.#sha256(subject).slice(0, 12), nowMs)
   }
@@ -188,29 +178,25 @@ export class OutcomeTracker implements OutcomeObserver {
   /** Returns the comparisons that count the subject, and the assignment by the rollout. */
   #servedBy(
     flag: CompiledFlag,
-    { context, evaluation }: Result,
+    { variation, weights, subject, bucket }: Assignment,
     nowMs: number,
     { decides = true }: Trust,
   ): ServedSubject[] {
-    const split = splitOf(evaluation)
-    const subject = split?.subject(context, nowMs)
-    if (!split || subject === undefined) return []
-    const bucket = split.bucket(subject)
     return this.#comparisonsOf(flag)
       .filter(({ kind }) => decides || kind === 'experiment')
       .map((comparison) => {
         const { id, kind, variations } = comparison
-        const stratum = kind === 'bandit' ? pooled : this.#stratumOf(split, variations, nowMs)
+        const stratum = kind === 'bandit' ? pooled : this.#stratumOf(weights, variations, nowMs)
         const hash = subjectHash(this.#sha256(`${id}\n${subject}`))
-        return { comparison, stratum, variation: variations.indexOf(evaluation.variation ?? ''), hash, bucket }
+        return { comparison, stratum, variation: variations.indexOf(variation), hash, bucket }
       })
   }
 
-  #stratumOf(split: Split, variations: readonly string[], nowMs: number): Stratum {
-    const held = this.#strata.get(split)
-    if (held?.part === partOfRamp(split.ramp, nowMs)) return held
-    const stratum = stratumOf(split, variations, nowMs)
-    this.#strata.set(split, stratum)
+  #stratumOf(weights: Weights, variations: readonly string[], nowMs: number): Stratum {
+    const held = this.#strata.get(weights)
+    if (held?.part === partOfRamp(weights.ramp, nowMs)) return held
+    const stratum = stratumOf(weights, variations, nowMs)
+    this.#strata.set(weights, stratum)
     return stratum
   }
 

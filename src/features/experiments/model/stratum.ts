@@ -1,5 +1,5 @@
 import { murmur32 } from '../../../base/hashing/hash.ts'
-import type { Split } from '../../../evaluation/compile/serve/split.ts'
+import type { Weights } from '../../../evaluation/compile/serve/split.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 
 /** The weights by which subjects were assigned, and the hash function. Times are seconds since 1970. */
@@ -37,7 +37,7 @@ export const anyBucketing = 0
 /** The stratum of bandits, which change the weights continuously. Contains no ranges. */
 export const pooled: Stratum = { bucketing: anyBucketing, ranges: [], from: 0, to: 0, part: 0 }
 
-export function stratumOf({ bucketing, ranges, ramp }: Split, variations: readonly string[], nowMs: number): Stratum {
+export function stratumOf({ bucketing, ranges, ramp }: Weights, variations: readonly string[], nowMs: number): Stratum {
   return {
     bucketing: murmur32(bucketing),
     ranges: ranges.map(({ variation, end, endAfter }) => ({ variation: variations.indexOf(variation), end, endAfter })),
@@ -47,7 +47,7 @@ export function stratumOf({ bucketing, ranges, ramp }: Split, variations: readon
   }
 }
 
-export function partOfRamp(ramp: Split['ramp'], nowMs: number): number {
+export function partOfRamp(ramp: Weights['ramp'], nowMs: number): number {
   return ramp ? Math.floor((partsOfRamp * (nowMs - ramp.fromMs)) / (ramp.toMs - ramp.fromMs)) : 0
 }
 
