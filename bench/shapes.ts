@@ -2,9 +2,11 @@ import { parseArgs } from 'node:util'
 import { profile, profiledOptions } from './shapes/profile.ts'
 import { isBare, type Running, startServer } from './shapes/servers.ts'
 import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
+import { StreamReaders, streamsCount } from './shapes/stream-readers.ts'
 import { users } from './support/company.ts'
-import { cpuUsOf } from './support/process-stats.ts'
-import { keep, machine, percentile, tenth } from './support/report.ts'
+import type { CompanyNode } from './support/company-node.ts'
+import { cpuUsOf, threadUsOf } from './support/process-stats.ts'
+import { keep, machine, medians, percentile, tenth } from './support/report.ts'
 import { checkOut } from './support/revision.ts'
 import { RequestSender } from './support/send-requests.ts'
 
@@ -51,10 +53,10 @@ for (const name of names) {
   if (otherRoot && !isBare(shape.server)) turns.set(`${name} ${values.compare}`, await prepare(shape, otherRoot))
 }
 console.error('measuring')
-for (let round = 0; round < rounds; round++) for (const turn of turns.values()) turn.us.push(await turn.measure())
+for (let round = 0; round < rounds; round++) for (const turn of turns.values()) turn.costs.push(await turn.measure())
 
 const results = Object.fromEntries(names.map((name) => [name, resultOf(name)]))
-console.table(results, ['us', 'bytes', 'times', 'of', 'goal', ...(otherRoot ? ['ofRevision'] : [])])
+console.table(results, ['us', 'mainUs', 'bytes', 'times', 'of', 'goal', ...(otherRoot ? ['ofRevision'] : [])])
 console.log(`medians of ${rounds} rounds in turn, 64 connections, ${machine()}`)
 if (values.profile !== undefined) for (const name of names) await printProfile(name, Number(values.profile))
 else if (positionals.length === 0 && !otherRoot) keep('shapes', { rounds, turnMs, results })
@@ -62,11 +64,17 @@ const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => g
 if (missed.length > 0) console.log(`above the goal: ${missed.map(([name]) => name).join(', ')}`)
 process.exit(missed.length === 0 ? 0 : 1)
 
+/** Microseconds per request, of all threads and of the main thread. */
+interface Cost {
+  readonly us: number
+  readonly mainUs: number
+}
+
 interface Turn {
   readonly pid: number
-  /** Sends the same number of requests for each turn. Returns the microseconds per request. */
-  measure(turns?: number): Promise<number>
-  readonly us: number[]
+  /** Sends the same number of requests for each turn. */
+  measure(turns?: number): Promise<Cost>
+  readonly costs: Cost[]
   /** The mean size of the responses. */
   readonly bytes: number
 }
@@ -74,18 +82,19 @@ interface Turn {
 /** Compares within each round, because the speed of a shared machine changes from minute to minute. */
 function resultOf(name: string) {
   const { label, goal: [goal, of] = [] } = shapes[name] as Shape
-  const { us, bytes } = turns.get(name) as Turn
+  const { costs, bytes } = turns.get(name) as Turn
   function ratioTo(otherName = ''): number | undefined {
-    const ratios = turns.get(otherName)?.us.map((other, round) => (us[round] as number) / other)
+    const ratios = turns.get(otherName)?.costs.map((other, round) => (costs[round] as Cost).us / other.us)
     return ratios && Math.round(100 * percentile(ratios, 50)) / 100
   }
   const [times, ofRevision] = [ratioTo(of), ratioTo(`${name} ${values.compare}`)]
-  return { label, us: tenth(percentile(us, 50)), bytes: Math.round(bytes), times, of, goal, ofRevision }
+  const { us, mainUs } = medians(costs)
+  return { label, us: tenth(us), mainUs: tenth(mainUs), bytes: Math.round(bytes), times, of, goal, ofRevision }
 }
 
 async function printProfile(name: string, functionsMax: number): Promise<void> {
   const { pid, measure } = turns.get(name) as Turn
-  const { parts, functions } = await profile(pid, () => measure(profiledTurns))
+  const { parts, functions } = await profile(pid, async () => (await measure(profiledTurns)).us)
   const sums = Object.entries(parts).map(([part, us]) => `${part} ${tenth(us)}`)
   console.log(`\n${name}, us per request: ${sums.join(', ')}`)
   for (const [called, us] of Object.entries(functions).slice(0, functionsMax))
@@ -94,30 +103,44 @@ async function printProfile(name: string, functionsMax: number): Promise<void> {
 
 async function prepare(shape: Shape, root?: string): Promise<Turn> {
   const server = await serverOf(shape.server, root)
-  const { url: origin, pid, threads = 1 } = server
-  const requests = (await requestsOf(shape, server)).map(bytesOf)
-  const sender = new RequestSender({ origin, requests, status: shape.status ?? 200, reconnects: shape.reconnects })
-  async function measure(count: number): Promise<number> {
-    const before = cpuUsOf(pid)
+  const { pid, threads = 1 } = server
+  const { sender, unit } = await loadOf(shape, server)
+  async function measure(count: number): Promise<Cost> {
+    const [before, mainBefore] = [cpuUsOf(pid), threadUsOf(pid)]
     await sender.send(count)
-    return (cpuUsOf(pid) - before) / count
+    return { us: (cpuUsOf(pid) - before) / count, mainUs: (threadUsOf(pid) - mainBefore) / count }
   }
-  const bytes = await sender.send(users.length)
-  let count = users.length
+  const bytes = await sender.send(Math.max(unit, users.length))
+  let count = Math.max(unit, users.length)
   // Each thread optimizes its own code.
   const ms = (warm.has(server) ? warmUpMs : serverWarmUpMs) * threads
   warm.add(server)
   for (const end = cpuUsOf(pid) + ms * 1_000; cpuUsOf(pid) < end; )
-    count = Math.ceil((turnMs * 1_000) / (await measure(count)))
-  return { pid, measure: (turns = 1) => measure(turns * count), us: [], bytes }
+    count = unit * Math.ceil((turnMs * 1_000) / (await measure(count)).us / unit)
+  return { pid, measure: (turns = 1) => measure(turns * count), costs: [], bytes }
+}
+
+/** Returns the clients of a shape. They send a multiple of `unit` requests. */
+async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<RequestSender, 'send'>; unit: number }> {
+  const { request, namespace = 'shop', status = 200, reconnects } = shape
+  if (typeof request === 'string') {
+    const readers = new StreamReaders(server as CompanyNode, namespace, request === 'confirmation')
+    return { sender: await readers.open(), unit: streamsCount }
+  }
+  const requests = (await requestsOf(shape, users.map(request), server)).map(bytesOf)
+  return { sender: new RequestSender({ origin: server.url, requests, status, reconnects }), unit: 1 }
 }
 
 /** Returns the requests of all users with a key. Gives a bare server its response. */
-async function requestsOf({ namespace = 'shop', key, request, status }: Shape, own: Running): Promise<Request[]> {
+async function requestsOf(
+  { namespace = 'shop', key, status }: Shape,
+  ofUsers: readonly Request[],
+  own: Running,
+): Promise<Request[]> {
   const node = own.makeKey ? own : await serverOf()
   const common = { 'user-agent': 'node', 'content-type': 'application/json' }
   const secret = { 'x-api-key': String(await node.makeKey?.(namespace, key)) }
-  const requests = users.map(request).map((one) => ({ ...one, headers: { ...common, ...secret, ...one.headers } }))
+  const requests = ofUsers.map((one) => ({ ...one, headers: { ...common, ...secret, ...one.headers } }))
   const ask = ({ path, headers, body }: Request) =>
     fetch(node.url + path, { method: 'POST', headers, body: JSON.stringify(body) })
   const first = requests[0] as Request

@@ -20,6 +20,8 @@ const [certFile, keyFile] = ['cert', 'key'].map((kind) =>
   join(import.meta.dirname, `../../test/http/fixtures/first.${kind}.pem`),
 ) as [string, string]
 
+const keepConnections = ['--idle-seconds', '600']
+
 /** Starts a server on core 0. `root` is the checkout of a node. */
 export function startServer(server: Server, root?: string): Promise<Running> {
   const starts: Record<Server, () => Promise<Running>> = {
@@ -27,12 +29,20 @@ export function startServer(server: Server, root?: string): Promise<Running> {
     https: () => startBare('--cert', certFile, '--key', keyFile),
     httpThreads: async () => ({ ...(await startBare('--threads', '2')), threads: 2 }),
     node: () => startEdited(root),
-    workers: async () => ({ ...(await startEdited(root, ['--workers', '2'])), threads: 2 }),
+    workers: () => withWorkers((args) => startEdited(root, args)),
     tls: () => startCompanyNode({ root, args: ['--tls-cert', certFile, '--tls-key', keyFile] }),
     traced: () => startTraced(root),
+    tracedWorkers: () => withWorkers((args) => startTraced(root, args)),
+    // Nodes of their own, because their changes discard the caches of other shapes.
+    streams: () => startCompanyNode({ root, args: keepConnections }),
+    streamsWorkers: () => withWorkers((args) => startCompanyNode({ root, args: [...args, ...keepConnections] })),
     isolated: () => startIsolated(root),
   }
   return starts[server]()
+}
+
+async function withWorkers(start: (args: readonly string[]) => Promise<Running>): Promise<Running> {
+  return { ...(await start(['--workers', '2'])), threads: 2 }
 }
 
 async function startBare(...args: string[]): Promise<Running> {
@@ -48,7 +58,7 @@ async function startEdited(root: string | undefined, args: readonly string[] = [
   return node
 }
 
-async function startTraced(root: string | undefined): Promise<Running> {
+async function startTraced(root: string | undefined, args: readonly string[] = []): Promise<Running> {
   const collector = createServer((request, response) => request.resume().on('end', () => response.end('{}')))
   await once(collector.listen(0, '127.0.0.1'), 'listening')
   const env = {
@@ -57,7 +67,7 @@ async function startTraced(root: string | undefined): Promise<Running> {
     OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
     OTEL_TRACES_SAMPLER_ARG: '0.01',
   }
-  return startCompanyNode({ root, env })
+  return startCompanyNode({ root, args, env })
 }
 
 /** Starts a mesh of two nodes, and kills one. */

@@ -2,7 +2,18 @@ import { flags, oneFlag, type User } from '../support/company.ts'
 import type { Namespace } from '../support/company-node.ts'
 
 /** The servers of the benchmark. */
-export type Server = 'node' | 'workers' | 'isolated' | 'tls' | 'traced' | 'http' | 'https' | 'httpThreads'
+export type Server =
+  | 'node'
+  | 'workers'
+  | 'isolated'
+  | 'tls'
+  | 'traced'
+  | 'tracedWorkers'
+  | 'streams'
+  | 'streamsWorkers'
+  | 'http'
+  | 'https'
+  | 'httpThreads'
 
 /** One request of a shape. */
 export interface Request {
@@ -21,7 +32,8 @@ export interface Shape {
   readonly namespace?: Namespace
   /** The properties of the key, apart from those of a service in production. */
   readonly key?: object
-  readonly request: (user: User, index: number) => Request
+  /** Returns the request of a user. The other shapes are events of streams, which their clients may confirm. */
+  readonly request: ((user: User, index: number) => Request) | 'event' | 'confirmation'
   /** Default: 200. For 304, each request has the entity tag of an earlier response. */
   readonly status?: 304 | 404
   readonly reconnects?: true
@@ -65,6 +77,7 @@ function fromLaunchDarkly({ targetingKey: key, ...attributes }: User): Request {
 const closing = { request: to(`${ofrep}/${oneFlag.key}`, { connection: 'close' }), reconnects: true } as const
 const oneTested = { namespace: 'tested', request: one } as const
 const polling = { ...browser, request: to(ofrep, ofPage), status: 304 } as const
+const confirming = { namespace: 'five', request: 'confirmation' } as const
 const page = { ...browser, request: to(ofrep, ofPage) } as const
 
 export const shapes: Readonly<Record<string, Shape>> = {
@@ -85,6 +98,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
   },
   isolated: { label: 'A node that has lost its peers', server: 'isolated', request: one, goal: [1.2, 'one'] },
   traced: { label: 'Traces with a sample of 1 %', server: 'traced', request: one, goal: [1.5, 'one'] },
+  tracedWorkers: { label: 'The same, two workers', server: 'tracedWorkers', request: one, goal: [1.2, 'traced'] },
   bareConnection: { label: 'A new connection to bare `node:http`', server: 'http', ...closing },
   connection: { label: 'A new connection for each request', ...closing, goal: [1, 'bareConnection'] },
   bareTls: { label: 'One flag from bare `node:https`', server: 'https', request: one },
@@ -104,6 +118,15 @@ export const shapes: Readonly<Record<string, Shape>> = {
   },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
+  event: { label: 'A change, for each of 2,000 streams', server: 'streams', request: 'event' },
+  eventWorkers: { label: 'The same, two workers', server: 'streamsWorkers', request: 'event', goal: [1.2, 'event'] },
+  confirmed: { label: 'A change that each client confirms', server: 'streams', ...confirming },
+  confirmedWorkers: {
+    label: 'The same, two workers',
+    server: 'streamsWorkers',
+    ...confirming,
+    goal: [1.2, 'confirmed'],
+  },
   unleash: {
     label: '350 flags for an app of Unleash',
     key: { browser: true },

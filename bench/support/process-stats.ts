@@ -25,6 +25,10 @@ export function statsOf(pid: number): ProcessStats {
 
 /** Returns the processor time of the running threads of a process in microseconds. `cpuMs` has steps of 10 ms. */
 export function cpuUsOf(pid: number): number {
-  const nsOf = (thread: string) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10)
-  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + nsOf(thread), 0) / 1_000
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + threadUsOf(pid, Number(thread)), 0)
+}
+
+/** Does the same for one thread, by default the main thread. */
+export function threadUsOf(pid: number, thread = pid): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10) / 1_000
 }

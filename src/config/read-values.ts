@@ -5,7 +5,6 @@ import { resolve } from 'node:path'
 import { type Endpoint, parseAddress } from '../mesh/transport/address.ts'
 import { isName } from '../mesh/transport/fields.ts'
 import { type Keyring, parseKeyring } from '../mesh/transport/keyring.ts'
-import { wantsExport } from './environment.ts'
 import { unquoted } from './unquoted.ts'
 
 // The functions of this file parse the text of a setting, and return null if it is invalid.
@@ -152,13 +151,8 @@ export function portOf(text: string, least = 0): { readonly port: number } | nul
 }
 
 /** Returns why the node ignores `--workers` and uses one thread; undefined if it does not. */
-export function whyOneWorker(
-  { logLevel, eventPercent }: { readonly logLevel: string; readonly eventPercent: number },
-  env: NodeJS.ProcessEnv,
-): string | undefined {
+export function whyOneWorker(logLevel: string): string | undefined {
   if (process.platform !== 'linux') return '--workers requires Linux, where threads can share a port.'
-  if (wantsExport(env, 'TRACES') || logLevel === 'debug' || logLevel === 'trace')
-    return '--workers does not apply with traces or the log level debug, which record each request in the main thread.'
-  if (!wantsExport(env, 'LOGS') || eventPercent === 0) return undefined
-  return '--workers does not apply with the export of events, which records each evaluation in the main thread.'
+  if (logLevel !== 'debug' && logLevel !== 'trace') return undefined
+  return '--workers does not apply with the log level debug, which records each request in the main thread.'
 }

@@ -9,8 +9,8 @@ import { allRoutes, firstRoutes } from './all-routes.ts'
 import { warnOfEarlierMembers } from './earlier-members.ts'
 import { honourMinVersion, tellIsolation } from './evaluation/freshness.ts'
 import { errorsBeforeRouting } from './evaluation/ofrep-errors.ts'
-import { noticeConfirmations } from './fast-path/confirmations.ts'
 import { addFastHandlers, FastRouter } from './fast-path/fast-router.ts'
+import { createFastServer } from './fast-path/fast-server.ts'
 import { allowWorkers } from './fast-path/worker-api.ts'
 import { LazyRoutes } from './lazy-routes.ts'
 import { collectRoutes } from './openapi/route-collector.ts'
@@ -30,7 +30,7 @@ import { type AppDeps, createSharedDeps } from './shared-deps.ts'
 import { noteClients } from './stream/note-clients.ts'
 import { respondToNodes } from './stream/receipt.ts'
 import { allowDraining, closeGracefully } from './transport/closing.ts'
-import { type ConnectionCuts, createHttpServer } from './transport/http-server.ts'
+import type { ConnectionCuts } from './transport/http-server.ts'
 import { isBehindWorkers, pathSegmentCharactersMax } from './transport/limits.ts'
 import { noJsonSchema } from './transport/no-json-schema.ts'
 import { requestIds } from './transport/request-ids.ts'
@@ -45,7 +45,7 @@ import { warnOfReplication } from './writes/replication-warnings.ts'
  * flight.
  */
 export async function createApp(deps: AppDeps): Promise<App> {
-  const { node, logger } = deps
+  const { node, logger, settings, events } = deps
   const logError = createErrorLog(logger)
   const cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   const shared = createSharedDeps(deps, { logError, cuts })
@@ -62,7 +62,7 @@ export async function createApp(deps: AppDeps): Promise<App> {
     limitResponses(app, budgets.answers, cuts)
     // A proxy without health checks sends requests to a new node that has no keys yet, and retries only after 503.
     guard(app, callers, deps.catalog.keys, () => checkLoaded(deps))
-    if (!callers) rejectCrossOriginPages(app, node, deps.settings)
+    if (!callers) rejectCrossOriginPages(app, node, settings)
     const routes = collectRoutes(app)
     timeRequests(app, times)
     if (!isWatched) addFastHandlers(app, fastRouter, fastDeps)
@@ -82,11 +82,10 @@ export async function createApp(deps: AppDeps): Promise<App> {
     await addRoutes(complete, allRoutes)
     return complete
   })
+  const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
+  const serverDeps = { fastRouter, clients: shared.clients, events, identity, cuts }
   const app = createFastify(shared, (handler) =>
-    createListener(deps, cuts, noteProxies(addresses, lazyRoutes.before(handler)), {
-      fastRouter,
-      clients: shared.clients,
-    }),
+    createFastServer(serverDeps, noteProxies(addresses, lazyRoutes.before(handler))),
   )
   lazyRoutes.follow(app)
   app.setErrorHandler(problemHandler(logError))
@@ -133,23 +132,4 @@ function createFastify(
   // Responses need no validation. Their schemas only describe them in the API document.
   app.setSerializerCompiler(() => (data) => JSON.stringify(data))
   return app
-}
-
-/** Creates the server of the node, which answers common evaluations before `handler`. */
-function createListener(
-  { logger, settings, events }: AppDeps,
-  cuts: ConnectionCuts,
-  handler: RequestListener,
-  { fastRouter, clients }: { readonly fastRouter: FastRouter } & Pick<RouteServices, 'clients'>,
-): Server {
-  const identity = settings.tls && !isBehindWorkers(settings) ? createTlsIdentity(settings.tls, logger) : undefined
-  const notice = noticeConfirmations(clients)
-  const [listener, answer] = [fastRouter.before(handler), fastRouter.answerWhole]
-  if (!events) return createHttpServer(listener, identity, cuts, { answer, notice })
-  return createHttpServer(
-    (request, response) => events.withinRequest(request.headers, () => listener(request, response)),
-    identity,
-    cuts,
-    { answer: (request, address) => events.withinRequest(request.headers, () => answer(request, address)), notice },
-  )
 }

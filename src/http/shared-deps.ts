@@ -11,6 +11,7 @@ import { SdkUses } from './compat/sdk-uses.ts'
 import { createTranslations } from './compat/translations.ts'
 import { createFreshness } from './evaluation/freshness.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
+import { RelayedStreams } from './fast-path/relayed-streams.ts'
 import { createEvaluationMeter } from './metering/evaluation-meter.ts'
 import { ReportedSequences } from './metering/repeated-reports.ts'
 import { createRegistry } from './metrics.ts'
@@ -51,6 +52,7 @@ const { version } = manifest
 
 /** What the routes of a node share, except for the list of the routes. */
 export interface SharedDeps extends Omit<RouteServices, 'routes'> {
+  readonly relayedStreams: RelayedStreams
   /** Ends the open streams and stops following the catalog. */
   stop(): void
 }
@@ -69,7 +71,9 @@ export function createSharedDeps(
   const counted = { meter, reports: new ReportedSequences(deps.claim) }
   deps.evaluations.feedFrom(meter.drain)
   const budgets = createBudgets()
-  const streams = createEventStreams({ byKey: budgets.streams, byAddress: budgets.addresses, logger })
+  const relayedStreams = new RelayedStreams()
+  const { sinkOf } = relayedStreams
+  const streams = createEventStreams({ byKey: budgets.streams, byAddress: budgets.addresses, logger, sinkOf })
   const registry = createRegistry({ ...deps, ...counted, streams, budgets, cuts })
   for (const feature of features) feature.metrics?.(registry)
   const recent = recentChanges(catalog)
@@ -104,6 +108,7 @@ export function createSharedDeps(
     nodes: neighbours(node),
     recent,
     registry,
+    relayedStreams,
     streams,
     streamToken: (caller) => (caller ? callers?.streamToken(caller, nodeTime.wallMs()) : undefined),
     sdkUses,

@@ -1,8 +1,13 @@
-import { Agent, request } from 'node:http'
+import { once } from 'node:events'
+import { Agent, type IncomingMessage, request } from 'node:http'
+import { request as requestTls } from 'node:https'
+import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { FlagsClient } from '../../src/sdk/index.ts'
+import { receive } from '../features/webhooks/receiver.ts'
 import type { NodeProcess } from '../support/cluster/launch.ts'
+import { metricsOf, sampleOf } from '../support/cluster/metrics.ts'
 import { startNode, uniqueCluster } from '../support/cluster/node-process.ts'
 import { until } from '../support/cluster/until.ts'
 
@@ -152,6 +157,49 @@ test('clients confirm a change through workers', async () => {
       .toMatchObject({ clients: { total: 6, confirmed: 6 } })
     expect(clients.map((client) => client.isEnabled('confirmed'))).toEqual(clients.map(() => enabled))
   }
+})
+
+test('workers export the spans and events of their evaluations, also the last ones before the node ends', async () => {
+  const { received, url } = await receive(() => [200])
+  const env = { OTEL_EXPORTER_OTLP_ENDPOINT: url, OTEL_BLRP_SCHEDULE_DELAY: '100', OTEL_BSP_SCHEDULE_DELAY: '600000' }
+  const node = await startNode({ ...options('--workers', '2'), env })
+  await ask(node, '/flags', { body: { key: 'f', enabled: true } })
+  const traceId = '4bf92f3577b34da6a3ce929d0e0e4736'
+  const headers = { traceparent: `00-${traceId}-00f067aa0ba902b7-01` }
+  let evaluations = 0
+  async function evaluate(): Promise<void> {
+    await ask(node, '/ofrep/v1/evaluate/flags', { headers, body: { context: { targetingKey: 'u' } } })
+    evaluations++
+  }
+  const metric = async (name: string) => sampleOf(await metricsOf(node.url), name)
+  // Only the requests that workers answer on this route count as hot.
+  await expect.poll(() => evaluate().then(() => metric('flags_http_hot_requests_total'))).toBeGreaterThan(0)
+  await expect.poll(() => metric('flags_events_sent_total')).toBe(evaluations)
+  await evaluate()
+  expect(await node.end('SIGTERM')).toBe(0)
+  const inTrace = (path: string) =>
+    received.flatMap((one) => (one.path === path && one.body.match(RegExp(traceId, 'g'))) || [])
+  expect([inTrace('/v1/logs').length, inTrace('/v1/traces').length]).toEqual([evaluations, evaluations])
+})
+
+test('workers send large frames over TLS, each whole and in order', async () => {
+  const [cert, key] = ['cert', 'key'].map((kind) => join(import.meta.dirname, `../http/fixtures/first.${kind}.pem`))
+  const node = await startNode(options('--workers', '2', '--tls-cert', String(cert), '--tls-key', String(key)))
+  async function send(method: string, path: string, body?: object): Promise<IncomingMessage> {
+    const headers = { 'content-type': 'application/json' }
+    const sent = requestTls(node.url + path, { method, headers, agent: false, rejectUnauthorized: false })
+    return (await once(sent.end(JSON.stringify(body)), 'response'))[0]
+  }
+  const write = async (x: string) =>
+    text(await send('PUT', '/flags/f', { type: 'string', variations: { x }, fallthrough: { variation: 'x' } }))
+  const [first, second] = ['a', 'b'].map((letter) => letter.repeat(30_000)) as [string, string]
+  await write(first)
+  const received = times(4).map(() => '')
+  for (const i of times(4))
+    (await send('GET', '/ld/all')).on('error', () => undefined).on('data', (bytes) => (received[i] += bytes))
+  await write(second)
+  const values = (events: string) => events.match(/"(a{100,}|b{100,})"/g)?.map((value) => JSON.parse(value))
+  await expect.poll(() => received.map(values)).toEqual(received.map(() => [first, second]))
 })
 
 test('a stream goes through a worker, and the node ends while it is open', async () => {

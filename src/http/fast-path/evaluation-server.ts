@@ -3,14 +3,17 @@ import type { Logger } from 'pino'
 import { evaluating, evaluatingOfrep } from '../access/access.ts'
 import type { Callers } from '../access/callers.ts'
 import { secretOf } from '../access/guard.ts'
+import type { EventSink } from '../ports.ts'
 import { handleBrokenRequest } from '../server/errors.ts'
 import { ClientAddresses } from '../transport/client-addresses.ts'
-import { type ConnectionCuts, createHttpServer } from '../transport/http-server.ts'
+import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { Network, TlsFiles } from '../transport/limits.ts'
 import { createTlsIdentity } from '../transport/tls-identity.ts'
-import { noticeConfirmations, usualConfirmation } from './confirmations.ts'
+import { usualConfirmation } from './confirmations.ts'
+import type { EventRelay } from './event-relay.ts'
 import { type BulkFastDeps, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
-import { FastRouter } from './fast-router.ts'
+import { FastRouter, type TraceFastRequest } from './fast-router.ts'
+import { createFastServer } from './fast-server.ts'
 import { proxyTo } from './proxy-to.ts'
 
 export interface EvaluationServerDeps extends Omit<BulkFastDeps, 'streamToken'> {
@@ -25,6 +28,9 @@ export interface EvaluationServerDeps extends Omit<BulkFastDeps, 'streamToken'> 
   readonly trustedProxies: readonly Network[]
   /** The socket of the main thread. */
   readonly socketPath: () => string
+  readonly streams: EventRelay
+  readonly trace: TraceFastRequest | undefined
+  readonly events: EventSink | undefined
   readonly tls: TlsFiles | undefined
   readonly logger: Logger
   readonly cuts: ConnectionCuts
@@ -32,13 +38,16 @@ export interface EvaluationServerDeps extends Omit<BulkFastDeps, 'streamToken'> 
 }
 
 /** Creates a server that answers common evaluations and confirmations, and proxies all other requests. */
-export function createEvaluationServer(deps: EvaluationServerDeps): {
-  readonly server: Server
-  readonly endStreams: () => void
-} {
-  const { keys, isPaused, isolated, socketPath, tls, logger, cuts, countRequest } = deps
+export function createEvaluationServer(deps: EvaluationServerDeps): Server {
+  const { keys, isPaused, isolated, trace, socketPath, streams, tls, logger, countRequest } = deps
   const fastRouter = new FastRouter()
-  fastRouter.open({ addresses: new ClientAddresses(deps.trustedProxies, false), callers: keys, isPaused, isolated })
+  fastRouter.open({
+    addresses: new ClientAddresses(deps.trustedProxies, false),
+    callers: keys,
+    isPaused,
+    isolated,
+    trace,
+  })
   const ofrep = { ...deps, streamToken: keys?.streamToken ?? (() => undefined) }
   const time = (_status: number, seconds: number) => countRequest(seconds)
   const post = { method: 'POST', time } as const
@@ -48,12 +57,11 @@ export function createEvaluationServer(deps: EvaluationServerDeps): {
   fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(deps) })
   fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(deps) })
   fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: usualConfirmation(deps) })
-  const onward = proxyTo(socketPath, (request) => {
+  const onward = proxyTo(socketPath, streams, (request) => {
     const secret = secretOf(request)
     if (secret !== undefined) keys?.learn(secret)
   })
   const identity = tls && createTlsIdentity(tls, logger)
-  const whole = { answer: fastRouter.answerWhole, notice: noticeConfirmations(deps.clients) }
-  const server = createHttpServer(fastRouter.before(onward.listener), identity, cuts, whole)
-  return { server: server.on('clientError', handleBrokenRequest), endStreams: onward.endStreams }
+  const server = createFastServer({ ...deps, fastRouter, identity }, onward)
+  return server.on('clientError', handleBrokenRequest)
 }

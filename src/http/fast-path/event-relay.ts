@@ -1,58 +1,101 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connectionsTurnMs } from '../../base/limits.ts'
+import { isShared } from '../stream/backlog.ts'
+import { isEncrypted, writeInSlices } from '../stream/sliced-frame.ts'
 import { writeChunk } from '../stream/write-chunk.ts'
 import { Queue } from '../transport/event-loop-budget.ts'
 import { forEachYielding } from '../transport/yield-every.ts'
+import type { EventBatch } from './relayed-streams.ts'
 
-/** Bytes of a stream that may wait in this thread. Further ones wait in the main thread, which limits slow readers. */
-const waitingBytesMax = 16 * 1024
+/** The connection of a stream. */
+interface Reader {
+  readonly response: ServerResponse
+  /** True while the main thread waits until the client has read everything. */
+  isAwaited: boolean
+  /** True while `writeInSlices` writes a frame. */
+  isSliced: boolean
+  readonly onFlushed: () => void
+}
 
 /**
- * Passes the event streams of the main thread on to their clients. A change arrives for thousands of streams together,
- * so the writes take turns with evaluations.
+ * Writes the events of the main thread to the clients of a worker: see `RelayedStreams`. A change arrives for thousands
+ * of streams together, so the writes take turns with evaluations.
  */
 export class EventRelay {
-  readonly #responses = new Set<ServerResponse>()
-  readonly #writes = new Queue<() => void>()
-  #isWriting = false
+  readonly #onReady: (id: number) => void
+  readonly #readers = new Map<number, Reader>()
+  readonly #frames = new Map<number, Buffer>()
+  readonly #work = new Queue<() => void>()
+  #isWorking = false
 
-  add(events: IncomingMessage, response: ServerResponse): void {
-    let queuedBytes = 0
-    const isFull = () => queuedBytes + response.writableLength > waitingBytesMax
-    function resume(): void {
-      if (!isFull()) events.resume()
+  /** `onReady` receives the id of a stream that is new, or whose client has read what the main thread waits for. */
+  constructor(onReady: (id: number) => void) {
+    this.#onReady = onReady
+  }
+
+  /** Adds a stream whose headers were sent. `upstream` is the response of the main thread, which has no body. */
+  add(id: number, upstream: IncomingMessage, response: ServerResponse): void {
+    const onFlushed = () => {
+      if (!reader.isAwaited || reader.isSliced || response.writableLength > 0) return
+      reader.isAwaited = false
+      this.#onReady(id)
     }
-    events.on('data', (bytes: Buffer) => {
-      queuedBytes += bytes.length
-      if (isFull()) events.pause()
-      this.#inTurn(() => {
-        queuedBytes -= bytes.length
-        if (this.#responses.has(response)) writeChunk(response, bytes, '', resume)
-        resume()
-      })
-    })
-    events.once('close', () => this.#inTurn(() => (events.complete ? response.end() : response.destroy())))
-    this.#responses.add(response)
+    const reader: Reader = { response, isAwaited: false, isSliced: false, onFlushed }
+    this.#readers.set(id, reader)
+    upstream.resume().once('close', () => upstream.complete || response.destroy())
     response.once('close', () => {
-      this.#responses.delete(response)
-      events.destroy()
+      this.#readers.delete(id)
+      upstream.destroy()
+    })
+    this.#onReady(id)
+  }
+
+  take({ frames, writes, waiting, ended, released }: EventBatch): void {
+    for (const [number, { buffer }] of frames) this.#frames.set(number, Buffer.from(buffer))
+    for (const [i, id] of writes.ids.entries()) {
+      const frame = this.#frames.get(writes.frames[i] as number) as Buffer
+      this.#inTurn(id, (reader) => write(reader, frame, writes.texts[i] as string))
+    }
+    for (const id of waiting) this.#inTurn(id, awaitReading)
+    for (const id of ended) this.#inTurn(id, ({ response }) => response.end())
+    for (const number of released) this.#frames.delete(number)
+  }
+
+  /** Ends all streams. Closing a server waits for other requests, but streams do not end without this. */
+  endAll(): void {
+    for (const { response } of this.#readers.values()) response.end()
+    this.#readers.clear()
+  }
+
+  #inTurn(id: number, act: (reader: Reader) => void): void {
+    this.#work.push(() => {
+      const reader = this.#readers.get(id)
+      if (reader) act(reader)
+    })
+    if (!this.#isWorking) void this.#workOff()
+  }
+
+  async #workOff(): Promise<void> {
+    this.#isWorking = true
+    do await forEachYielding(this.#work.drain(), (act) => act(), connectionsTurnMs)
+    while (this.#work.length > 0)
+    this.#isWorking = false
+  }
+}
+
+function write(reader: Reader, frame: Buffer, text: string): void {
+  const { response, onFlushed } = reader
+  reader.isSliced = isShared(frame) && isEncrypted(response)
+  if (!reader.isSliced) writeChunk(response, frame, text, onFlushed)
+  else {
+    writeInSlices(response, frame, text, (bytesLeft) => {
+      reader.isSliced = bytesLeft > 0
+      onFlushed()
     })
   }
+}
 
-  endAll(): void {
-    for (const response of this.#responses) response.end()
-    this.#responses.clear()
-  }
-
-  #inTurn(write: () => void): void {
-    this.#writes.push(write)
-    if (this.#isWriting) return
-    this.#isWriting = true
-    setImmediate(() => void this.#writeAll())
-  }
-
-  async #writeAll(): Promise<void> {
-    while (this.#writes.length > 0) await forEachYielding(this.#writes.drain(), (write) => write(), connectionsTurnMs)
-    this.#isWriting = false
-  }
+function awaitReading(reader: Reader): void {
+  reader.isAwaited = true
+  reader.onFlushed()
 }

@@ -8,16 +8,19 @@ import { Agent, request as send } from '../../base/node-http.ts'
 import { hasMuchToCome } from '../server/errors.ts'
 import { problemMediaType } from '../server/problem.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
-import { EventRelay } from './event-relay.ts'
+import type { EventRelay } from './event-relay.ts'
+import { streamIdHeader } from './relayed-streams.ts'
 
 /** Headers that apply to a single connection and are not forwarded. */
-const ofConnection = ['connection', 'keep-alive', 'transfer-encoding', 'upgrade', 'te', 'expect'] as const
-
-export interface Onward {
-  readonly listener: RequestListener
-  /** Ends the proxied event streams. Closing waits for other requests, but streams do not end without this. */
-  endStreams(): void
-}
+const ofConnection = [
+  'connection',
+  'keep-alive',
+  'transfer-encoding',
+  'upgrade',
+  'te',
+  'expect',
+  streamIdHeader,
+] as const
 
 /**
  * Proxies requests to the thread that listens at a local socket. Appends the address of the connection to
@@ -26,9 +29,10 @@ export interface Onward {
  */
 export function proxyTo(
   socketPath: () => string,
+  streams: Pick<EventRelay, 'add'>,
   onAnswered: (request: IncomingMessage) => void,
   stalledMs = streamStalledMs,
-): Onward {
+): RequestListener {
   const agent = new Agent({ keepAlive: true })
   agent.createConnection = (_options, onConnected) => {
     connectTo(socketPath).then(
@@ -37,8 +41,7 @@ export function proxyTo(
     )
     return undefined
   }
-  const streams = new EventRelay()
-  const listener: RequestListener = (request, response) => {
+  return (request, response) => {
     const { method, url: path, socket } = request
     if (socket.destroyed) return
     let isAnswered = false
@@ -54,8 +57,8 @@ export function proxyTo(
       response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
       // Event streams start before their first event.
       if (headers['content-length'] === undefined) response.flushHeaders()
-      if (headers['content-type']?.startsWith('text/event-stream')) streams.add(result, response)
-      else pipeline(result, response, () => undefined)
+      if (headers[streamIdHeader] === undefined) pipeline(result, response, () => undefined)
+      else streams.add(Number(headers[streamIdHeader]), result, response)
     })
     // The progress of a large frame. See `readFrame`.
     onward.on('information', ({ statusCode }) => {
@@ -72,7 +75,6 @@ export function proxyTo(
     if (request.readableEnded) onward.end()
     else request.pipe(onward)
   }
-  return { listener, endStreams: () => streams.endAll() }
 }
 
 /** Connects to the other thread. If its socket was deleted, waits up to two seconds for the replacement. */

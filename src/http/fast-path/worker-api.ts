@@ -11,6 +11,7 @@ import type { ConnectedClients } from '../stream/clients.ts'
 import type { Poll } from '../stream/poll.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { App } from '../types.ts'
+import type { RelayedStreams } from './relayed-streams.ts'
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -20,6 +21,7 @@ declare module 'fastify' {
 
 /** The interface of the main thread for evaluation workers (docs/decisions/035). */
 export interface WorkerApi {
+  readonly streams: Pick<RelayedStreams, 'connect'>
   /** Returns the holder of a secret that was accepted before. Returns null if it is unknown or has a rate limit. */
   holderOf(secret: string): KeyHolder | null
   /** Adds the counts of a worker since its last call. */
@@ -80,6 +82,7 @@ interface WorkerDeskDeps {
   readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'expose' | 'unnamedEnvironments'>
   readonly cuts: ConnectionCuts
   readonly clients: Pick<ConnectedClients, 'answer' | 'polled'>
+  readonly relayedStreams: WorkerApi['streams']
   readonly peerHeaders: WorkerApi['peerHeaders']
   readonly countHot: (requests: number, seconds: number) => void
 }
@@ -99,6 +102,7 @@ export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
   }
 
   app.decorate('workers', {
+    streams: deps.relayedStreams,
     peerHeaders,
     record({ exposures, polls }) {
       for (const ofRollout of exposures) expose(ofRollout)

@@ -6,7 +6,7 @@ import { murmur32 } from '../../base/hashing/hash.ts'
 import type { EventSink } from '../../http/ports.ts'
 import { logDiagnostics, resourceOf, shutDown } from './otel-environment.ts'
 
-/** Maximum events that wait for the collector. The node drops and counts further ones. */
+/** Maximum events of a thread that wait for the collector. The node drops and counts further ones. */
 const queueMax = 10_000
 const batchMax = 1_000
 /** Default of OTEL_EXPORTER_OTLP_TIMEOUT for a batch and its retries. Collectors can request pauses of up to 30 s. */
@@ -14,8 +14,12 @@ const timeoutMs = 60_000
 /** Keeps the sample independent of the buckets that decide variations. */
 const sampleSeed = 7_919
 
+/** Events since the start. */
+export type EventCounters = Record<'sent' | 'dropped', number>
+
 export interface EventExport extends EventSink {
-  readonly counters: { sent: number; dropped: number }
+  /** The main thread adds those of its workers. */
+  readonly counters: EventCounters
   /** Sends the remaining events. */
   stop(): Promise<void>
 }
@@ -39,10 +43,15 @@ export async function startEventExport({ env, percent, logger }: EventExportOpti
       logDiagnostics(logger),
     ])
   const counters = { sent: 0, dropped: 0 }
+  let queued = 0
+  function onExported(count: number, result: keyof EventCounters): void {
+    queued -= count
+    counters[result] += count
+  }
   const hasTimeout = env.OTEL_EXPORTER_OTLP_LOGS_TIMEOUT || env.OTEL_EXPORTER_OTLP_TIMEOUT
   const otlp = new OTLPLogExporter(hasTimeout ? {} : { timeoutMillis: timeoutMs })
   const processor = new sdk.BatchLogRecordProcessor({
-    exporter: counting(otlp, counters, logger.child({ url: collectorUrl(env) })),
+    exporter: counting(otlp, onExported, logger.child({ url: collectorUrl(env) })),
     maxQueueSize: queueMax,
     maxExportBatchSize: batchMax,
     // The exporter has its own timeout.
@@ -51,7 +60,6 @@ export async function startEventExport({ env, percent, logger }: EventExportOpti
   const provider = new sdk.LoggerProvider({ resource, processors: [processor] })
   const events = provider.getLogger('flags-mesh', manifest.version)
   const traceParents = new AsyncLocalStorage<string | undefined>()
-  let emitted = 0
 
   function emit(
     eventName: string,
@@ -59,12 +67,11 @@ export async function startEventExport({ env, percent, logger }: EventExportOpti
     attributes: Readonly<Record<string, string | number | undefined>>,
   ): void {
     if (percent < 100 && murmur32(subject ?? '', sampleSeed) % 100 >= percent) return
-    if (emitted - counters.sent - counters.dropped >= queueMax) {
-      emitted++
+    if (queued >= queueMax) {
       counters.dropped++
       return
     }
-    emitted++
+    queued++
     const parent = parseTraceParent(traceParents.getStore() ?? '')
     const active = context.active()
     const all = { ...attributes, 'feature_flag.context.id': subject, 'feature_flag.provider.name': 'flags-mesh' }
@@ -113,7 +120,7 @@ function collectorUrl(env: NodeJS.ProcessEnv): string {
 /** Counts exported events, and logs when the collector fails and when it recovers. */
 function counting(
   exporter: LogRecordExporter,
-  counters: { sent: number; dropped: number },
+  onExported: (count: number, result: keyof EventCounters) => void,
   logger: Logger,
 ): LogRecordExporter {
   let isFailing = false
@@ -122,7 +129,7 @@ function counting(
       exporter.export(records, ({ code, error }) => {
         // The codes are 0 for success and 1 for a failure.
         const hasFailed = code !== 0
-        counters[hasFailed ? 'dropped' : 'sent'] += records.length
+        onExported(records.length, hasFailed ? 'dropped' : 'sent')
         if (hasFailed && !isFailing) logger.warn({ reason: String(error) }, 'failed to export events')
         if (!hasFailed && isFailing) logger.info('event export recovered')
         isFailing = hasFailed

@@ -1,10 +1,13 @@
+import type { Server } from 'node:http'
 import { parentPort, workerData } from 'node:worker_threads'
 import { connectionsMax } from '../../base/limits.ts'
 import { createEvaluationServer } from '../../http/fast-path/evaluation-server.ts'
+import { EventRelay } from '../../http/fast-path/event-relay.ts'
 import { createEnrollment } from '../../http/metering/enrollment.ts'
 import { pageHeaders } from '../../http/server/allow-browsers.ts'
 import { closeAfterResponses, sweepUntilClosed } from '../../http/transport/closing.ts'
 import { createNodeLog } from '../telemetry/log.ts'
+import { startTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
 import { KnownKeys } from './known-keys.ts'
 import { ObservationRelay } from './observation-relay.ts'
 import {
@@ -21,96 +24,124 @@ import { RulesetCopy } from './ruleset-copy.ts'
 import { ServedCounts } from './served-counts.ts'
 
 /*
- * Entry point of a worker thread. It evaluates with its own copy of the ruleset and proxies everything else to the main
- * thread.
+ * Entry point of a worker thread. It evaluates with its own copy of the ruleset, exports its own spans and events, and
+ * writes to its streams. It proxies everything else to the main thread.
  */
 
 /** Milliseconds between reports to the main thread. */
-const tellEveryMs = 500
+const reportEveryMs = 500
 
 if (!parentPort) throw new Error('This runs as a thread of a node.')
 const main = parentPort
 const tell = (message: FromWorker) => main.postMessage(message)
-const { host, port, tls, corsOrigins, logLevel, name, idleMs, workers, keyed, shared } = workerData as WorkerTask
-const { trustedProxies } = workerData as WorkerTask
-let { socketPath } = workerData as WorkerTask
-let isClosing = false
+const task = workerData as WorkerTask
+const { host, port, shared } = task
+let { socketPath } = task
 let peerHeaders: Readonly<Record<string, string>> = {}
-const confirmed: string[] = []
 
+const { logger, flush: flushLog } = createNodeLog({ level: task.logLevel, name: task.name })
 const copy = new RulesetCopy()
 const relay = new ObservationRelay((json) => {
   Atomics.add(shared, backlog, json.length)
   tell({ type: 'observed', json })
 })
-const counts = new ServedCounts(createEnrollment(relay.expose, undefined))
 const keys = new KnownKeys((secret) => tell({ type: 'whoHolds', secret }))
-const { server, endStreams } = createEvaluationServer({
-  catalog: { ruleset: copy.ruleset, root: () => copy.root },
-  meter: counts,
-  cuts: counts.cuts,
-  countRequest: counts.request,
-  clients: { answer: confirm, polled: relay.polled },
-  peerHeaders: () => peerHeaders,
-  trustedProxies,
-  headersForPages: pageHeaders(corsOrigins),
-  keys: keyed ? keys : undefined,
-  isPaused: () =>
-    Atomics.load(shared, newest) !== copy.heard ||
-    Atomics.load(shared, wrongClock) === 1 ||
-    Atomics.load(shared, backlog) > backlogMax,
-  isolated: () => Atomics.load(shared, isolated) === 1,
-  socketPath: () => socketPath,
-  tls,
-  logger: createNodeLog({ level: logLevel, name }).logger,
-})
+const streams = new EventRelay(batched((ids: number[]) => tell({ type: 'ready', ids })))
+const confirm = batched((texts: string[]) => tell({ type: 'confirmed', texts }))
 
-server.maxConnections = Math.ceil(connectionsMax / workers)
-server.keepAliveTimeout = idleMs
+// Messages of the main thread wait until there is a listener.
+void startTelemetry(task, logger).then(serve)
 
-main.on('message', (message: ToWorker) => {
-  if (message.type === 'coming') copy.prepare(message.registers)
-  else if (message.type === 'changed') {
-    copy.take(message).then(() => {
-      if (!server.listening && !isClosing) listen()
+function serve(telemetry: Telemetry): void {
+  const counts = new ServedCounts(createEnrollment(relay.expose, telemetry.events))
+  const server = createServer(counts, telemetry)
+  const reporting = setInterval(report, reportEveryMs)
+  let isClosing = false
+
+  main.on('message', (message: ToWorker) => {
+    if (message.type === 'events') streams.take(message.batch)
+    else if (message.type === 'coming') copy.prepare(message.registers)
+    else if (message.type === 'changed') void copy.take(message).then(listenOnce)
+    else if (message.type === 'keysChanged') {
+      keys.forget()
+      copy.hear(message.number)
+    } else if (message.type === 'holder') keys.take(message.secret, message.holder)
+    else if (message.type === 'peers') peerHeaders = message.headers
+    else if (message.type === 'socketMoved') socketPath = message.socketPath
+    else if (message.type === 'drain') closeAfterResponses(server)
+    else close()
+  })
+
+  /** The first change contains the whole ruleset. */
+  function listenOnce(): void {
+    if (!server.listening && !isClosing)
+      server.listen({ host, port, reusePort: true }, () => tell({ type: 'listening' }))
+  }
+
+  function report(): void {
+    const answered = counts.drain()
+    if (answered) tell({ type: 'answered', answered: { ...answered, keys: keys.drainUses() } })
+    const { counters } = telemetry.events ?? {}
+    if (!counters?.sent && !counters?.dropped) return
+    tell({ type: 'exported', counters })
+    Object.assign(counters, { sent: 0, dropped: 0 })
+  }
+
+  function close(): void {
+    isClosing = true
+    clearInterval(reporting)
+    closeAfterResponses(server)
+    sweepUntilClosed(server)
+    streams.endAll()
+    server.close(async () => {
+      relay.flush()
+      report()
+      await telemetry.stop()
+      await flushLog()
+      // Ends only this thread. Requests to a collector that does not respond would keep it running.
+      process.exit()
     })
-  } else if (message.type === 'keysChanged') {
-    keys.forget()
-    copy.hear(message.number)
-  } else if (message.type === 'holder') keys.take(message.secret, message.holder)
-  else if (message.type === 'peers') peerHeaders = message.headers
-  else if (message.type === 'socketMoved') socketPath = message.socketPath
-  else if (message.type === 'drain') closeAfterResponses(server)
-  else close()
-})
-
-const telling = setInterval(reportServed, tellEveryMs)
-
-/** Called after the first change, which contains the whole ruleset. */
-function listen(): void {
-  server.listen({ host, port, reusePort: true }, () => tell({ type: 'listening' }))
+  }
 }
 
-/** Sends the confirmations of one turn of the event loop in one message. */
-function confirm(text: string): boolean {
-  if (confirmed.push(text) === 1) setImmediate(() => tell({ type: 'confirmed', texts: confirmed.splice(0) }))
+function createServer(counts: ServedCounts, { tracing, events }: Telemetry): Server {
+  const server = createEvaluationServer({
+    catalog: { ruleset: copy.ruleset, root: () => copy.root },
+    meter: counts,
+    cuts: counts.cuts,
+    countRequest: counts.request,
+    clients: { answer, polled: relay.polled },
+    peerHeaders: () => peerHeaders,
+    trustedProxies: task.trustedProxies,
+    headersForPages: pageHeaders(task.corsOrigins),
+    keys: task.keyed ? keys : undefined,
+    isPaused: () =>
+      Atomics.load(shared, newest) !== copy.heard ||
+      Atomics.load(shared, wrongClock) === 1 ||
+      Atomics.load(shared, backlog) > backlogMax,
+    isolated: () => Atomics.load(shared, isolated) === 1,
+    socketPath: () => socketPath,
+    streams,
+    trace: tracing?.hooks.traceFastRequest,
+    events,
+    tls: task.tls,
+    logger,
+  })
+  server.maxConnections = Math.ceil(connectionsMax / task.workers)
+  server.keepAliveTimeout = task.idleMs
+  return server
+}
+
+/** Only the main thread knows whether a confirmation is new. */
+function answer(text: string): boolean {
+  confirm(text)
   return true
 }
 
-function reportServed(): void {
-  const answered = counts.drain()
-  if (answered) tell({ type: 'answered', answered: { ...answered, keys: keys.drainUses() } })
-}
-
-function close(): void {
-  isClosing = true
-  clearInterval(telling)
-  closeAfterResponses(server)
-  sweepUntilClosed(server)
-  endStreams()
-  server.close(() => {
-    relay.flush()
-    reportServed()
-    main.close()
-  })
+/** Returns a function that collects items, and sends those of one turn of the event loop together. */
+function batched<Item>(send: (items: Item[]) => void): (item: Item) => void {
+  const items: Item[] = []
+  return (item) => {
+    if (items.push(item) === 1) setImmediate(() => send(items.splice(0)))
+  }
 }

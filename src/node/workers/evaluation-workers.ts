@@ -12,6 +12,7 @@ import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { WorkerApi } from '../../http/fast-path/worker-api.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
+import type { EventCounters, EventExport } from '../telemetry/event-export.ts'
 import { backlog, type FromWorker, isolated, newest, type ToWorker, type WorkerTask, wrongClock } from './protocol.ts'
 
 /** Interval to check changes without an event: isolation, peers, and a new root after registers expired. */
@@ -25,6 +26,7 @@ export interface EvaluationWorkersDeps {
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
   readonly workerApi: WorkerApi
   readonly mesh: Pick<Mesh, 'isolated'>
+  readonly events: Pick<EventExport, 'counters'> | undefined
   readonly logger: Logger
 }
 
@@ -87,12 +89,15 @@ export class EvaluationWorkers {
     })
     this.#workers.add(worker)
     const { workerApi, rules, outdated, logger } = this.#deps
+    const resumeStreams = workerApi.streams.connect((batch) => send(worker, { type: 'events', batch }))
     const listening = new Promise<void>((resolve, reject) => {
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'listening') resolve()
         else if (message.type === 'answered') workerApi.count(message.answered)
         else if (message.type === 'observed') this.#record(message.json)
         else if (message.type === 'confirmed') workerApi.confirm(message.texts)
+        else if (message.type === 'ready') resumeStreams(message.ids)
+        else if (message.type === 'exported') this.#countExported(message.counters)
         else send(worker, { type: 'holder', secret: message.secret, holder: workerApi.holderOf(message.secret) })
       })
       worker.once('error', (error) => {
@@ -124,6 +129,13 @@ export class EvaluationWorkers {
   #record(json: string): void {
     Atomics.sub(this.#task.shared, backlog, json.length)
     this.#deps.workerApi.record(JSON.parse(json))
+  }
+
+  #countExported({ sent, dropped }: EventCounters): void {
+    const { counters } = this.#deps.events ?? {}
+    if (!counters) return
+    counters.sent += sent
+    counters.dropped += dropped
   }
 
   #look(): void {

@@ -1,9 +1,12 @@
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
+import type { EventBatch } from '../../http/fast-path/relayed-streams.ts'
 import type { KeyHolder, Served } from '../../http/fast-path/worker-api.ts'
 import type { Network, TlsFiles } from '../../http/transport/limits.ts'
+import type { EventCounters } from '../telemetry/event-export.ts'
+import type { TelemetrySettings } from '../telemetry/telemetry.ts'
 
 /** The settings of a worker. */
-export interface WorkerTask {
+export interface WorkerTask extends TelemetrySettings {
   readonly host: string
   readonly port: number
   readonly tls: TlsFiles | undefined
@@ -53,6 +56,7 @@ export type ToWorker =
   | { readonly type: 'holder'; readonly secret: string; readonly holder: KeyHolder | null }
   | { readonly type: 'peers'; readonly headers: Readonly<Record<string, string>> }
   | { readonly type: 'socketMoved'; readonly socketPath: string }
+  | { readonly type: 'events'; readonly batch: EventBatch }
   | { readonly type: 'drain' }
   | { readonly type: 'close' }
 
@@ -62,4 +66,8 @@ export type FromWorker =
   | { readonly type: 'answered'; readonly answered: Served }
   /** Exposures and polls: see `Observations`. */
   | { readonly type: 'observed'; readonly json: string }
+  /** Streams that are ready for more events. */
+  | { readonly type: 'ready'; readonly ids: readonly number[] }
+  /** Events since the last such message. */
+  | { readonly type: 'exported'; readonly counters: EventCounters }
   | { readonly type: 'confirmed'; readonly texts: readonly string[] }

@@ -1,0 +1,80 @@
+import { connect } from 'node:net'
+import { type CompanyNode, type Namespace, send } from '../support/company-node.ts'
+
+/** The streams of one shape. Each change reaches all of them. */
+export const streamsCount = 2_000
+const input = Buffer.allocUnsafeSlow(64 * 1024)
+const question = /event: confirm\ndata: (.*)\n/
+
+/** Clients with an event stream, and with a second connection for their confirmations. */
+export class StreamReaders {
+  readonly #node: CompanyNode
+  readonly #namespace: Namespace
+  readonly #confirms: boolean
+  #missing = 0
+  #allDone = Promise.withResolvers<void>()
+  #bytes = 0
+  #changes = 0
+
+  constructor(node: CompanyNode, namespace: Namespace, confirms: boolean) {
+    this.#node = node
+    this.#namespace = namespace
+    this.#confirms = confirms
+  }
+
+  async open(): Promise<this> {
+    const headers = `host: flags.example\r\nx-api-key: ${await this.#node.makeKey(this.#namespace)}\r\n`
+    const batch = 100
+    for (let opened = 0; opened < streamsCount; opened += batch)
+      await this.#expect(batch, () => {
+        for (let i = 0; i < batch; i++) this.#openClient(headers)
+      })
+    return this
+  }
+
+  /** Changes a flag until the clients have received `count` events. Resolves to the mean bytes of an event. */
+  async send(count: number): Promise<number> {
+    const [flag, query] = ['/flags/streamed', `?namespace=${this.#namespace}`]
+    this.#bytes = 0
+    for (let events = 0; events < count; events += streamsCount) {
+      const enabled = this.#changes++ % 2 === 0
+      await this.#expect(streamsCount, () => send(this.#node, 'PUT', flag + query, { enabled }))
+      if (this.#confirms) await this.#expect(streamsCount, () => send(this.#node, 'GET', `${flag}/reach${query}`))
+    }
+    return this.#bytes / count
+  }
+
+  /** Resolves when the clients have received this number of responses and changes. */
+  async #expect(count: number, cause: () => unknown): Promise<void> {
+    this.#missing = count
+    this.#allDone = Promise.withResolvers()
+    await Promise.all([cause(), this.#allDone.promise])
+  }
+
+  #openClient(headers: string): void {
+    const confirming = this.#confirms ? this.#connect(() => this.#countDone()) : undefined
+    const stream = this.#connect((text) => {
+      this.#bytes += text.length
+      if (/^HTTP|^event: (?!confirm)/m.test(text)) this.#countDone()
+      const [, body] = question.exec(text) ?? []
+      const head = `POST /stream HTTP/1.1\r\n${headers}content-type: application/json\r\n`
+      if (body) confirming?.write(`${head}content-length: ${body.length}\r\n\r\n${body}`)
+    })
+    stream.write(`GET /stream?definitions=true HTTP/1.1\r\n${headers}accept: text/event-stream\r\n\r\n`)
+  }
+
+  #countDone(): void {
+    if (--this.#missing === 0) this.#allDone.resolve()
+  }
+
+  #connect(onText: (text: string) => void) {
+    const { hostname: host, port } = new URL(this.#node.url)
+    function callback(length: number): boolean {
+      const text = input.toString('latin1', 0, length)
+      if (/^HTTP\/1.1 (?!200)/.test(text)) throw new Error(text)
+      onText(text)
+      return true
+    }
+    return connect({ host, port: Number(port), noDelay: true, onread: { buffer: input, callback } })
+  }
+}
