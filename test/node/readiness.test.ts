@@ -117,6 +117,16 @@ test('a node that waits names the known problem, or the address at which its pee
   expect(warn).toHaveBeenCalledExactlyOnceWith({ reason: `waiting for discovery: ${hint}` }, 'not ready')
 })
 
+test('a node that has received a part of the flags does not blame the firewall for a pause', () => {
+  const joining = vi.fn<ReadinessDeps['joining']>(() => ({ received: 1, expected: 2 }))
+  const readiness = new Readiness({ ...empty, memberCount: () => 1, peerRoots: () => ['theirs'], joining })
+  readiness.whenReady(() => undefined)
+  joining.mockReturnValue(null)
+  vi.advanceTimersByTime(10_025)
+  expect(readiness.hints()).toEqual([])
+  expect(readiness.reason()).toBe('receiving flags from a peer: the transfer is slow or was interrupted')
+})
+
 test('a node is ready when the flags that it received are active, although later ones are being prepared', async () => {
   const { promise, resolve } = Promise.withResolvers<void>()
   const activation = vi.fn(() => promise)

@@ -15,7 +15,12 @@ function scheduleOf(more: Partial<GossipProfile> = {}, dice = { uint32: 2 ** 31 
   const peers = new PeerTable()
   const map = { ownRoot: 'ours', root: () => map.ownRoot }
   const [timers, probed, opened]: [[CollectionTimer, number][], string[][], string[]] = [[], [], []]
-  const antiEntropy = { isBusy: false, open: (_: unknown, address: string) => void opened.push(address) }
+  const antiEntropy = {
+    isBusy: false,
+    served: '',
+    isServing: (address: string) => address === antiEntropy.served,
+    open: (_: unknown, address: string) => void opened.push(address),
+  }
   const probe = (_: unknown, to: string[], content: Content) => {
     expect(content).toEqual({ answer: true })
     probed.push(to)
@@ -57,6 +62,19 @@ test('roots are asked for, and a session is held, every so often whatever the ro
   ])
   antiEntropy.isBusy = true
   schedule.onRoutineTimer(at(0))
+  expect(opened).toEqual(['a'])
+})
+
+test('a node opens no session with a peer that it serves, but resumes when that session has ended', () => {
+  const { schedule, opened, antiEntropy, peer } = scheduleOf()
+  schedule.onRoot(at(0), peer('a'), 'theirs', false)
+  antiEntropy.served = 'a'
+  schedule.onDueTimer(at(50), 50)
+  schedule.onRoutineTimer(at(50))
+  expect(opened).toEqual([])
+  antiEntropy.served = ''
+  schedule.onEnd(at(60), peer('a'), 'done', 1)
+  schedule.onDueTimer(at(110), 110)
   expect(opened).toEqual(['a'])
 })
 

@@ -11,9 +11,7 @@ import type { Address, CollectionTimer } from '../ports.ts'
 import type { SyncFrame } from '../wire/wire-fields.ts'
 import { frameBytesWanted } from './record-frames.ts'
 import { SyncSession } from './sync-session.ts'
-
-/** Time without a frame after which a session ends, because the connection broke or the peer stopped. */
-const sessionTimeoutMs = 5_000
+import { SyncTimeout } from './sync-timeout.ts'
 
 /** The result of a session. */
 export type SyncOutcome =
@@ -23,9 +21,9 @@ export type SyncOutcome =
   | 'unsettled'
   /** The peer rejected the session. */
   | 'busy'
-  /** No frame arrived for 5 s. */
+  /** No frame arrived in time, or the peer has left the mesh. */
   | 'silent'
-  /** Both nodes opened a session. The other one continues. */
+  /** The peer has opened another session, which continues. */
   | 'yielded'
 
 /** The functions that sessions need from the replica. */
@@ -59,6 +57,8 @@ interface Running {
   /** The roots of the peer's frames. Nodes of earlier releases send changes that they merge during the session. */
   readonly roots: Set<string>
   theirAbsentSinceWallMs: number
+  /** The time of the last frame of either side, by the monotonic clock. */
+  activeMs: number
 }
 
 /** The anti-entropy sessions of a node: at most one of its own, and `syncsServedMax` of peers. */
@@ -66,7 +66,11 @@ export class AntiEntropy {
   readonly #deps: AntiEntropyDeps
   readonly #host: SyncHost
   #opened: Running | null = null
-  readonly #served = new Map<string, Running>()
+  /** By peer, each of which has at most one session of its own. */
+  readonly #served = new Map<Address, Running>()
+  readonly #timeout = new SyncTimeout()
+  /** The last session that ended without an answer. A late frame shows that the link is only slow. */
+  #abandoned: { readonly peer: Address; readonly id: number; readonly activeMs: number } | null = null
   /** True until this node has everything of a peer except its log. */
   #isJoining = true
   /** True if this node started without data. */
@@ -88,6 +92,11 @@ export class AntiEntropy {
     return this.#opened !== null || this.#hasEnoughToTake() || this.#deps.isMerging()
   }
 
+  /** True while the peer has a session with this node, which makes another one needless. */
+  isServing(peer: Address): boolean {
+    return this.#served.has(peer)
+  }
+
   /** A peer has the same root. */
   onAgreement(): void {
     this.#isJoining = false
@@ -99,12 +108,11 @@ export class AntiEntropy {
     return filling ? { received: filling.received, expected: filling.received + filling.remaining } : null
   }
 
-  /** Starts a session with a peer. Requires `isBusy` to be false. */
+  /** Starts a session with a peer. Requires `isBusy` and `isServing` to be false. */
   open(now: Now, peer: Address): void {
     const { map, random } = this.#deps
     const session = new SyncSession(map, random.uint32(), peer, this.#deps)
-    session.startedMs = now.monotonicMs
-    this.#opened = { session, news: [], roots: new Set(), theirAbsentSinceWallMs: 0 }
+    this.#opened = begin(now, session)
     this.#deps.counters.add('syncs_started')
     if (this.#deps.absences.isAbsent) session.pretendEmpty()
     else session.summarizeAll()
@@ -116,10 +124,12 @@ export class AntiEntropy {
     const running = this.#find(from, frame.session) ?? (frame.turn === 0 ? this.#serve(now, from, frame) : undefined)
     if (running === undefined || frame.turn !== running.session.turn + 1) {
       if (running !== undefined) this.#deps.counters.add('frames_dropped_stale')
-      this.#takeLate(now, frame)
+      this.#takeLate(now, from, frame)
       return
     }
     const { session } = running
+    if (frame.turn > 0) this.#timeout.onWait(now.monotonicMs - running.activeMs)
+    running.activeMs = now.monotonicMs
     session.onAnswer(now.monotonicMs)
     session.theyJoin = frame.isJoining
     session.turn = frame.turn
@@ -141,7 +151,11 @@ export class AntiEntropy {
   }
 
   /** The session has ended, for example because the link was down. The next one needs fewer records then. */
-  #takeLate(now: Now, { records }: SyncFrame): void {
+  #takeLate(now: Now, from: Address, { session, records }: SyncFrame): void {
+    if (this.#abandoned?.peer === from && this.#abandoned.id === session) {
+      this.#timeout.onWait(now.monotonicMs - this.#abandoned.activeMs)
+      this.#abandoned = null
+    }
     const { absences } = this.#deps
     if (absences.isDecided && !absences.isAbsent) this.#host.absorb(now, this.#host.admit(now, records))
   }
@@ -172,15 +186,28 @@ export class AntiEntropy {
       return
     }
     this.#deps.counters.add('syncs_timed_out')
+    this.#abandoned = { peer, id: session, activeMs: running.activeMs }
     this.#end(now, running, 'silent')
   }
 
+  /** The peer is no member any more, so its sessions need not wait for their timeout. */
+  onGone(now: Now, peer: Address): void {
+    for (const running of this.#with(peer)) this.#end(now, running, 'silent')
+  }
+
+  #with(peer: Address): Running[] {
+    return [this.#opened, this.#served.get(peer)].filter((one): one is Running => one?.session.peer === peer)
+  }
+
   #find(peer: Address, id: number): Running | undefined {
-    if (this.#opened?.session.peer === peer && this.#opened.session.id === id) return this.#opened
-    return this.#served.get(servedKey(peer, id))
+    return this.#with(peer).find(({ session }) => session.id === id)
   }
 
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
+    // The peer would not open a session during one that it knows, so it has ended that one or has restarted.
+    for (const running of this.#with(from)) {
+      if (running !== this.#opened || running.session.turn > 0) this.#end(now, running, 'yielded')
+    }
     const crossing = this.#opened?.session.peer === from ? this.#opened : null
     // If both nodes open a session, the one of the lower address continues.
     const isFull = this.#served.size >= syncsServedMax || (crossing !== null && this.#deps.self < from)
@@ -190,9 +217,8 @@ export class AntiEntropy {
       return undefined
     }
     const session = new SyncSession(this.#deps.map, frame.session, from, this.#deps)
-    session.startedMs = now.monotonicMs
-    const running: Running = { session, news: [], roots: new Set(), theirAbsentSinceWallMs: frame.absentSinceWallMs }
-    this.#served.set(servedKey(from, frame.session), running)
+    const running = begin(now, session)
+    this.#served.set(from, running)
     this.#deps.counters.add('syncs_served')
     if (crossing !== null) this.#end(now, crossing, 'yielded')
     return running
@@ -244,7 +270,7 @@ export class AntiEntropy {
   }
 
   #armTimeout({ id, peer, turn }: SyncSession): void {
-    this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, turn }, sessionTimeoutMs)
+    this.#deps.effects.setTimer({ kind: 'sync-timeout', peer, session: id, turn }, this.#timeout.ms)
   }
 
   /** `theirRoot` is the root of the peer after the session, if it has sent the last frame. */
@@ -255,7 +281,7 @@ export class AntiEntropy {
     const outcome = end === 'done' && roots.size > 1 && session.mentioned === null ? 'unsettled' : end
     this.#deps.map.release(session.state)
     if (running === this.#opened) this.#opened = null
-    else this.#served.delete(servedKey(session.peer, session.id))
+    else this.#served.delete(session.peer)
     if (outcome === 'done') {
       this.#isJoining = false
       for (const record of this.#host.absorbAll(now, session.gathered)) news.push(record)
@@ -284,6 +310,7 @@ export class AntiEntropy {
   }
 }
 
-function servedKey(peer: Address, id: number): string {
-  return `${peer}#${id}`
+function begin(now: Now, session: SyncSession): Running {
+  session.startedMs = now.monotonicMs
+  return { session, news: [], roots: new Set(), theirAbsentSinceWallMs: 0, activeMs: now.monotonicMs }
 }

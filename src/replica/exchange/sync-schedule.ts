@@ -51,7 +51,9 @@ export class SyncSchedule {
       this.#deps.profile.routineMs * (0.75 + unit(this.#deps.random) / 2),
     )
     const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
-    if (peer !== undefined && !this.#deps.antiEntropy.isBusy) this.#deps.antiEntropy.open(now, peer.address)
+    const { antiEntropy } = this.#deps
+    if (peer === undefined || antiEntropy.isBusy || antiEntropy.isServing(peer.address)) return
+    antiEntropy.open(now, peer.address)
   }
 
   onUp(now: Now, peer: Peer): void {
@@ -154,6 +156,7 @@ export class SyncSchedule {
     return this.#deps.peers
       .all()
       .filter((peer) => peer.differsSinceMs !== null && peer.root !== root && !peer.isLeaving)
+      .filter((peer) => !this.#deps.antiEntropy.isServing(peer.address))
   }
 
   #armNext(now: Now): void {
