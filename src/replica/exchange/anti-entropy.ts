@@ -204,24 +204,27 @@ export class AntiEntropy {
   }
 
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
-    // The peer would not open a session during one that it knows, so it has ended that one or has restarted.
-    for (const running of this.#with(from)) {
-      if (running !== this.#opened || running.session.turn > 0) this.#end(now, running, 'yielded')
-    }
+    // The peer would not open a session during one that it knows, so it has given that one up or has restarted.
+    const givenUp = this.#with(from).filter((running) => running !== this.#opened || running.session.turn > 0)
+    // A new session would send the records again that are still on their way.
+    if (givenUp.length > 0 && this.#deps.effects.isSending(from)) return this.#refuse(from, frame)
+    for (const running of givenUp) this.#end(now, running, 'yielded')
     const crossing = this.#opened?.session.peer === from ? this.#opened : null
     // If both nodes open a session, the one of the lower address continues.
     const isFull = this.#served.size >= syncsServedMax || (crossing !== null && this.#deps.self < from)
-    if (isFull || this.#deps.isMerging() || (crossing === null && this.#hasEnoughToTake())) {
-      this.#deps.counters.add('syncs_refused')
-      this.#deps.outbox.sendFrame(from, { kind: 'busy', session: frame.session })
-      return undefined
-    }
+    if (isFull || this.#deps.isMerging() || (crossing === null && this.#hasEnoughToTake()))
+      return this.#refuse(from, frame)
     const session = new SyncSession(this.#deps.map, frame.session, from, this.#deps)
     const running = begin(now, session)
     this.#served.set(from, running)
     this.#deps.counters.add('syncs_served')
     if (crossing !== null) this.#end(now, crossing, 'yielded')
     return running
+  }
+
+  #refuse(from: Address, { session }: SyncFrame): undefined {
+    this.#deps.counters.add('syncs_refused')
+    this.#deps.outbox.sendFrame(from, { kind: 'busy', session })
   }
 
   #isFilling(): boolean {
