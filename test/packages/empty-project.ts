@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { onTestFinished, type TestContext } from 'vitest'
 
 const dist = join(import.meta.dirname, '../../dist')
@@ -42,6 +42,16 @@ export async function fetchNode(context: TestContext, folder: string, major: str
   const unpacked = await run(folder, 'tar', '-xzf', tarball.trim(), '-C', place, 'package/bin/node')
   if (unpacked.code !== 0) throw new Error(unpacked.err)
   return join(place, 'package/bin/node')
+}
+
+/** The versions of npm that the documentation names. The newest one rejects packages from URLs and from git. */
+export const npmVersions = ['10.9.11', '11.21.3', '12.2.3'] as const
+
+/** Installs a version of npm. Returns the beginning of a command that has it, and this Node.js, on its PATH. */
+export async function withNpm(context: TestContext, version: string): Promise<readonly [string, ...string[]]> {
+  const folder = emptyProject()
+  await install(context, folder, `npm@${version}`)
+  return ['env', `PATH=${join(folder, 'node_modules/.bin')}:${dirname(process.execPath)}:${process.env.PATH}`]
 }
 
 async function npm(context: TestContext, folder: string, ...args: readonly string[]): Promise<string> {
