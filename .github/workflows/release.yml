@@ -34,7 +34,8 @@ jobs:
       - uses: docker/login-action@v3
         with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ secrets.GITHUB_TOKEN }}' }
       - uses: sigstore/cosign-installer@v3
-      # The Dockerfile needs a separate build for each platform. The last command combines both under one tag.
+      # The Dockerfile needs a separate build for each platform. The last command combines both. The chart expects
+      # the tag without the `v`.
       - name: Build and publish
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}"
@@ -42,7 +43,8 @@ jobs:
             docker buildx build --file Dockerfile.arm64 --platform "linux/$cpu" --build-arg PLATFORM="linux/$cpu" \
               --provenance=true --sbom=true --push --tag "$image:$GITHUB_REF_NAME-$cpu" .
           done
-          docker buildx imagetools create --tag "$image:$GITHUB_REF_NAME" "$image:$GITHUB_REF_NAME-amd64" "$image:$GITHUB_REF_NAME-arm64"
+          docker buildx imagetools create --tag "$image:$GITHUB_REF_NAME" --tag "$image:${GITHUB_REF_NAME#v}" \
+            "$image:$GITHUB_REF_NAME-amd64" "$image:$GITHUB_REF_NAME-arm64"
       - name: Sign the image and its platforms
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}"

@@ -26,3 +26,17 @@ test('the build of the image receives all modules that it runs', () => {
       [],
     )
 })
+
+test('the image is built without emulation: only stages for the build machine run commands', () => {
+  const stages = read('Dockerfile.arm64')
+    .split(/^FROM /m)
+    .slice(1)
+  const running = stages.filter((stage) => /^RUN /m.test(stage))
+  expect(running).toEqual([expect.stringMatching(/^--platform=\$\{BUILDPLATFORM\b/)])
+})
+
+test('a release publishes the image under the tag that the chart pulls by default', () => {
+  expect(read('scripts/deploy/helm/flags-mesh/templates/statefulset.yaml')).toContain('default .Chart.AppVersion')
+  expect(read('scripts/deploy/helm/flags-mesh/Chart.yaml')).toMatch(/^appVersion: \d/m)
+  expect(read('.github/workflows/release.yml')).toMatch(/imagetools create .*--tag "\$image:\$\{GITHUB_REF_NAME#v\}"/)
+})
