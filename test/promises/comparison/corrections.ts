@@ -3,8 +3,7 @@ import type { Difference, Task } from './compare-programs.ts'
 
 /** A wrong result of an earlier release. */
 interface Correction {
-  /** Default: all. */
-  readonly release?: string
+  readonly release: string
   readonly step: RegExp
   readonly change: RegExp
   readonly reason: string
@@ -12,27 +11,25 @@ interface Correction {
 
 const corrections: readonly Correction[] = [
   {
+    release: '8042f97',
     step: /^(tester|developer|releaser): /,
     change: /^output: \S*\.(updatedBy|createdBy) was ".*" and is (undefined|"")$/,
     reason: 'Keys for some environments saw authors, although the documentation promised otherwise.',
   },
   {
-    release: '1b8a737',
-    step: /flags-mesh \["rollout",.*"--at",.*"-e",/,
-    change: /^(evaluations differ|output: .*\.(coverage|curve) was)/,
-    reason: 'A scheduled step in an environment lost the inherited coverage, which changed results immediately.',
-  },
-  {
+    release: '8042f97',
     step: /"enabled":false|flags-mesh \["(off|set)",/,
     change: /^output: body.updatedBy was/,
     reason: 'A switch-off of a flag that was already off was not recorded, so a concurrent write could undo it.',
   },
   {
+    release: '8042f97',
     step: /flags-mesh \["(audit|history)",/,
     change: /^output/,
     reason: 'Repeated switch-offs and new environments had no entries, and keys for one environment saw authors.',
   },
   {
+    release: '8042f97',
     step: /flags-mesh \["rule","remove",/,
     change: /^status was 1 \(\S+ has no rule .* and is 0$/s,
     reason: 'For a former key, the command read the rules of the forwarding flag instead of those of the renamed one.',
@@ -44,21 +41,10 @@ const corrections: readonly Correction[] = [
     reason: 'The removal of a user also removed a company with the same id from conditions.',
   },
   {
+    release: '8042f97',
     step: /flags-mesh \["rule","add",/,
     change: /^(evaluations differ|output: \S*rules\[\d+\])/,
     reason: 'A new rule came after the rule that keeps existing users, and had no effect for them.',
-  },
-  {
-    release: '1b8a737',
-    step: /proposals/,
-    change: /^output: body.changes had \d+ items/,
-    reason: 'A proposal did not show the segments that had changed while its flag was off.',
-  },
-  {
-    release: '1b8a737',
-    step: /^(tester|releaser): flags-mesh \["environment",/,
-    change: /^(status was 0 and is 1 .*already exists|evaluations differ)/,
-    reason: 'With a key for some environments, `environment NAME` turned off all flags of an existing one.',
   },
   {
     release: '8042f97',
@@ -94,14 +80,13 @@ const corrections: readonly Correction[] = [
 
 export function isCorrected(release: string, difference: Difference): boolean {
   return corrections.some(
-    ({ release: own = release, step, change }) =>
-      own === release && step.test(difference.step) && change.test(difference.change),
+    ({ release: own, step, change }) => own === release && step.test(difference.step) && change.test(difference.change),
   )
 }
 
 /**
  * Removes what 8042f97 has broken in every case: `environment`, `login`, and variables with a profile. The comparison
- * with 1b8a737 covers them.
+ * with the last release covers them.
  */
 export function comparableTasks(release: string, tasks: readonly Task[]): readonly Task[] {
   if (release !== '8042f97') return tasks

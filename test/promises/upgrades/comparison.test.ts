@@ -9,16 +9,15 @@ import { unpack } from '../releases.ts'
 const seed = Number(process.env.FUZZ_SEED ?? 1)
 const programOf = (release: string) => `${unpack(release, 'node.tar.gz')}/lib/main.js`
 
-/** The last release can itself differ from the one before, whose scripts must work too. */
-const lastReleases = releases
-  .toSorted((one, other) => recordingOf(one).at.localeCompare(recordingOf(other).at))
-  .slice(-2)
-const programs = new Map([...new Set([...lastReleases, '1b8a737', '8042f97'])].map((one) => [one, programOf(one)]))
+const [lastRelease = ''] = releases.toSorted((one, other) => recordingOf(other).at.localeCompare(recordingOf(one).at))
+/** The last release can itself differ from the last build of 0.3.0, whose scripts must work too. */
+const compared = ['8042f97', lastRelease]
+const programs = new Map([...compared, '1b8a737'].map((one) => [one, programOf(one)]))
 
 const advice =
   'Restore the earlier result, and warn. If that result was wrong, add it to test/promises/comparison/corrections.ts.'
 
-test.each(lastReleases)(
+test.each(compared)(
   'generated commands and requests have the same results as with %s',
   { timeout: 30 * 60_000 },
   async (release) => {
@@ -54,9 +53,7 @@ test('the comparison finds the commands of 1b8a737 that 8042f97 has broken', asy
   )
   const pair = [programs.get('1b8a737') as string, programs.get('8042f97') as string] as const
   const { differences } = await comparePrograms(pair, company, tasks)
-  const found = differences
-    .filter((one) => !isCorrected('1b8a737', one))
-    .map(({ step, change }) => `${step}: ${change}`)
+  const found = differences.map(({ step, change }) => `${step}: ${change}`)
   for (const broken of [
     /\["environment",.*: (status was 1|output)/,
     /\["off",.*profile\): (status was 0|evaluations)/,
