@@ -44,7 +44,7 @@ export const resourceSettings = {
     {
       value: 'MB',
       default: '100',
-      help: 'Maximum stored size of all flags and segments. A node needs 20 times as much memory, or accepts less.',
+      help: 'Maximum stored size of all flags and segments. A node needs up to 20 times as much memory, or accepts less.',
     },
     'a whole number from 1 to 100000',
     (text) => atLeast(1, readWhole(text, 100_000)),

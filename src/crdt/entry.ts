@@ -3,8 +3,11 @@ import type { RecordHashes } from './record-hashes.ts'
 import type { RegisterRecord } from './register.ts'
 import type { Stamp } from './stamp.ts'
 
-/** Values up to this size become text, which needs 16 bytes in addition. An array of bytes needs 100 to 300. */
-const textBytesMax = 2_048
+/**
+ * Values up to this size become text, which needs 16 bytes in addition, whereas an array of bytes needs 300. Larger
+ * ones stay outside of the heap, which V8 limits to half of the memory.
+ */
+const textBytesMax = 512
 /** Values up to this size are often equal, such as the switches of all flags. */
 const sharedBytesMax = 200
 const sharedText = memoize(256, (text) => text)

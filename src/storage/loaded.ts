@@ -15,7 +15,8 @@ export interface RescueReport {
 
 /** The content of a data directory. */
 export interface Loaded extends Recovered {
-  readonly records: readonly RegisterRecord[]
+  /** Belongs to the caller, who can release them one by one. */
+  readonly records: RegisterRecord[]
   /** Earlier values of registers, the oldest first, for nodes that cannot read the newest. Not replicated. */
   readonly fallbacks: readonly RegisterRecord[]
   readonly nodeId: NodeId

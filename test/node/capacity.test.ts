@@ -11,7 +11,7 @@ test('the log warns once before the ruleset is full, and again after it was smal
   await add('first')
   const bytesMax = catalog.ruleset.bytes() * 3
   const logger = { warn: (details: object, message: string) => warnings.push([message, details]) }
-  watchCapacity({ ...catalog, rulesetBytesMax: bytesMax }, logger as never)
+  watchCapacity({ ...catalog, rulesetBytesMax: () => bytesMax }, logger as never)
   await add('second')
   expect(warnings).toEqual([])
   await add('third')
@@ -39,7 +39,7 @@ test.each([
 })
 
 test('a node rejects flags that exceed its memory, and names the memory that a larger ruleset needs', async () => {
-  const { catalog } = createMemoryCatalog({ fittingBytesMax: 1_000 })
+  const { catalog } = createMemoryCatalog({ memory: { fittingBytes: 1_000, roomBytes: () => 0 } })
   const flag = { key: 'f', description: 'x'.repeat(1_000) }
   await expect(
     catalog.flags.create('default', flag, { actor: { id: 'anonymous', name: 'test', from: '' } }),
@@ -48,4 +48,16 @@ test('a node rejects flags that exceed its memory, and names the memory that a l
   expect(memoryHints(rulesetBytesIn(memory), memory)).toEqual([])
   expect(memoryHints(1e8, memory)).toEqual([expect.stringContaining('this node has 512 MB')])
   expect(memoryFor(1e8)).toBeLessThan(2 * 2 ** 30)
+})
+
+test('a node accepts more flags while it has free memory, and they stay editable when it has none', async () => {
+  let roomBytes = 100_000
+  const { catalog } = createMemoryCatalog({ memory: { fittingBytes: 1_000, roomBytes: () => roomBytes } })
+  const options = { actor: { id: 'anonymous', name: 'test', from: '' } }
+  const create = (key: string) => catalog.flags.create('default', { key, description: 'x'.repeat(4_000) }, options)
+  await create('a')
+  expect(catalog.rulesetBytesMax()).toBeGreaterThan(100_000)
+  roomBytes = 0
+  await expect(create('b')).rejects.toMatchObject({ code: 'RULESET_TOO_LARGE' })
+  await catalog.flags.patch('default', 'a', { owner: 'payments', enabled: true }, options)
 })

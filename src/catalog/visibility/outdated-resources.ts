@@ -19,6 +19,10 @@ export interface OutdatedResource {
 const beforeAll = '0'
 const noAuthor = { birth: '', ended: '' }
 
+export function isOfNewerSchema(value: Uint8Array | null | undefined): boolean {
+  return value ? registerSchemaOf(value) > schemaVersion : false
+}
+
 /** The flags and segments that require a newer release, and the versions that this node serves instead. */
 export class OutdatedResources {
   readonly #collection: Pick<Collection, 'get'>
@@ -36,7 +40,7 @@ export class OutdatedResources {
     const added = new Set<string>()
     for (const key of registerKeys) {
       const value = this.#collection.get(key)?.value
-      const isNewer = value ? registerSchemaOf(value) > schemaVersion && parseRegisterKey(key) !== undefined : false
+      const isNewer = isOfNewerSchema(value) && parseRegisterKey(key) !== undefined
       if (!isNewer) this.#registers.delete(key)
       else if (!this.#registers.has(key)) added.add(key)
     }

@@ -137,18 +137,11 @@ export class RulesetUpdater {
     this.scheduled.tell(changes)
   }
 
-  #noteNewest(applied: Iterable<RegisterValue>): void {
-    for (const { stamp } of applied) if (stamp > this.#newest) this.#newest = stamp
-  }
-
   #apply(registerKeys: readonly string[]): AppliedChange {
     const { ruleset, collection } = this.#deps
     this.#schedule.elapse()
     const all = this.#withPrepared(registerKeys)
-    const applied = [...values(collection, all)]
-    const change = ruleset.apply(applied)
-    this.#noteNewest(applied)
-    this.#replaceComing(applied)
+    const change = ruleset.apply(this.#activate(values(collection, all)))
     this.#tell(change, false)
     this.registers.tell(all, true)
     return change
@@ -165,15 +158,22 @@ export class RulesetUpdater {
     return [...all]
   }
 
+  /** Passes registers on one by one, because a list of all that a start loads would need much memory. */
+  *#activate(registers: Iterable<RegisterValue>): Iterable<RegisterValue> {
+    for (const value of registers) {
+      this.#noteActive(value)
+      yield value
+    }
+  }
+
   /** Waiting registers must not replace later values that are active. */
-  #replaceComing(active: Iterable<RegisterValue>): void {
-    if (this.#staged.size === 0) return
-    for (const value of active)
-      for (const come of this.#staged.values()) {
-        const held = come.get(value.key)
-        // A register that the replica has forgotten has no stamp.
-        if (held && (value.stamp === '' || value.stamp > held.stamp)) come.set(value.key, value)
-      }
+  #noteActive(value: RegisterValue): void {
+    if (value.stamp > this.#newest) this.#newest = value.stamp
+    for (const come of this.#staged.values()) {
+      const held = come.get(value.key)
+      // A register that the replica has forgotten has no stamp.
+      if (held && (value.stamp === '' || value.stamp > held.stamp)) come.set(value.key, value)
+    }
   }
 
   async #prepare(write: number, come: ReadonlyMap<string, RegisterValue>): Promise<void> {
@@ -188,10 +188,9 @@ export class RulesetUpdater {
     await runWithPauses(preparation.compile(), pause)
     this.#schedule.elapse()
     const change = preparation.finish()
-    this.#noteNewest(come.values())
     this.#staged.delete(write)
     this.#stagedRemote.delete(write)
-    this.#replaceComing(come.values())
+    for (const value of come.values()) this.#noteActive(value)
     this.#tell(change, true)
     this.#schedule.take(change)
   }

@@ -16,8 +16,29 @@ export interface QuotaOptions {
   readonly collection: Pick<Collection, 'get'>
   /** Maximum bytes of all stored flags and segments. */
   readonly bytesMax: number
-  /** True if the memory of this node determines `bytesMax`, not the setting. */
-  readonly isLimitedByMemory?: boolean | undefined
+  readonly memory?: RulesetMemory | undefined
+}
+
+/** The memory of a node, in stored bytes of the ruleset. */
+export interface RulesetMemory {
+  /** What fits with any clients. */
+  readonly fittingBytes: number
+  /** Measures how much more fits now. */
+  roomBytes(): number
+}
+
+/** Share of `fittingBytes` from which the node measures. Below it, a write needs no system call, and nothing warns. */
+const shareMeasured = 0.7
+
+/**
+ * Returns the lower limit of the setting and the memory. Lists of users need a third of the memory of flags, and SDKs
+ * of other servers double it, so the free memory decides beyond the size that always fits.
+ */
+export function rulesetLimitOf({ ruleset, bytesMax, memory }: QuotaOptions, addedBytes = 0): number {
+  if (!memory || memory.fittingBytes >= bytesMax) return bytesMax
+  const bytes = ruleset.bytes()
+  if (bytes + addedBytes < shareMeasured * memory.fittingBytes) return memory.fittingBytes
+  return Math.min(bytesMax, Math.max(memory.fittingBytes, Math.floor((bytes + memory.roomBytes()) / shareForNew)))
 }
 
 export interface LimitedWrites extends DurableWrites {
@@ -42,11 +63,10 @@ export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWri
  * Limits the size of the ruleset, because every node holds it in memory. Checks only new local writes: changes of peers
  * are always merged, because nodes would otherwise diverge. Always accepts switches and writes that reduce the size.
  */
-function quotaError(
-  { ruleset, collection, bytesMax, isLimitedByMemory }: QuotaOptions,
-  changes: readonly RegisterChange[],
-): FlagsError | undefined {
+function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): FlagsError | undefined {
+  const { ruleset, collection } = options
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+  const bytesMax = rulesetLimitOf(options, bytes)
   if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return undefined
   let [more, hasNew] = [0, false]
   for (const { key, value } of changes) {
@@ -59,6 +79,7 @@ function quotaError(
   const room = hasNew ? shareForNew * bytesMax : bytesMax
   if (more <= 0 || ruleset.bytes() + more <= room) return undefined
   const [has, may] = [ruleset.bytes(), bytesMax].map((bytes) => `${(bytes / 1e6).toFixed(1)} MB`)
+  const isLimitedByMemory = bytesMax < options.bytesMax
   const remedy = isLimitedByMemory ? 'give the nodes more memory' : 'start the nodes with a larger --ruleset-mb-max'
   const limit = isLimitedByMemory ? `The memory of this node holds ${may}` : `The limit is ${may}`
   const message = `The ruleset has ${has}. ${limit}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags (GET /reports/stale), or ${remedy}.`

@@ -28,6 +28,9 @@ const acceptedBytesMin = 2_000_000
  */
 const copiesOfImport = 24
 
+/** Share of the heap that a ruleset can fill. V8 ends a process in which a collection leaves more than about 80 %. */
+const heapShareMax = 0.7
+
 /** Limits that follow from the memory that a process may use. */
 export interface MemoryLimits {
   /** Bytes of request bodies in memory. */
@@ -60,8 +63,17 @@ export function limitsFor(bytes: number): MemoryLimits {
 
 /** Returns how many bytes of request bodies can be processed in the memory that is free. */
 export function roomForBodies(): number {
+  return freeBytes(1) / copiesOfImport
+}
+
+/** Returns by how many stored bytes the ruleset can grow in the memory that is free. */
+export function roomForRuleset(): number {
+  return Math.max(0, freeBytes(heapShareMax)) / copiesInNode
+}
+
+function freeBytes(heapShare: number): number {
   const { heap_size_limit: heapMax, used_heap_size: heap } = getHeapStatistics()
-  return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem(), heapMax - heap) / copiesOfImport
+  return Math.min(memoryBytes() - process.memoryUsage.rss(), freemem(), heapShare * heapMax - heap)
 }
 
 /** Returns the memory that a node without workers needs for a ruleset. */
@@ -69,7 +81,7 @@ export function memoryFor(rulesetBytes: number): number {
   return nodeBytes + copiesWithClients * rulesetBytes
 }
 
-/** Returns the size of the largest ruleset that fits into this memory. */
+/** Returns the size of a ruleset that fits into this memory with any clients. With fewer clients, more fits. */
 export function rulesetBytesIn(bytes: number): number {
   return Math.max(acceptedBytesMin, Math.floor((bytes - nodeBytes) / copiesWithClients))
 }
@@ -87,4 +99,11 @@ export function workersFor(bytes: number, wanted: number, rulesetBytes: number):
  */
 export function saveMemory(bytes: number): void {
   if (bytes < normalBytes) setFlagsFromString('--heap-growing-percent=15')
+}
+
+/** Does the same only during `work`, because V8 accepts stored code only from a process with its default flags. */
+export function savingMemory(bytes: number, work: () => void): void {
+  saveMemory(bytes)
+  work()
+  if (bytes < normalBytes) setFlagsFromString('--heap-growing-percent=0')
 }

@@ -22,12 +22,12 @@ export function auditLogHints(size: LogSize): readonly string[] {
   ]
 }
 
-/** Returns a hint if the ruleset is too large for this node. Peers with more memory can have accepted it. */
+/** Returns a hint if the ruleset does not fit into this node with all kinds of clients. */
 export function memoryHints(rulesetBytes: number, memoryBytes: number): readonly string[] {
   if (rulesetBytes <= rulesetBytesIn(memoryBytes)) return []
   const [needed, present] = [memoryFor(rulesetBytes), memoryBytes].map((bytes) => Math.ceil(bytes / 2 ** 20))
   return [
-    `the flags can need ${needed} MB of memory, and this node has ${present} MB, so it rejects more of them: give it more memory, or delete unused flags`,
+    `the flags can need ${needed} MB of memory with SDKs of other servers, and this node has ${present} MB: give it more memory, or delete unused flags`,
   ]
 }
 
@@ -36,7 +36,7 @@ export function watchCapacity(
   catalog: Pick<Catalog, 'log' | 'ruleset' | 'rulesetBytesMax' | 'onChange'>,
   logger: Pick<Logger, 'warn'>,
 ): void {
-  const { log, ruleset, rulesetBytesMax: bytesMax } = catalog
+  const { log, ruleset, rulesetBytesMax } = catalog
   const watch = (shareOf: () => number, warn: () => void) => {
     let isWarned = false
     const check = () => {
@@ -48,9 +48,9 @@ export function watchCapacity(
     catalog.onChange(check)
   }
   watch(
-    () => ruleset.bytes() / bytesMax,
+    () => ruleset.bytes() / rulesetBytesMax(),
     () => {
-      const bytes = ruleset.bytes()
+      const [bytes, bytesMax] = [ruleset.bytes(), rulesetBytesMax()]
       if (bytes > bytesMax) logger.warn({ bytes, bytesMax }, 'ruleset exceeds its limit')
       else logger.warn({ bytes, bytesMax }, 'ruleset is nearly full')
     },

@@ -8,7 +8,7 @@ import { createMemoryReplica, type MemoryReplica } from './replica.ts'
 /** Creates the real catalog on a replica without mesh and disk. */
 export function createMemoryCatalog(
   settings: Partial<
-    Pick<CatalogDeps, 'compression' | 'fittingBytesMax' | 'logLimits' | 'rulesetBytesMax' | 'serverNamespaces'>
+    Pick<CatalogDeps, 'compression' | 'logLimits' | 'memory' | 'rulesetBytesMax' | 'serverNamespaces'>
   > = {},
 ): { readonly catalog: CatalogCore; readonly replica: MemoryReplica } {
   const replica = createMemoryReplica((event) => catalog.onReplicaEvent(event))
