@@ -1,14 +1,17 @@
 import type { Now } from '../base/clock.ts'
 import { sliceMs } from '../base/limits.ts'
 
-/** Call it about every millisecond during long work. Yields to other work after `sliceMs`. */
-export type Pause = () => Promise<void>
+/**
+ * Call it about every millisecond during long work. Yields to other work after `sliceMs`, or earlier before a step that
+ * takes `nextMs`.
+ */
+export type Pause = (nextMs?: number) => Promise<void>
 
 /** `delay` resolves after the given number of milliseconds. */
 export function createPause(now: () => Now, delay: (ms: number) => Promise<void>): Pause {
   let turnEndsMs = Number.NEGATIVE_INFINITY
-  return async () => {
-    if (now().monotonicMs < turnEndsMs) return
+  return async (nextMs = 0) => {
+    if (now().monotonicMs + nextMs < turnEndsMs) return
     await delay(0)
     turnEndsMs = now().monotonicMs + sliceMs
   }

@@ -1,5 +1,5 @@
 import { usageRegistersMax } from '../base/limits.ts'
-import type { RegisterRecord } from '../crdt/register.ts'
+import type { RegisterHead } from '../crdt/register.ts'
 import type { CollectionDeclaration } from '../replica/collection-deps.ts'
 import { countersProfile } from '../replica/gossip/gossip-profile.ts'
 import type { CollectionEffects } from '../replica/ports.ts'
@@ -46,7 +46,7 @@ export function usageCollection(effects: CollectionEffects): CollectionDeclarati
   return { name: usageName, effects, retention: usageRetention, profile: countersProfile }
 }
 
-function keptMsOf({ key }: RegisterRecord, get: GetRegister): number {
+function keptMsOf({ key }: RegisterHead, get: GetRegister): number {
   const slice = sliceOf(key)
   if (slice === undefined) return keptMsByKind[parseCounterKey(key).kind] ?? countsKeptMs
   return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs

@@ -1,6 +1,6 @@
 import { memoize } from '../base/cache/memoize.ts'
 import type { RecordHashes } from './record-hashes.ts'
-import type { RegisterRecord } from './register.ts'
+import type { RegisterHead, RegisterRecord } from './register.ts'
 import type { Stamp } from './stamp.ts'
 
 /**
@@ -16,7 +16,7 @@ const sharedText = memoize(256, (text) => text)
  * A record in a `RegisterMap`, with its hashes. These are signed, because V8 allocates 16 bytes for each number of 2^31
  * or more.
  */
-export class Entry implements RecordHashes {
+export class Entry implements RegisterHead, RecordHashes {
   readonly key: string
   readonly stamp: Stamp
   readonly position: number

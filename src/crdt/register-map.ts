@@ -12,8 +12,9 @@ import {
 } from './key-range.ts'
 import { compareRecords, isConflict } from './merge.ts'
 import type { RecordHashes } from './record-hashes.ts'
-import type { RegisterRecord } from './register.ts'
+import type { RegisterHead, RegisterRecord } from './register.ts'
 import { RegisterSnapshot } from './register-snapshot.ts'
+import type { Stamp } from './stamp.ts'
 
 /** The result of a merge. */
 export interface MergeOutcome {
@@ -86,8 +87,14 @@ export class RegisterMap {
     this.#count(held, -1)
   }
 
-  keys(): Iterable<string> {
-    return this.#entries.keys()
+  /** Faster than `get`, which can copy the value. */
+  stampOf(key: string): Stamp | undefined {
+    return this.#entries.get(key)?.stamp
+  }
+
+  /** Faster than `records`, for the same reason. */
+  heads(): Iterable<RegisterHead> {
+    return this.#entries.values()
   }
 
   *records(): Iterable<RegisterRecord> {

@@ -1,5 +1,16 @@
 import type { Stamp } from './stamp.ts'
 
+/** A register without its value. */
+export interface RegisterHead {
+  readonly key: string
+  readonly stamp: Stamp
+  readonly isTombstone: boolean
+}
+
+export function headOf({ key, stamp, value }: RegisterRecord): RegisterHead {
+  return { key, stamp, isTombstone: value === null }
+}
+
 /** The last write to one register. `crdt/` and `replica/` do not interpret the value. */
 export interface RegisterRecord {
   /** At most `registerKeyBytesMax` bytes of UTF-8. */

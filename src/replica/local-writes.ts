@@ -1,12 +1,11 @@
 import type { Now } from '../base/clock.ts'
 import { FlagsError } from '../base/errors.ts'
-import { createHash } from '../base/hashing/node-crypto.ts'
-import { pendingWritesMax, registerKeyBytesMax, registerValueBytesMax } from '../base/limits.ts'
+import { pendingWritesMax } from '../base/limits.ts'
 import type { RegisterChange } from '../base/register.ts'
-import { isRegisterKey, isRegisterValue } from '../crdt/delta.ts'
 import type { HybridClock } from '../crdt/hybrid-clock.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { noStamp, type Stamp, type Writer } from '../crdt/stamp.ts'
+import { type ContentHash, checkChanges } from './check-changes.ts'
 import type { ClockCheck } from './clock-check.ts'
 import type { LocalWrite, PendingWrites } from './pending-writes.ts'
 import type { ReplicaNotes } from './ports.ts'
@@ -48,38 +47,36 @@ export class LocalWrites {
    * MALFORMED, LIMIT_EXCEEDED, CLOCK_UNTRUSTED or OVERLOADED without any effect.
    */
   write(now: Now, changes: readonly RegisterChange[], wantAck: boolean): LocalWrite {
-    checkChanges(changes)
+    const content = checkChanges(changes)
     this.#checkNode(now)
-    const write: LocalWrite = { id: this.#nextId++, ...this.#stamp(this.#clockCheck.wallMs, changes), wantAck }
+    const write: LocalWrite = { id: this.#nextId++, ...this.#stamp(this.#clockCheck.wallMs, changes, content), wantAck }
     this.#pendingWrites.write(write)
     return write
   }
 
   /** Like `write`, for changes that are visible before they are on disk. Ignores errors of the disk and the clock. */
   publish(now: Now, changes: readonly RegisterChange[]): readonly RegisterRecord[] {
-    checkChanges(changes)
-    return this.#stamp(now.wallMs, changes).records
+    return this.#stamp(now.wallMs, changes, checkChanges(changes)).records
   }
 
-  #stamp(wallMs: number, changes: readonly RegisterChange[]): Pick<LocalWrite, 'stamp' | 'records'> {
+  #stamp(
+    wallMs: number,
+    changes: readonly RegisterChange[],
+    content: ContentHash,
+  ): Pick<LocalWrite, 'stamp' | 'records'> {
     const seen = changes.map(({ key }) => this.#pendingWrites.lastStamp(key))
     const newest = seen.reduce((a, b) => (b > a ? b : a), noStamp)
-    const stamp = this.#clock.tick(wallMs, this.#writerOf(changes, seen), newest)
+    const stamp = this.#clock.tick(wallMs, this.#writerOf(content, seen), newest)
     const records = changes.map(({ key, value }, i) => ({ key, stamp, seen: seen[i] ?? noStamp, value }))
     return { stamp, records }
   }
 
   /**
    * Two processes can continue from one copy of their memory, and write at the same moment. The writer is a hash of the
-   * write, so equal stamps mean equal records. Costs 5 µs, and 100 ms for 100,000 registers.
+   * write, so equal stamps mean equal records.
    */
-  #writerOf(changes: readonly RegisterChange[], seen: readonly Stamp[]): Writer {
-    const content = createHash('sha256').update(this.#salt)
-    for (const [i, { key, value }] of changes.entries()) {
-      content.update(`${key.length} ${key} ${seen[i]} ${value?.length} `)
-      if (value) content.update(value)
-    }
-    return content.digest('hex').slice(0, 16)
+  #writerOf(content: ContentHash, seen: readonly Stamp[]): Writer {
+    return content.update(`${this.#salt} ${seen.join()}`).digest('hex').slice(0, 16)
   }
 
   #checkNode(now: Now): void {
@@ -93,27 +90,6 @@ export class LocalWrites {
       const message =
         'The clock of this node differs from at least half of its peers. Nothing was changed. Correct the clock, or use another node.'
       throw new FlagsError('CLOCK_UNTRUSTED', message, { retryAfterSeconds: 30 })
-    }
-  }
-}
-
-function checkChanges(changes: readonly RegisterChange[]): void {
-  const keys = new Set(changes.map((change) => change.key))
-  if (keys.size !== changes.length || keys.size === 0) {
-    throw new FlagsError(
-      'MALFORMED',
-      'A write must change at least one register, and each only once. Nothing was changed.',
-    )
-  }
-  for (const { key, value } of changes) {
-    if (!isRegisterKey(key)) {
-      throw new FlagsError(
-        'LIMIT_EXCEEDED',
-        `A register key must be well-formed text of 1-${registerKeyBytesMax} bytes.`,
-      )
-    }
-    if (!isRegisterValue(value)) {
-      throw new FlagsError('LIMIT_EXCEEDED', `The value of a register exceeds ${registerValueBytesMax} bytes.`)
     }
   }
 }

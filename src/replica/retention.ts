@@ -1,5 +1,5 @@
 import { wallMsOf } from '../base/register.ts'
-import type { RegisterRecord } from '../crdt/register.ts'
+import type { RegisterHead, RegisterRecord } from '../crdt/register.ts'
 
 /** Registers expire on the full hour, so that nodes agree despite small clock differences. */
 export const expiryGridMs = 3_600_000
@@ -20,7 +20,7 @@ export interface Retention {
    * Returns the lifetime of a register in ms after its stamp, or Infinity. `get` reads other registers of the
    * collection.
    */
-  keptMsOf(record: RegisterRecord, get: (key: string) => RegisterRecord | undefined): number
+  keptMsOf(register: RegisterHead, get: (key: string) => RegisterRecord | undefined): number
   /** True for registers of which only the newest are kept. See `newest-window.ts`. */
   isCounted(key: string): boolean
   readonly newestMax: number
@@ -33,7 +33,7 @@ export interface Retention {
 export function keepAll(tombstoneMs = 30 * 86_400_000): Retention {
   return {
     tombstoneMs,
-    keptMsOf: ({ value }) => (value === null ? tombstoneMs : Number.POSITIVE_INFINITY),
+    keptMsOf: ({ isTombstone }) => (isTombstone ? tombstoneMs : Number.POSITIVE_INFINITY),
     isCounted: () => false,
     newestMax: Number.POSITIVE_INFINITY,
     newestBytesMax: Number.POSITIVE_INFINITY,
@@ -42,7 +42,7 @@ export function keepAll(tombstoneMs = 30 * 86_400_000): Retention {
 }
 
 /** True if a register with the lifetime `keptMs` had expired at the last full hour before `wallMs`. */
-export function isExpired(record: RegisterRecord, wallMs: number, keptMs: number): boolean {
+export function isExpired(record: Pick<RegisterHead, 'stamp'>, wallMs: number, keptMs: number): boolean {
   return wallMsOf(record.stamp) < Math.floor(wallMs / expiryGridMs) * expiryGridMs - keptMs
 }
 

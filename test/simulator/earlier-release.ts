@@ -10,7 +10,7 @@ export function withoutStops(collection: Collection): Collection {
     ...collection,
     get: (key) => (isStop({ key }) ? undefined : collection.get(key)),
     records: () => [...collection.records()].filter((record) => !isStop(record)),
-    keys: () => [...collection.keys()].filter((key) => !isStop({ key })),
+    heads: () => [...collection.heads()].filter((head) => !isStop(head)),
     write: (now, changes, options) =>
       collection.write(now, changes.filter((change) => !isStop(change)).map(withoutEnds), options),
   }

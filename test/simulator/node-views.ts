@@ -32,7 +32,7 @@ export class NodeViews {
     const held = this.#views.get(node)
     if (held?.life === node.life) return held
     const log = createChangeLog({
-      collection: { get: (key) => node.rules.get(key), records: () => node.rules.records() },
+      collection: { get: (key) => node.rules.get(key), heads: () => node.rules.heads() },
       nodeId: node.id,
       newId: () => randomHex(this.#random, 8),
       sha256: (bytes) => createHash('sha256').update(bytes).digest('hex'),

@@ -40,7 +40,7 @@ export class SimCatalogs {
     const collection = {
       get: (key) => rules.get(key),
       records: () => rules.records(),
-      keys: () => rules.keys(),
+      heads: () => rules.heads(),
       root: () => rules.root(),
       peers: () => rules.peers(),
       write(...request) {

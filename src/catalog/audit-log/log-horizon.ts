@@ -5,7 +5,7 @@ import type { LogEntry } from './log-entry.ts'
 import { defaultLogMs } from './rules-retention.ts'
 
 export interface LogHorizonDeps {
-  readonly collection: Pick<Collection, 'records'>
+  readonly collection: Pick<Collection, 'heads'>
   /** Returns null for an empty log, and undefined if the entry is unreadable. */
   readonly oldest: () => Pick<LogEntry, 'at' | 'prev' | 'version'> | null | undefined
   readonly limits: { readonly keptMs?: number | undefined }
@@ -24,7 +24,7 @@ export function createLogHorizon({ collection, oldest, limits, now }: LogHorizon
   let searched: { readonly version: string; readonly hasOlder: boolean } | undefined
 
   function hasOlderThan(version: string): boolean {
-    for (const { key, stamp } of collection.records()) if (stamp < version && parseRulesetKey(key)) return true
+    for (const { key, stamp } of collection.heads()) if (stamp < version && parseRulesetKey(key)) return true
     return false
   }
 

@@ -68,6 +68,7 @@ function* allAt(deps: PastDocumentDeps, atMs: number, asked?: readonly string[])
       yield
     }
     for (const key of changed.segment) past.apply(yield* registersAt(deps.segments, deps, { namespace, key, atMs }))
+    yield
     all.push({
       flags: merged(flags, changed.flag, past.flags(namespace)),
       segments: merged(segments, changed.segment, past.segments(namespace)),

@@ -2,6 +2,7 @@ import { type ErrorCode, FlagsError, type InputIssue } from '../../base/errors.t
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange, Revision } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
+import { resultWithPauses } from '../run-with-pauses.ts'
 import { issuesIn } from '../writes/checks.ts'
 import { idOf, within } from '../writes/pending-write.ts'
 import { checkAllPreconditions } from '../writes/preconditions.ts'
@@ -27,7 +28,8 @@ export function createApplyBatch(deps: BatchDeps): ApplyBatch {
       const planned = {
         flags: flags.planned,
         segments: segments.planned,
-        report: (changes: readonly ResourceChange[]) => new ChangeSummary(changes, ruleset.segment).count(revisions),
+        report: (changes: readonly ResourceChange[]) =>
+          resultWithPauses(new ChangeSummary(changes, ruleset.segment).count(revisions), pause),
         // Changes of peers can arrive while the node plans a large write.
         beforeWrite: checkVersions,
       }

@@ -1,11 +1,12 @@
 import type { RegisterChange } from '../../base/register.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
+import { checkChangesAhead } from '../../replica/check-changes.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { BatchReport, ResourceChange } from '../model/resource-change.ts'
 import { type ResourceModel, registersOf, type Stored } from '../model/resource-model.ts'
 import { unchangedPartsOf } from '../model/segment-parts.ts'
-import type { Pause } from '../run-with-pauses.ts'
+import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 import { type DurableWrites, nothingWritten } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
 import type { Definitions } from '../writes/pending-write.ts'
@@ -72,6 +73,7 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
   const flags = replanned(deps, deps.flags, plan.flags, accepted.changes, options)
   const segments = replanned(deps, deps.segments, plan.segments, accepted.changes.slice(plan.flags.length), options)
   const changes = changesOf(flags, segments)
+  await pause()
   const report = await plan.report(changes)
   const warnings = [...(report.warnings ?? []), ...accepted.warnings]
   const restricted = options.restores && changes.every(options.restores) ? [] : changes
@@ -93,8 +95,9 @@ export async function commit<Report extends Pick<BatchReport, 'warnings'>>(
     ...(await loggedRegisters(deps, deps.segments, segments, admitted)),
     ...also,
   ]
-  // The replica stamps all registers in one turn.
-  await pause()
+  await runWithPauses(checkChangesAhead(registers), pause)
+  // The replica stamps all registers in one turn, each in about a microsecond.
+  await pause(registers.length / 1_000)
   plan.beforeWrite?.()
   return { value, changes, replication: (await writes.write(registers, options.ack)).replication }
 }

@@ -12,7 +12,7 @@ import { placed } from '../model/broken-dependents.ts'
 import { ChangeSummary } from '../model/change-summary.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
-import type { Pause } from '../run-with-pauses.ts'
+import { type Pause, resultWithPauses } from '../run-with-pauses.ts'
 import { issuesIn } from '../writes/checks.ts'
 import type { WritePolicies } from '../writes/policies.ts'
 import { checkPreconditions } from '../writes/preconditions.ts'
@@ -94,8 +94,8 @@ export function createImporter(deps: ImporterDeps): Importer {
         const segments = await plan(deps.segments, segmentDefinitions, to)
         const report = async (changes: readonly ResourceChange[]): Promise<ImportReport> => {
           const counts = {
-            flags: countsOf('flag', flagDefinitions, changes, deps.segments.get),
-            segments: countsOf('segment', segmentDefinitions, changes, deps.segments.get),
+            flags: await countsOf(deps, 'flag', flagDefinitions, changes),
+            segments: await countsOf(deps, 'segment', segmentDefinitions, changes),
             ...(faults.skipped.length > 0 && { skipped: faults.skipped }),
             ...(ignored.length > 0 && { warnings: ignored }),
           }
@@ -313,16 +313,16 @@ function affected<D extends Definition, T extends D & Stored>(
 
 /** Counts a segment that is stored in parts as one. */
 function countsOf(
+  { segments, pause }: Pick<ImporterDeps, 'segments' | 'pause'>,
   kind: ResourceChange['kind'],
   definitions: readonly Definition[],
   changed: readonly ResourceChange[],
-  segment: (namespace: string, key: string) => object | undefined,
-): ImportCounts {
+): Promise<ImportCounts> {
   const own = new ChangeSummary(
     changed.filter((one) => one.kind === kind),
-    segment,
+    segments.get,
   )
-  return own.count(definitions.map(({ namespace, key }) => ({ kind, namespace, key })))
+  return resultWithPauses(own.count(definitions.map(({ namespace, key }) => ({ kind, namespace, key }))), pause)
 }
 
 /** Returns the id of a plan: a hash of each changed resource, the version that the import replaces and the result. */

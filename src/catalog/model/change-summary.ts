@@ -20,15 +20,7 @@ export class ChangeSummary {
 
   /** Returns one change per flag and segment, without the users of parts. */
   list(): readonly ResourceChange[] {
-    const found = new Map<string, ResourceChange>()
-    for (const change of this.#changes.values()) {
-      const { kind, namespace } = change
-      const key = this.#keyOf(change)
-      const id = resourceKey(kind, namespace, key)
-      const held = this.#stored(namespace, key) ?? null
-      if (!found.has(id)) found.set(id, this.#changes.get(id) ?? { kind, namespace, key, before: held, after: held })
-    }
-    return [...found.values()]
+    return [...this.#wholeChanges()]
   }
 
   /** Returns the definitions of a change of `list`, with all users. */
@@ -43,14 +35,36 @@ export class ChangeSummary {
     }
   }
 
-  /** Counts the changes. `named` are the flags and segments of the request, which can be unchanged. */
-  count(named: readonly Resource[]): BatchReport {
-    const changes = this.list().filter((change) => !recordsOnly(change))
-    const created = changes.filter(({ before }) => before === null).length
-    const deleted = changes.filter(({ after }) => after === null).length
+  /** Counts the changes, one per step. `named` are the flags and segments of the request, which can be unchanged. */
+  *count(named: readonly Resource[]): Generator<undefined, BatchReport> {
     const idOf = (one: Resource) => resourceKey(one.kind, one.namespace, this.#keyOf(one))
-    const unchanged = new Set(named.map(idOf)).difference(new Set(changes.map(idOf))).size
-    return { created, updated: changes.length - created - deleted, unchanged, deleted }
+    const counts = { created: 0, updated: 0, unchanged: 0, deleted: 0 }
+    const counted = new Set<string>()
+    for (const change of this.#wholeChanges()) {
+      yield
+      if (recordsOnly(change)) continue
+      counted.add(idOf(change))
+      counts[change.before === null ? 'created' : change.after === null ? 'deleted' : 'updated']++
+    }
+    for (const id of named.values().map(idOf)) {
+      if (!counted.has(id)) counts.unchanged++
+      counted.add(id)
+      yield
+    }
+    return counts
+  }
+
+  *#wholeChanges(): Iterable<ResourceChange> {
+    const found = new Set<string>()
+    for (const change of this.#changes.values()) {
+      const { kind, namespace } = change
+      const key = this.#keyOf(change)
+      const id = resourceKey(kind, namespace, key)
+      if (found.has(id)) continue
+      found.add(id)
+      const held = this.#stored(namespace, key) ?? null
+      yield this.#changes.get(id) ?? { kind, namespace, key, before: held, after: held }
+    }
   }
 
   #keyOf({ kind, namespace, key }: Resource): string {

@@ -141,11 +141,11 @@ export interface Tables {
   onChanged(registerKeys: readonly string[]): void
 }
 
-export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'keys'> }): Tables {
+export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'heads'> }): Tables {
   const listeners: ((registerKeys: readonly string[]) => void)[] = []
 
   const follow: Tables['follow'] = (listener) => {
-    listener([...deps.collection.keys()])
+    listener(Array.from(deps.collection.heads(), ({ key }) => key))
     listeners.push(listener)
   }
 

@@ -175,6 +175,8 @@ export class WriteChecker {
     }
     const findings: Finding[] = []
     for (const check of checks) {
+      // A check can begin with an index of all changes.
+      await pause()
       for (const finding of check(write)) {
         if (finding) findings.push(finding)
         await pause()

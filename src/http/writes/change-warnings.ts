@@ -73,12 +73,15 @@ export function createWarningCollector({
         ? []
         : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
     ]
+    yield
     const result = resultOf(ruleset, changes)
+    yield
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
       const flags = own.flatMap(({ kind, key, after }) => (kind === 'flag' ? [[key, after] as const] : []))
       const byKey = new Map(flags as [string, FlagDefinition | null][])
       written.set(name, byKey)
+      yield
       others.set(name, othersAfter(ruleset.others(name), byKey))
     }
     for (const { kind, namespace, key, before, after } of changes) {

@@ -109,7 +109,7 @@ export class EvaluationWorkers {
       this.#workers.delete(worker)
       if (!this.#closing) setTimeout(() => this.#replace(), replaceAfterMs).unref()
     })
-    const registerKeys = [...rules.keys()]
+    const registerKeys = Array.from(rules.heads(), ({ key }) => key)
     const registers = [...outdated.fallbacks(), ...registersOf(rules, registerKeys)]
     const number = Atomics.load(this.#task.shared, newest)
     send(worker, { type: 'peers', headers: this.#peerHeaders })

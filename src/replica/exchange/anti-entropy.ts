@@ -305,7 +305,7 @@ export class AntiEntropy {
   #forgetUnmentioned(mentioned: ReadonlySet<string>): void {
     const leftAtWallMs = this.#deps.absences.absentSinceWallMs
     const gone: string[] = []
-    for (const { key, stamp } of this.#deps.map.records()) {
+    for (const { key, stamp } of this.#deps.map.heads()) {
       if (!mentioned.has(key) && wallMsOf(stamp) < leftAtWallMs) gone.push(key)
     }
     this.#host.forget(gone)

@@ -142,7 +142,7 @@ export class HandOver {
   #unsharedWrites(): number {
     const { map, absences } = this.#deps
     const stamps = new Set<Stamp>()
-    for (const { stamp } of map.records()) if (wallMsOf(stamp) > absences.lastAgreementWallMs) stamps.add(stamp)
+    for (const { stamp } of map.heads()) if (wallMsOf(stamp) > absences.lastAgreementWallMs) stamps.add(stamp)
     return stamps.size
   }
 }
@@ -166,7 +166,7 @@ class Confirmations {
   onRequest(now: Now, from: Address, farewell: number): void {
     if (this.#unconfirmed.has(from)) return
     const { map, pendingWrites } = this.#deps
-    const unsaved = new Map(Array.from(pendingWrites.unsavedKeys(), (key) => [key, map.get(key)?.stamp]))
+    const unsaved = new Map(Array.from(pendingWrites.unsavedKeys(), (key) => [key, map.stampOf(key)]))
     this.#unconfirmed.set(from, { farewell, unsaved })
     pendingWrites.flushSoon()
     this.flush(now)
@@ -177,7 +177,7 @@ class Confirmations {
     const { map, outbox, pendingWrites } = this.#deps
     for (const [peer, { farewell, unsaved }] of this.#unconfirmed) {
       // A newer value is on the disk of its author.
-      const isPending = (key: string) => !pendingWrites.isSaved(key) && map.get(key)?.stamp === unsaved.get(key)
+      const isPending = (key: string) => !pendingWrites.isSaved(key) && map.stampOf(key) === unsaved.get(key)
       if ([...unsaved.keys()].some(isPending)) continue
       this.#unconfirmed.delete(peer)
       outbox.sendPacket(now, [peer], { farewell })

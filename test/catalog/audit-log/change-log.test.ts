@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { type ChangeLog, createChangeLog } from '../../../src/catalog/audit-log/change-log.ts'
 import { encodeEntry, isGenuine, type LoggedChange, writtenAtMs } from '../../../src/catalog/audit-log/log-entry.ts'
-import type { RegisterRecord } from '../../../src/crdt/register.ts'
+import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { compression } from '../../../src/node/compression.ts'
 import { createTestMesh, type TestNode } from '../testbed.ts'
@@ -258,7 +258,7 @@ function sha256(input: string | Uint8Array): string {
 function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): ChangeLog {
   const held = new Map(records.map((record) => [record.key, record]))
   const log = createChangeLog({
-    collection: { get: (key) => held.get(key), records: () => held.values() },
+    collection: { get: (key) => held.get(key), heads: () => held.values().map(headOf) },
     nodeId: '00',
     newId: () => '00',
     sha256,

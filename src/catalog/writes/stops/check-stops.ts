@@ -13,10 +13,13 @@ import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
 const advice = 'To end this, turn the flag on, or use apply --turn-on'
+/** Changes between two checks of the clock. */
+const checkedAtOnce = 100
 
 /** Keeps stopped flags as they are, unless the write may end the stop. Ends the rollouts of a new emergency. */
 export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> {
-  for (const change of write.changes) {
+  for (const [index, change] of write.changes.entries()) {
+    if (index % checkedAtOnce === checkedAtOnce - 1) yield
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
     const intent = write.options.intentOf?.(change)

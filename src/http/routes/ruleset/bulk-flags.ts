@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
@@ -55,6 +57,7 @@ const bulkQuery = flagPatchQuery.extend({
   dryRun: trueOrFalse.describe('Return the changes without writing them'),
 })
 const patches = z.record(z.string(), z.record(z.string(), z.unknown()).nullable())
+type Patches = ReadonlyMap<string, z.infer<typeof patches>[string]>
 
 /** Adds `PATCH /flags`, which changes and deletes several flags in one write. */
 export function bulkFlagsRoute(
@@ -77,6 +80,8 @@ export function bulkFlagsRoute(
       },
     },
     schema: { querystring: bulkQuery, body: patches },
+    preValidation: pauseIfLarge,
+    preHandler: pauseIfLarge,
     async handler(request, reply) {
       const { query, view } = request
       const { namespace, environment, from, dryRun } = query
@@ -92,10 +97,8 @@ export function bulkFlagsRoute(
       if (copy && to !== defaultEnvironment) view.checkEnvironments([to])
       const isNew = to !== catalog.ruleset.environment(namespace, to)
       const all =
-        copy && Object.keys(body).length === 0
-          ? catalog.ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
-          : undefined
-      const changed = all ? all.map(({ key }) => [key, {}] as const) : Object.entries(body)
+        copy && body.size === 0 ? catalog.ruleset.flags(namespace).filter((flag) => !renamedTo(flag)) : undefined
+      const changed = all ? all.map(({ key }) => [key, {}] as const) : [...body]
       /** Flags that were deleted while the copy waited for their locks. */
       const gone = new Set<string>()
       const revisions = changed.map(([key, patch]) => ({
@@ -116,8 +119,9 @@ export function bulkFlagsRoute(
         },
       }))
       const intentOf: IntentOf = ({ key }) =>
-        copy ? undefined : intentOfPatch(environmentPatch(environment, body[key] ?? {}), query)
+        copy ? undefined : intentOfPatch(environmentPatch(environment, body.get(key) ?? {}), query)
       const options = { ...writeOptions(request, query), intentOf, change: 'updated' as const, dryRun }
+      await pauseIfLarge(request)
       const written = await catalog.applyBatch(revisions, options)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
@@ -127,15 +131,24 @@ export function bulkFlagsRoute(
   })
 }
 
+/** Bytes of about 1,000 small patches, for which each step of the request takes 2 ms. */
+const largeBodyBytesMin = 40_000
+
+/** Lets evaluations pass between the steps that read all patches. */
+async function pauseIfLarge({ headers }: FastifyRequest): Promise<void> {
+  if (Number(headers['content-length'] ?? Number.POSITIVE_INFINITY) >= largeBodyBytesMin) await delay(0)
+}
+
 /** Moves the patches of former keys to their flags. A deletion removes only the name. */
-function byCurrentKeys(body: z.infer<typeof patches>, current: (key: string) => string): z.infer<typeof patches> {
+function byCurrentKeys(body: z.infer<typeof patches>, current: (key: string) => string): Patches {
   const named = new Map<string, z.infer<typeof patches>[string]>()
-  for (const [sent, patch] of Object.entries(body)) {
+  for (const sent of Object.keys(body)) {
+    const patch = body[sent] ?? null
     const key = patch === null ? sent : current(sent)
     // The patch of the new key wins.
     if (key === sent || !Object.hasOwn(body, key)) named.set(key, patch)
   }
-  return Object.fromEntries(named)
+  return named
 }
 
 /** Returns the changes for the report of a dry run, the deletions first. */
@@ -162,12 +175,12 @@ function noSettings(environment: string): FlagsError {
 /** Returns a function that copies the settings of a flag. Throws MALFORMED for a contradictory request. */
 function copier(
   { from = defaultEnvironment, environment = defaultEnvironment }: z.infer<typeof bulkQuery>,
-  body: z.infer<typeof patches>,
+  body: Patches,
 ) {
   const reject = (path: string, message: string) =>
     new FlagsError('MALFORMED', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message }] })
   if (from === environment) throw reject('query.from', `must differ from the environment that changes, ${environment}`)
-  const filled = Object.entries(body).find(([, patch]) => patch === null || Object.keys(patch).length > 0)
+  const filled = body.entries().find(([, patch]) => patch === null || Object.keys(patch).length > 0)
   if (filled) throw reject(filled[0], 'must be {}, because `from` copies the settings')
   return (flag: FlagDefinition, isNew: boolean) => copied(flag, from, environment, isNew)
 }

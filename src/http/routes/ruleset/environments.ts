@@ -3,7 +3,7 @@ import { FlagsError } from '../../../base/errors.ts'
 import type { Revision } from '../../../catalog/model/resource-change.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { firstSettings } from '../../../evaluation/model/edits/copy-settings.ts'
-import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { type Access, reading, writing } from '../../access/access.ts'
 import { addWarning } from '../../add-warning.ts'
@@ -80,7 +80,7 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
         environments.check({ namespace, name })
         // Each flag gets a switch of its own, because nodes of earlier releases read nothing else. If flags already
         // name the environment, such as after the import of a backup, they keep their state.
-        const inheriting = ruleset.flags(namespace).filter((flag) => !environmentsWith(flag, 'enabled').includes(name))
+        const inheriting = ruleset.flags(namespace).filter((flag) => !hasSwitch(flag, name))
         const revisions = inheriting.map(
           ({ key }): Revision => ({
             kind: 'flag',
@@ -138,6 +138,10 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
 
 function hasSettings({ environments = {} }: Pick<Flag, 'environments'>, name: string): boolean {
   return Object.hasOwn(environments, name)
+}
+
+function hasSwitch(flag: Flag, name: string): boolean {
+  return hasSettings(flag, name) && flag.environments?.[name]?.enabled !== undefined
 }
 
 /** Gives the flag a switch of its own in an environment: off, or as in `from`. */
