@@ -41,7 +41,7 @@ export function createEnvironments(createTable: CreateTable, policies: WritePoli
         throw new FlagsError('INVALID', 'The environment default always exists. Nothing was changed.')
       const [id, table] = [idOf(place), place.startsOff ? startingOff : inheriting]
       if (!place.startsOff && startingOff.get(id)) {
-        const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Delete it first.`
+        const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Choose another name.`
         throw new FlagsError('ALREADY_EXISTS', message)
       }
       if (table.get(id)) return

@@ -24,6 +24,12 @@ test('--help lists all commands in groups, and serve --help the settings', async
   expect(settings.match(/^ {2}--\S+.*$/gm)?.filter((line) => !/^ {2}--\S+( \S+)?( {2}|$)/.test(line))).toEqual([])
 })
 
+test('the usage of a command puts its arguments before options that take lists', async () => {
+  const { run } = await node()
+  expect((await run('release --help')).out).toMatch(/^Usage: flags-mesh release <key> \[options\]\n/)
+  expect((await run('get --help')).out).toMatch(/^Usage: flags-mesh get \[options\] <key>\n/)
+})
+
 test.each([
   ['list', 'flags-mesh create KEY'],
   ['segments', 'flags-mesh segments set KEY'],

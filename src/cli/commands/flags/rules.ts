@@ -4,7 +4,7 @@ import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.t
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
-import { reasonOption, type Session, type Start, talking, yamlOf } from '../../connection/session.ts'
+import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { unchangedText } from '../../output/change-text.ts'
 import { conditionMistakes, conditionOf } from '../../output/condition-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -80,7 +80,7 @@ export function addRuleCommands(program: Command, start: Start): void {
         const at = byId < 0 && /^[1-9]\d{0,5}$/.test(id) ? Number(id) - 1 : byId
         const left = rules.filter((_, index) => index !== at)
         if (left.length === rules.length)
-          throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}.`)
+          throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
         await write(session, key, { rules: left, version, reason, message: `Removed rule ${id} of ${key}` })
       }),
     )

@@ -61,7 +61,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
   }
 }
 
-const holdText = ' Only flags-mesh on, or apply --turn-on, ends this.'
+const holdText = ' Only flags-mesh on, release --resume or apply --turn-on ends this.'
 
 /** Names the emergencies that `on` ends, and what users then get. */
 async function endedStopsText(session: Session, flags: readonly Flag[]): Promise<string> {

@@ -7,7 +7,7 @@ import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
-import { reasonOption, type Start, talking } from '../../connection/session.ts'
+import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { placeOf, unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { offText } from './off-text.ts'
@@ -48,7 +48,9 @@ export function addTargetCommand(program: Command, start: Start): void {
       const held = overrides[by] ?? {}
       const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
       if (missing.length > 0)
-        throw new CommandError(`${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}.`)
+        throw new CommandError(
+          `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
+        )
       // An environment does not inherit single users, so the patch contains all of them. Null removes one.
       const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
       const isEmpty = Object.values(changed).every((variation) => variation === null)
