@@ -1,7 +1,6 @@
 import { describeNextStep, describeSettings } from '../../evaluation/model/description/settings-text.ts'
 import { uncapitalized } from '../../evaluation/model/description/words.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import { stepsMs } from '../../evaluation/model/served.ts'
 import { weekdayTime } from '../components/format.ts'
 import { texts } from '../texts.ts'
 
@@ -14,14 +13,4 @@ export function servedWords(flag: FlagDefinition, environment: string, atMs: num
 export function stateWords(flag: FlagDefinition, environment: string, nowMs: number): string {
   const next = describeNextStep(flag, environment, nowMs, weekdayTime)
   return `${describeSettings(flag, environment, nowMs)}${next ? ` (${next})` : ''}`
-}
-
-/** Returns the times of the scheduled steps that a change adds in an environment, oldest first. */
-export function addedStepsMs(
-  before: FlagDefinition | undefined,
-  after: FlagDefinition,
-  environment: string,
-): readonly number[] {
-  const held = new Set(before && stepsMs(before, environment))
-  return stepsMs(after, environment).filter((atMs) => !held.has(atMs))
 }

@@ -7,8 +7,14 @@ const clock = { hour: '2-digit', minute: '2-digit' } as const
 const zonedClock = { ...clock, timeZoneName: 'short' } as const
 
 /** Returns `24 Dec 2026, 21:40 CET` in local time, the only format for exact times. */
-export function exactTime(at: string | number): string {
-  return new Date(at).toLocaleString('en-GB', { day: 'numeric', month: 'short', year: 'numeric', ...zonedClock })
+export function exactTime(at: string | number, precision: Intl.DateTimeFormatOptions = {}): string {
+  return new Date(at).toLocaleString('en-GB', {
+    day: 'numeric',
+    month: 'short',
+    year: 'numeric',
+    ...zonedClock,
+    ...precision,
+  })
 }
 
 /** The current time, with the precision that relative times need. */

@@ -74,9 +74,11 @@ function StopLine({ stop, isLinked, hasActions, shownIn = stop.environment }: St
   const { author, cause } = stopOrigin(stop)
   const flag = flags.value.get(key)
   const isRollout = flag !== undefined && rolloutIn(flag, shownIn) !== undefined
+  // After a pause, users still have the feature.
+  const stateAt = action === 'pause' ? t.pausedAt : t.stoppedAt
   return (
     <div class="strip stopped">
-      <b>{isRollout ? t.stoppedAt(describeShares(flag, servedIn(flag, shownIn, now.value).weights)) : t.stopped}</b>
+      <b>{isRollout ? stateAt(describeShares(flag, servedIn(flag, shownIn, now.value).weights)) : t.stopped}</b>
       <EnvironmentBadge name={environment} />
       <p>
         <bdi>{author === stop.by ? author : capitalized(author)}</bdi> {t.deeds[action]}{' '}

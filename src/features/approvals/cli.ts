@@ -4,10 +4,14 @@ import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { parseCount, reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
-import { ago } from '../../cli/output/ago.ts'
+import { ago, utcTime } from '../../cli/output/ago.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
+import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
+import { scheduleLines } from '../../evaluation/model/description/release-text.ts'
+import { changedFlags } from '../../evaluation/model/edits/changed-flags.ts'
+import { addedStepsMs } from '../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import type { ProtectionList } from './schemas.ts'
 
@@ -149,6 +153,16 @@ function complete(change: Proposal['changes'][number]) {
   return change.change === 'created' ? { ...change, before: {} } : change
 }
 
+/** Describes the schedules that a proposal adds, as `release` does. */
+function plansOf(proposal: Proposal): readonly string[] {
+  const start = { label: 'after the approval', atMs: Date.now() }
+  return changedFlags(proposal).flatMap(({ before, after, environment }) =>
+    addedStepsMs(before, after, environment).length > 0
+      ? formatPlan(after.key, environment, scheduleLines(after, environment, start, utcTime))
+      : [],
+  )
+}
+
 function describeProposal(proposal: Proposal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
   const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
@@ -162,6 +176,7 @@ function describeProposal(proposal: Proposal): string {
   })
   return [
     `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
+    ...plansOf(proposal),
     describeReport({
       flags: countsOf('flag'),
       segments: countsOf('segment'),

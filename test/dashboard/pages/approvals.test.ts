@@ -120,6 +120,24 @@ test('a late approval of a schedule says that it takes effect immediately', asyn
   await page.text('Applied on')
 })
 
+test('the proposal of a release shows its plan, and the stop that it ends', async () => {
+  const node = await createNode()
+  await node.as(adminKey, 'PATCH', '/flags/checkout?environment=production&hold=true&reason=slow', { enabled: false })
+  const schedule = [{ at: '2099-01-01T09:00:30Z', weights: split(100).rollout.weights }]
+  const guards = [JSON.parse('{"event": "error", "against": "off", "then": "off"}')]
+  const path = await propose(node, {
+    enabled: true,
+    fallthrough: { rollout: { ...split(5).rollout, schedule, guards } },
+  })
+  const page = await openPage(node, '/ui/proposals', node.session('bob'))
+  await page.text(/checkout On for 5% \(100% from /)
+  page.open(path)
+  await page.text(
+    /Stopped at 50%.*slow.*After the approval On for 5%.*On for everyone.*Turn off if error events increase/,
+  )
+  await page.text(/Jan 2099, \d\d:\d\d:30 \S+: 100% on/)
+})
+
 test('authors undo turning off a flag, and others propose it', async () => {
   const node = await createNode()
   await node.as(node.session('ada'), 'PATCH', '/flags/checkout', { environments: { production: { enabled: false } } })

@@ -59,6 +59,15 @@ for (const [name, look] of Object.entries({ desktop, phone }))
     expect(page.faults).toEqual([])
   })
 
+test('the screen of a stopped rollout has its guards, and a history whose buttons leave the width to the text', async () => {
+  const page = await mesh.open(0, '/ui/rollouts/express-pay?env=production')
+  await page.getByText('Turn off if payment-failed events increase', { exact: true }).waitFor()
+  const entry = page.locator('.event').first()
+  const [text, button] = [await boxOf(entry.locator('.about')), await boxOf(entry.getByRole('button'))]
+  expect(button.y).toBeGreaterThanOrEqual(text.y + text.height)
+  await checkAccessibility(page)
+})
+
 test('the list shows whole authors and rules, and a phone ends a description with an ellipsis', async () => {
   const page = await mesh.open(0, '/?env=production')
   const row = page.getByRole('row', { name: /new-checkout/ })

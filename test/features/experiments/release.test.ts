@@ -52,6 +52,7 @@ test('a dry run and a declined question change nothing, and an event that arrive
   })
   expect((await live('release pay --guard Error --dry-run')).err).toContain('Did you mean error?')
   expect((await live('release pay --guard crash --dry-run')).err).toContain('Programs report error.')
+  expect((await live('release pay --guard error --steps 100 --dry-run')).out).toContain('needs a step below 100%')
   expect((await live('release pay --dry-run')).err).toContain('no guard watches this release')
   const terminal = { ...recordingTerminal().terminal, confirm: async () => false }
   expect(await runCli(['release', 'pay', '-e', 'production'], env, async () => undefined, terminal)).toBe(1)
@@ -66,7 +67,7 @@ test.each([
   ['release pay -e production --steps half', 2, 'A step is a number from 0 to 100'],
   ['release pay -e production --every 0m', 2, 'such as 30m, 1h or 2d'],
   ['release pay -e production --then pause', 2, 'need --guard'],
-  ['release pay -e production --variation new', 1, 'pay has on, off.'],
+  ['release pay -e production --variation new', 1, 'pay has on, off. Use --variation.'],
   ['guards add pay --event error', 1, 'There are several environments.'],
   ['guards add pay --event error -e production', 1, 'run flags-mesh release pay --guard error -e production'],
   ['guards add pay -e production', 2, 'flags-mesh guards add KEY --event error'],
@@ -222,5 +223,7 @@ test('a release in a protected environment becomes a proposal', async () => {
   })
   expect((await run('rollouts')).out).toMatch(/^No release is in progress/)
   const [{ id }] = JSON.parse((await run('proposals', '--json')).out).proposals
-  expect((await run('proposals', 'show', id)).out).toContain('2 approvals, one more because an API key has proposed it')
+  const { out } = await run('proposals', 'show', id)
+  expect(out).toMatch(/^Plan for pay in production:\n +after the approval +On for 5%\n.*On for 25%$/m)
+  expect(out).toContain('2 approvals, one more because an API key has proposed it')
 })

@@ -1,8 +1,8 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { describeShares } from '../../../evaluation/model/description/settings-text.ts'
-import { type Running, rolledOut, runningIn } from '../../../evaluation/model/served.ts'
-import type { Flag } from '../../api/types.ts'
+import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
+import type { Flag, Rollout } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'
 import { EnvironmentBadge } from '../../components/reason-dialog.tsx'
 import { Empty } from '../../components/states.tsx'
@@ -26,6 +26,9 @@ export function RolloutScreen() {
   const { key = '' } = useRoute().params
   const flag = flags.value.get(key)
   const [running] = flag ? runningIn([flag], environment.value, now.value) : []
+  const rollout = flag && rolloutIn(flag, environment.value)
+  // Users who look for the cause of a stop need its guards and its history.
+  const watched = running || rollout?.guards ? rollout : undefined
   useLayoutEffect(() => {
     const act = (selector: string, how: 'click' | 'focus') => () =>
       document.querySelector<HTMLElement>(selector)?.[how]()
@@ -51,7 +54,7 @@ export function RolloutScreen() {
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
       {flag && <Stops flag={flag} environment={environment.value} hasActions />}
-      {flag && running ? <Watched flag={flag} running={running} /> : <Over name={key} />}
+      {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} />}
     </section>
   )
 }
@@ -66,7 +69,7 @@ function Now({ running: { flag, weights, next } }: { readonly running: Running }
   )
 }
 
-function Watched({ flag, running: { rollout } }: { readonly flag: Flag; readonly running: Running }) {
+function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rollout }) {
   const { schedule = [], weights } = rollout
   const share = (of: typeof weights) => rolledOut(flag, { enabled: true, weights: of })
   const first = share(weights)
@@ -90,7 +93,7 @@ function Watched({ flag, running: { rollout } }: { readonly flag: Flag; readonly
 
 function Over({ name }: { readonly name: string }) {
   return (
-    <Empty icon="rollouts" heading={t.over(name, environment.value)} text={t.emptyText}>
+    <Empty icon="rollouts" heading={t.over(name, environment.value)} text={t.overText}>
       <a class="btn" href={flagPath(name)}>
         {t.toFlag}
       </a>

@@ -127,8 +127,13 @@ function serveSentences(
   const [was, is] = [before, after].map((serve) => isolate(currentText(serve, atMs, time)))
   const [former, next] = [before, after].map((serve): Partial<Rollout> => ('rollout' in serve ? serve.rollout : {}))
   const pending = ({ schedule = [] }: Partial<Rollout> = {}) => schedule.filter(({ at }) => Date.parse(at) > atMs)
-  const steps = (all: readonly ScheduleStep[]) =>
-    shortened(all.map(({ at, weights }) => `${isolate(describeShares(flag, weights))} for ${time(at)}`)).join(', then ')
+  const steps = (all: readonly ScheduleStep[]) => {
+    const shares = all.map(({ weights }) => isolate(describeShares(flag, weights)))
+    const first = time(all[0]?.at ?? '')
+    if (all.length === 1) return `${shares[0]} for ${first}`
+    const named = all.length > summarizedMax ? [...shares.slice(0, summarizedMax - 1), '…', shares.at(-1)] : shares
+    return `${all.length} steps (${named.join(' → ')}), starting ${first}`
+  }
   const [canceled, scheduled] = [without(pending(former), pending(next)), without(pending(next), pending(former))]
   const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
     without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)

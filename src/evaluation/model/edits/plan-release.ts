@@ -40,7 +40,15 @@ export interface ReleasePlan {
 }
 
 /** A release cannot start as requested. The message has the reason and the next step. */
-export class ReleaseError extends Error {}
+export class ReleaseError extends Error {
+  /** The setting of the request that the user has to add or correct. */
+  readonly setting: 'variation' | undefined
+
+  constructor(message: string, setting?: 'variation') {
+    super(message)
+    this.setting = setting
+  }
+}
 
 /**
  * Plans a release: the flag goes on, and one variation reaches more users with each step. No user who has the variation
@@ -50,7 +58,7 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
   const { environment, log = [], variation = defaultVariation(flag, environment, nowMs) } = request
   const names = Object.keys(flag.variations)
   if (variation === undefined || !names.includes(variation))
-    throw new ReleaseError(`Choose the variation to release. ${flag.key} has ${names.join(', ')}.`)
+    throw new ReleaseError(`Choose the variation to release. ${flag.key} has ${names.join(', ')}.`, 'variation')
   const control = controlOf(flag, environment, variation, nowMs)
   const current = currentPercentage(flag, environment, variation, nowMs)
   if (current === 100)
@@ -166,7 +174,7 @@ function controlOf(flag: FlagDefinition, environment: string, variation: string,
   const current = new Set(served.map((one) => one.variation).filter((name) => name !== variation))
   if (current.size > 1 || (enabled && fallthrough && 'jsonLogic' in fallthrough))
     throw new ReleaseError(
-      `A release compares two variations, but ${flag.key} can serve more in ${environment}. Serve one first.`,
+      `A release compares two variations, but ${flag.key} can serve more in ${environment}. Schedule its percentages instead.`,
     )
   const others = Object.keys(flag.variations).filter((name) => name !== variation)
   const control = [...current, offVariation, 'off'].find((name) => name !== undefined && others.includes(name))

@@ -4,13 +4,16 @@ import { ask, type Options, Problem } from '../../../dashboard/api/client.ts'
 import type { Flag, Proposal } from '../../../dashboard/api/types.ts'
 import { issueWords } from '../../../dashboard/changes/issue-words.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
-import { addedStepsMs, servedWords } from '../../../dashboard/changes/served-words.ts'
+import { servedWords } from '../../../dashboard/changes/served-words.ts'
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
+import { Card } from '../../../dashboard/components/layout.tsx'
 import { ErrorMessage, Skeleton } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Audience, StillUsed } from '../../../dashboard/flags/audience.tsx'
 import { DifferenceList } from '../../../dashboard/flags/difference-list.tsx'
+import { PlanList } from '../../../dashboard/flags/plan-list.tsx'
 import { PlannedChange, type Planned as PlannedOne } from '../../../dashboard/flags/planned-change.tsx'
+import { Stops } from '../../../dashboard/flags/stops.tsx'
 import { proposalsPath } from '../../../dashboard/screens/paths.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
@@ -20,8 +23,11 @@ import { undoWrite } from '../../../dashboard/state/undo.ts'
 import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { scheduleLines } from '../../../evaluation/model/description/release-text.ts'
 import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
+import { changedFlags } from '../../../evaluation/model/edits/changed-flags.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { addedStepsMs } from '../../../evaluation/model/served.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
 import { titleOf } from './proposals.tsx'
@@ -113,30 +119,36 @@ interface AddedStep {
 }
 
 /** Returns the scheduled steps that a proposal adds in its protected environments. */
-function stepsOf({ changes, environments }: Proposal): readonly AddedStep[] {
-  return changes.flatMap(({ kind, namespace, before, after }: PlannedOne) => {
-    if (kind !== 'flag' || !after) return []
-    const [was, is] = [before as Flag | undefined, after as Flag]
-    return environments
-      .filter((one) => one.namespace === namespace)
-      .flatMap(({ environment }) =>
-        addedStepsMs(was, is, environment).map((atMs) => ({ atMs, words: servedWords(is, environment, atMs) })),
-      )
-  })
+function stepsOf(proposal: Proposal): readonly AddedStep[] {
+  return changedFlags(proposal).flatMap(({ before, after, environment }) =>
+    addedStepsMs(before, after, environment).map((atMs) => ({ atMs, words: servedWords(after, environment, atMs) })),
+  )
 }
 
-/** States what users get at the times of the proposal, and warns if one has passed. */
+/** Shows the stops that the proposal concerns and its schedules, and warns if a step has passed. */
 function Planned({ proposal }: { readonly proposal: Proposal }) {
-  const steps = stepsOf(proposal)
-  const passed = steps.findLast(({ atMs }) => atMs <= now.value)
+  const passed = stepsOf(proposal).findLast(({ atMs }) => atMs <= now.value)
+  const changed = changedFlags(proposal)
+  const scheduled = changed.filter(({ before, after, environment }) =>
+    addedStepsMs(before, after, environment).some((atMs) => atMs > now.value),
+  )
+  // An import can change thousands of flags, and the stops of each take a request.
+  const [only] = proposal.changes.length === 1 && proposal.state === 'open' ? changed : []
+  const current = only?.namespace === namespace.value ? flags.value.get(only.after.key) : undefined
   return (
     <>
+      {current && <Stops flag={current} environment={only?.environment} />}
       {passed && <p class="note">{t.passed(passed.words)}</p>}
-      {steps
-        .filter(({ atMs }) => atMs > now.value)
-        .map(({ atMs, words }) => (
-          <p>{t.planned(weekdayTime(new Date(atMs).toISOString()), words)}</p>
-        ))}
+      {scheduled.map(({ after, environment }) => (
+        <Card heading={t.plan(after.key, environment)}>
+          <div class="body">
+            <PlanList
+              label={t.plan(after.key, environment)}
+              lines={scheduleLines(after, environment, { label: t.afterApproval, atMs: now.value }, weekdayTime)}
+            />
+          </div>
+        </Card>
+      ))}
     </>
   )
 }

@@ -1,11 +1,15 @@
 import type { Proposal } from '../../../dashboard/api/types.ts'
 import { differences } from '../../../dashboard/changes/lines.ts'
+import { stateWords } from '../../../dashboard/changes/served-words.ts'
+import { now } from '../../../dashboard/components/format.ts'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
 import type { FlagProps } from '../../../dashboard/page-feature.ts'
 import { proposalPath } from '../../../dashboard/screens/paths.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
+import { changedFlags } from '../../../evaluation/model/edits/changed-flags.ts'
+import { addedStepsMs } from '../../../evaluation/model/served.ts'
 import { proposals } from './state.ts'
 import { StateBadge } from './state-badge.tsx'
 import { proposalTexts as t } from './texts.ts'
@@ -16,11 +20,17 @@ export function ProposedChange({ proposal: { id, environments } }: { readonly pr
   const { body, problem } = useResponse<Proposal>(`/proposals/${id}`)
   const [change] = body?.changes ?? []
   if (!change) return <NotLoaded what="changes" problem={problem} />
-  const [first, ...more] = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
+  const all = change.change === 'updated' ? differences(change.before ?? null, change.after ?? null) : []
+  // The first release in an environment also lists the settings that it inherits.
+  const [first, ...more] = all.toSorted((a, b) => Number(!a.environment) - Number(!b.environment))
+  const [flag] = changedFlags({ changes: [change], environments })
+  const isRelease =
+    flag && first?.name === 'enabled' && addedStepsMs(flag.before, flag.after, flag.environment).length > 0
+  const summary = isRelease ? stateWords(flag.after, flag.environment, now.value) : first?.summary
   return (
     <>
-      <bdi>{first ? first.summary : texts.import.changes[change.change]}</bdi>{' '}
-      {more.length > 0 && <span class="quiet">{texts.entry.more(more.length)} </span>}
+      <bdi>{summary ?? texts.import.changes[change.change]}</bdi>{' '}
+      {more.length > 0 && !isRelease && <span class="quiet">{texts.entry.more(more.length)} </span>}
       {environments.map(({ environment }) => (
         <EnvironmentBadge name={environment} />
       ))}

@@ -1,6 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
-import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { followRename } from '../../../cli/connection/follow-renames.ts'
@@ -9,7 +8,7 @@ import { requireHeldStops, stopSentence } from '../../../cli/connection/read-sto
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { confirmed } from '../../../cli/input/confirm.ts'
 import { utcTime } from '../../../cli/output/ago.ts'
-import { formatTable } from '../../../cli/output/table.ts'
+import { formatPlan } from '../../../cli/output/plan.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { lateApprovalText, planLines } from '../../../evaluation/model/description/release-text.ts'
@@ -87,11 +86,13 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
     try {
       return planRelease(flag, request, Date.now())
     } catch (error) {
-      throw error instanceof ReleaseError ? new CommandError(`${error.message} Nothing was changed.`) : error
+      if (!(error instanceof ReleaseError)) throw error
+      const option = error.setting ? ` Use --${error.setting}.` : ''
+      throw new CommandError(`${error.message}${option} Nothing was changed.`)
     }
   }
   const plan = planNow()
-  const text = planText(plan, environment)
+  const text = formatPlan(key, environment, planLines(plan, environment, utcTime))
   if (options.dryRun) await print(planJson(plan, environment), () => text)
   else terminal.err(text)
   const replaced = describeNextStep(flag, environment, Date.now(), utcTime)
@@ -129,11 +130,6 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
 async function readLog({ api, namespace = 'default' }: Session, key: string): Promise<readonly LoggedFlag[]> {
   const query = { namespace, key, limit: String(paceEntries) }
   return (await readAvailable<ApiResponse<'audit'>>(api, '/audit', query))?.entries ?? []
-}
-
-function planText(plan: ReleasePlan, environment: string): string {
-  const rows = planLines(plan, environment, utcTime).map(({ label, text }) => ['', label, text])
-  return `${printable(`Plan for ${plan.flag.key} in ${environment}:`)}\n${formatTable(rows)}`
 }
 
 function planJson({ flag, variation, control, patch }: ReleasePlan, environment: string): object {

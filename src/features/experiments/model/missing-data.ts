@@ -114,7 +114,7 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
   if (!arriving) return undefined
   return {
     missing: 'exposures',
-    message: `The event "${arriving.name}" arrives, but no program has evaluated this flag since its last change. If a provider of flagd evaluates it, that provider cannot report it.`,
+    message: `The event "${arriving.name}" arrives, but no program has evaluated this flag since its last change. Providers of flagd do not report their evaluations.`,
   }
 }
 

@@ -5,6 +5,7 @@ import { SelectField, TextField } from '../../../dashboard/components/fields.tsx
 import { now, weekdayTime } from '../../../dashboard/components/format.ts'
 import { ReasonDialog } from '../../../dashboard/components/reason-dialog.tsx'
 import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import { PlanList } from '../../../dashboard/flags/plan-list.tsx'
 import { Stops } from '../../../dashboard/flags/stops.tsx'
 import { inheritedText } from '../../../dashboard/flags/turn-on-dialog.tsx'
 import { Unsaved } from '../../../dashboard/flags/unsaved.tsx'
@@ -16,7 +17,6 @@ import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { intervalText, lateApprovalText, planLines } from '../../../evaluation/model/description/release-text.ts'
-import { capitalized } from '../../../evaluation/model/description/words.ts'
 import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
 import {
   currentPercentage,
@@ -138,7 +138,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
       {isValid ? (
-        <Plan plan={plan} environment={environment} />
+        <PlanList label={t.plan} lines={planLines(plan, environment, weekdayTime)} />
       ) : (
         <p class="err" role="alert">
           {plan}
@@ -160,16 +160,4 @@ function planOf(flag: Flag, typedSteps: string, request: Omit<ReleaseRequest, 's
     if (error instanceof ReleaseError) return error.message
     throw error
   }
-}
-
-function Plan({ plan, environment }: { readonly plan: ReleasePlan; readonly environment: string }) {
-  return (
-    <ol class="plan" aria-label={t.plan}>
-      {planLines(plan, environment, weekdayTime).map(({ label, text }) => (
-        <li>
-          <span class="quiet">{capitalized(label)}</span> <bdi>{capitalized(text)}</bdi>
-        </li>
-      ))}
-    </ol>
-  )
 }

@@ -32,11 +32,17 @@ test.each([
     {},
   ],
   ['Scheduled 100% for 2027-01-05', { schedule: [step(4, 5_000)] }, { schedule: [step(4, 5_000), step(5, 10_000)] }],
+  ['Scheduled 2 steps (50% → 100%), starting 2027-01-04', {}, { schedule: [step(4, 5_000), step(5, 10_000)] }],
   ['Everyone: 10% on and 90% off → 25% on and 75% off', {}, { weights: share(2_500) }],
   // A stop stores the percentage of the step that has passed, which changes nothing for users.
   ['Canceled 100% for 2027-01-04', { schedule: [step(2, 5_000), step(4, 10_000)] }, { weights: share(5_000) }],
 ])('a change of a rollout reads "%s"', (summary, before, after) => {
   expect(summaryOf(flagWith(before), flagWith(after))).toEqual([summary])
+})
+
+test('a flag that goes on has no former percentages, because no user had them', () => {
+  const off = { ...flagWith({ weights: share(10_000) }), enabled: false }
+  expect(summaryOf(off, flagWith({}))).toEqual(['Switch: off → on', 'Everyone: 10% on and 90% off'])
 })
 
 test('only a flag with rules has "Everyone else"', () => {

@@ -1,0 +1,15 @@
+import type { PlanLine } from '../../evaluation/model/description/release-text.ts'
+import { capitalized } from '../../evaluation/model/description/words.ts'
+
+/** Shows the steps and the guards of a release. */
+export function PlanList({ label, lines }: { readonly label: string; readonly lines: readonly PlanLine[] }) {
+  return (
+    <ol class="plan" aria-label={label}>
+      {lines.map((line) => (
+        <li>
+          <span class="quiet">{capitalized(line.label)}</span> <bdi>{capitalized(line.text)}</bdi>
+        </li>
+      ))}
+    </ol>
+  )
+}
