@@ -199,9 +199,9 @@ export class NamespaceRules implements Others {
     return this.#digests.getOrInsertComputed(environment, () => new VersionDigest())
   }
 
-  /** Compiles all outdated flags for `default` and each environment in use, one per step. */
+  /** Compiles all outdated flags for each environment in use, one per step. Without others, `default` is in use. */
   *compile(): Generator<undefined, void> {
-    this.rules(defaultEnvironment)
+    if (this.#environments.size === 0) this.rules(defaultEnvironment)
     for (const rules of this.#byEnvironment.values()) {
       for (const key of this.#keys()) {
         rules.find(key)

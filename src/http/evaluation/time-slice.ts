@@ -1,7 +1,8 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout, Serve } from '../../evaluation/model/model.ts'
-import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { inEnvironment } from '../views/environment-view.ts'
 
 /** A schedule that changes the responses of a flag. */
@@ -28,23 +29,27 @@ interface Motion {
 /** Milliseconds in which continuous changes, such as a linear ramp, count as constant. */
 const sliceMs = 1_000
 
-/** Keyed by the array of compiled flags, which every ruleset change replaces. */
-const known = new WeakMap<readonly CompiledFlag[], Motion>()
+/** Environments of all namespaces whose motion a node remembers, each in about 200 bytes. */
+const knownMax = 2_000
+/** By the version of an environment, so that a poll reads no flag after a change in another one. */
+const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
 
 /**
  * Identifies the period in which time alone changes no response of these flags. The text is equal on all nodes whose
  * clock is in that period, and '' if time never changes a response.
  */
 export function timeSlice(ruleset: Ruleset, namespace: string, environment: string, nowMs: number): string {
-  const flags = ruleset.all(namespace, environment)
-  let motion = known.get(flags)
+  const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))
+  const version = `${ruleset.version(namespace, environment)} ${ruleset.environment(namespace, environment)}`
+  let motion = motions.get(version)
   if (!motion) {
+    const flags = ruleset.all(namespace, environment)
     const scheduled = flags
       .filter((flag) => flag.changesOnSchedule)
       .flatMap(({ key }) => ruleset.flag(namespace, key) ?? [])
     const courses = scheduled.flatMap((flag) => coursesOf(flag, environment))
     motion = { courses, changesAnytime: flags.some((flag) => flag.changesAnytime) }
-    known.set(flags, motion)
+    motions.set(version, motion)
   }
   if (motion.courses.length === 0 && !motion.changesAnytime) return ''
   const positions = motion.courses.map((course) => position(course, nowMs))

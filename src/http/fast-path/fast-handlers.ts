@@ -74,12 +74,14 @@ export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
     // The route waits until the flags are compiled. A worker compiles its own copy meanwhile.
     if (whenCompiled(catalog.ruleset, scope)) return undefined
     const selection = selectionOf(query)
-    const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, selection)
+    // A poll without a change needs no flags.
+    const flagsOf = () => bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, selection)
+    const selected = selection && flagsOf()
     // The route warns of a selection without flags.
-    if (selection && flags.flags.length === 0) return undefined
+    if (selected?.flags.length === 0) return undefined
     const context = ofrepContext(body)
     const { bulk, etag } = openBulk(deps, usual, { context, stale, selection })
-    const json = knows(usual, etag) ? null : bulkResponse(flags, bulk, meter)
+    const json = knows(usual, etag) ? null : bulkResponse(selected ?? flagsOf(), bulk, meter)
     if (json === undefined) return undefined
 
     if (question !== undefined) clients.answer(question)

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { readingAll } from '../access/access.ts'
 import { refreshCounters } from '../metrics.ts'
 import { processMetrics } from '../process-metrics.ts'
@@ -23,10 +24,12 @@ export function metricsRoutes(
     },
     async handler(_request, reply) {
       await yieldEvery(catalog.ruleset.findInvalid())
+      // In the first scrape, each of these steps takes up to 10 ms.
+      await setImmediate()
+      const ofProcess = await processMetrics().metrics()
+      await setImmediate()
       refreshCounters(registry, node.counters())
-      return reply
-        .header('content-type', registry.contentType)
-        .send(`${await processMetrics().metrics()}\n${await registry.metrics()}`)
+      return reply.header('content-type', registry.contentType).send(`${ofProcess}\n${await registry.metrics()}`)
     },
   })
 }

@@ -56,6 +56,15 @@ test('environments with equal settings share their compiled rules, and all follo
   expect(values()).toEqual([false, false, false])
 })
 
+test('an event compiles only the flags that can have an experiment', async () => {
+  const { send, catalog } = await createTestbed()
+  const flags = Array.from({ length: 450 }, (_, i) => ({ key: `f-${i}`, environments: { qa: { enabled: true } } }))
+  await send('POST', '/import', { flags })
+  const { status } = await send('POST', '/track?environment=qa', { event: 'order', context: { targetingKey: 'ann' } })
+  expect(status).toBe(202)
+  expect(catalog.ruleset.compileIn(ns, 'qa')).toBeDefined()
+})
+
 test('clients of OFREP download all flags again only after a change of their environment', async () => {
   const { send } = await createTestbed()
   await send('POST', '/import', { segments: [{ key: 's' }], flags: [{ key: 'f', rules: inSegment }] })

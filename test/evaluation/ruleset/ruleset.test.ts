@@ -198,7 +198,9 @@ test('what was compiled before goes on in a preparation, and is dropped where wh
 
 test('compiling ahead takes a step for each flag of each environment that was asked for, and for each document', () => {
   const ruleset = rulesetOf([{ key: 'a', environments: { qa: {} } }, { key: 'b' }])
-  expect(run(ruleset.compile())).toBe(4)
+  expect(run(ruleset.compile())).toBe(2)
   ruleset.all('default', 'qa')
-  expect(run(ruleset.compile())).toBe(6)
+  expect(run(ruleset.compile())).toBe(4)
+  // Without other environments, clients use default.
+  expect(run(rulesetOf([{ key: 'a' }, { key: 'b' }]).compile())).toBe(4)
 })

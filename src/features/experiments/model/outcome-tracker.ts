@@ -8,6 +8,7 @@ import { ArrivedEvents } from './arrived-events.ts'
 import { armOf, firstServed, type Subjects } from './compare.ts'
 import { banditIn, type Comparison, comparisonsOf, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
+import { mayCompare } from './comparisons-in-force.ts'
 import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
 import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
@@ -18,6 +19,8 @@ import type { Outcomes } from './statistics/difference.ts'
 import { partOfRamp, pooled, type Stratum, stratumOf } from './stratum.ts'
 import { subjectHash } from './subject-hash.ts'
 
+type Watchers = ReadonlyMap<string, readonly CompiledFlag[]>
+
 /** Connects evaluations with later events of the same subjects. */
 export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
@@ -27,7 +30,8 @@ export class OutcomeTracker implements OutcomeObserver {
   readonly #leftOut: LeftOutSubjects
   /** Cached by compiled flag, which is replaced with each change. */
   readonly #comparisons = new WeakMap<CompiledFlag, readonly Comparison[]>()
-  readonly #watchers = new WeakMap<readonly CompiledFlag[], ReadonlyMap<string, readonly CompiledFlag[]>>()
+  /** By the flags of a namespace, and then by environment. A change of a segment shows only in the version. */
+  readonly #watchers = new WeakMap<readonly Flag[], Map<string, { version: string; watchers: Watchers }>>()
   readonly #strata = new WeakMap<Weights, Stratum>()
 
   constructor(
@@ -210,19 +214,23 @@ export class OutcomeTracker implements OutcomeObserver {
     return comparisons
   }
 
-  /** Returns the flags of an environment with comparisons, by event. */
-  #watchersOf(namespace: string, environment: string): ReadonlyMap<string, readonly CompiledFlag[]> {
-    const flags = this.#ruleset.all(namespace, environment)
-    const held = this.#watchers.get(flags)
-    if (held) return held
+  /** Returns the flags of an environment with comparisons, by event. Compiles no other flag. */
+  #watchersOf(namespace: string, asked: string): Watchers {
+    const ruleset = this.#ruleset
+    const environment = ruleset.environment(namespace, asked)
+    const [flags, version] = [ruleset.flags(namespace), ruleset.version(namespace, environment)]
+    const known = this.#watchers.getOrInsertComputed(flags, () => new Map())
+    const held = known.get(environment)
+    if (held?.version === version) return held.watchers
     const watchers = new Map<string, CompiledFlag[]>()
-    for (const flag of flags) {
-      if (!flag.recordsExposure) continue
+    for (const { key } of flags.filter(mayCompare)) {
+      const flag = ruleset.find(namespace, environment, key)
+      if (!flag?.recordsExposure) continue
       const events = this.#comparisonsOf(flag).flatMap((comparison) => comparison.events)
       for (const name of new Set(events.map((event) => event.name)))
         watchers.set(name, [...(watchers.get(name) ?? []), flag])
     }
-    this.#watchers.set(flags, watchers)
+    known.set(environment, { version, watchers })
     return watchers
   }
 }

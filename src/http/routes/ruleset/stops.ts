@@ -8,6 +8,7 @@ import { type ListedStop, stopsResponse } from '../../../schemas/stops.ts'
 import { reading } from '../../access/access.ts'
 import { key, namespace, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
+import { forEachYielding } from '../../transport/yield-every.ts'
 import type { App } from '../../types.ts'
 
 const stopsQuery = z.strictObject({
@@ -27,16 +28,16 @@ export function stopsRoute(app: App, { catalog: { ruleset, currentKey } }: Pick<
       operation: { tag: 'Flags', summary: 'List switch-offs and stopped rollouts', responses: { 200: stopsResponse } },
     },
     schema: { querystring: stopsQuery },
-    handler({ query, view }) {
+    async handler({ query, view }) {
       const nowMs = nodeTime.wallMs()
       const asked = query.environment === undefined ? view.environments : [query.environment]
-      const inForce = ruleset
-        .stops(query.namespace, query.key && currentKey(query.namespace, query.key))
-        .filter((stop) => {
-          const flag = ruleset.flag(stop.namespace, stop.key)
-          if (!flag || (query.held && !stop.held)) return false
-          return (asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))
-        })
+      const inForce: FlagStop[] = []
+      const all = ruleset.stops(query.namespace, query.key && currentKey(query.namespace, query.key))
+      await forEachYielding(all, (stop) => {
+        const flag = ruleset.flag(stop.namespace, stop.key)
+        if (!flag || (query.held && !stop.held)) return
+        if ((asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))) inForce.push(stop)
+      })
       const stops = inForce
         .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
         .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {
