@@ -60,8 +60,8 @@ test('an event compiles only the flags that can have an experiment', async () =>
   const { send, catalog } = await createTestbed()
   const flags = Array.from({ length: 450 }, (_, i) => ({ key: `f-${i}`, environments: { qa: { enabled: true } } }))
   await send('POST', '/import', { flags })
-  const { status } = await send('POST', '/track?environment=qa', { event: 'order', context: { targetingKey: 'ann' } })
-  expect(status).toBe(202)
+  const events = [{ event: 'order', context: { targetingKey: 'ann' } }]
+  expect((await send('POST', '/track?environment=qa', { events })).json).toMatchObject({ unknownEvent: 1 })
   expect(catalog.ruleset.compileIn(ns, 'qa')).toBeDefined()
 })
 
