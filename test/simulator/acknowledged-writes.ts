@@ -7,6 +7,7 @@ import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 import type { ReplicaEvent, WriteTicket } from '../../src/replica/ports.ts'
 import { isExpired, keepAll } from '../../src/replica/retention.ts'
 import { IssuedStamps } from './issued-stamps.ts'
+import { SimClock } from './sim-clock.ts'
 import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -53,8 +54,9 @@ export class AcknowledgedWrites {
     )
     const issued = this.#issued.last(node)
     const { wallMs } = node.now()
-    // A node whose wall clock is certainly wrong trusts its last stamp.
-    const latestMs = wallMs >= plausibleWallMsMin ? wallMs : Math.max(wallMs, wallMsOf(issued ?? noStamp))
+    // A node whose wall clock is certainly wrong trusts its last stamp, and the true time that it saw before.
+    const trueMs = SimClock.epochWallMs + this.#simulation.queue.nowMs
+    const latestMs = wallMs >= plausibleWallMsMin ? wallMs : Math.max(trueMs, wallMsOf(issued ?? noStamp))
     const isAstray = (stamp: Stamp) => wallMsOf(stamp) > latestMs + leadMsMax
     this.#demand(issued !== null, `${node.address} restarted without the last stamp that it had acknowledged`)
     this.#demand(

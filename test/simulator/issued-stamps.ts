@@ -46,10 +46,13 @@ export class IssuedStamps {
   #stampsOf(node: SimNode): readonly Issued[] {
     const known = this.#issued.get(node)
     if (known === undefined) return onDiskAfter(node.starts.at(-1))
+    // Some workloads write without this record.
+    const continues = (issued: Stamp, { stamp }: Issued) =>
+      stamp === issued || (stamp < issued && node.stamps.has(issued))
     return node.starts
       .slice(known.starts)
       .reduce(
-        (before, start) => (before.some(({ stamp }) => stamp === start.issued) ? onDiskAfter(start) : []),
+        (before, start) => (before.some((one) => continues(start.issued, one)) ? onDiskAfter(start) : []),
         known.stamps,
       )
   }

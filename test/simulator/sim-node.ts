@@ -62,6 +62,8 @@ export class SimNode {
   life = 0
   /** The last stamp on the disk and the wall clock at each start. */
   readonly starts: { readonly issued: Stamp; readonly wallMs: number }[] = []
+  /** The stamps of all its writes. */
+  readonly stamps = new Set<Stamp>()
   readonly #queue: EventQueue
   readonly #network: SimNetwork
   readonly #random: Random
@@ -185,7 +187,9 @@ export class SimNode {
   }
 
   write(changes: readonly RegisterChange[], wantAck = false): WriteTicket {
-    return this.rules.write(this.now(), changes, { wantAck })
+    const ticket = this.rules.write(this.now(), changes, { wantAck })
+    this.stamps.add(ticket.stamp)
+    return ticket
   }
 
   /** Runs an event of this life. Drops it after a power failure, and delays it while the machine is paused. */
