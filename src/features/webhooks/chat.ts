@@ -103,12 +103,13 @@ function linesOf(news: News): readonly string[] {
 }
 
 /** `ada changed the flag checkout` */
-function headline({ type, data: { namespace, kind = 'flag', key, change = '', actor } }: News): string {
+function headline({ type, data: { namespace, kind = 'flag', key, change = '', actor, stops } }: News): string {
   // Proposals have no namespace.
   const place = !namespace || namespace === 'default' ? '' : ` in the namespace ${namespace}`
   const subject = `${kind} ${key}${place}`
   if (type === 'flag.stale') return `The ${subject} is stale`
-  if (type === 'guard.fired') return `A guard stopped the rollout of ${key}${place}`
+  // A webhook without `guard.fired` gets the stop as `flag.changed`.
+  if (type === 'guard.fired' || (actor === 'guard' && stops)) return `A guard stopped the rollout of ${key}${place}`
   if (change === 'expired') return `The ${subject} expired`
   const deed = `${actor === 'schedule' ? 'A schedule' : actor} ${verbs[change] ?? change} the ${subject}`
   return type === 'protection.overridden' ? `Without approval: ${deed}` : deed

@@ -59,6 +59,15 @@ for (const [name, look] of Object.entries({ desktop, phone }))
     expect(page.faults).toEqual([])
   })
 
+test('a dialog that opens in a row does not inherit the alignment of its cell', async () => {
+  const page = await mesh.open(0, '/ui/rollouts?env=production')
+  await page
+    .getByRole('row', { name: /wishlist-share/ })
+    .getByRole('button', { name: 'Release…' })
+    .click()
+  expect(await styleOf(page.getByRole('dialog'), 'textAlign')).toBe('start')
+})
+
 test('the screen of a stopped rollout has its guards, and a history whose buttons leave the width to the text', async () => {
   const page = await mesh.open(0, '/ui/rollouts/express-pay?env=production')
   await page.getByText('Turn off if payment-failed events increase', { exact: true }).waitFor()

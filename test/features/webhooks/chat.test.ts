@@ -58,6 +58,7 @@ test('a chat learns why a message matters, and gets short texts', () => {
   expect(slack('protection.overridden').text).toMatch(/^Without approval: /)
   const stopped = body('guard.fired', { stops: [{ environment: 'production' }] })
   expect(bodyIn('slack', stopped, 'https://flags.example')).toContain(`${link}&env=production|Open`)
+  expect(slack('flag.changed', { actor: 'guard', stops: [{}] }).text).toMatch(/^A guard stopped the rollout/)
   const approved = { kind: 'proposal', summary: ['Proposal approved'], reason: undefined }
   expect(slack('proposal.changed', approved).text).toBe('Proposal approved (ada)')
   const stale = { namespace: 'default', key: 'old', reasons: ['oneSided', 'overdue'], variation: 'on', owner: 'web' }

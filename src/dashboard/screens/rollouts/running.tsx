@@ -6,6 +6,7 @@ import type { ScheduleStep, Weight } from '../../api/types.ts'
 import { Button } from '../../components/button.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { inheritedText } from '../../flags/turn-on-dialog.tsx'
+import { protections } from '../../state/approvals.ts'
 import { environmentsServed } from '../../state/flip.ts'
 import { environment, isProduction, may } from '../../state/scope.ts'
 import { showProblem } from '../../state/toast.ts'
@@ -63,6 +64,7 @@ export function Steps({ running }: { readonly running: Running }) {
           isInProduction={production.length > 0}
           text={[t.goOnText, inheritedText(name, production)].filter(Boolean).join(' ')}
           action={t.goOnNow}
+          isProposed={affected.some((one) => protections.value.has(one))}
           onClose={() => setHastening(false)}
           onGo={(reason) => void hold({ weights: next.weights, schedule: later }, reason)}
         />
