@@ -58,7 +58,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'hash for the SDKs of another server').choices(rolloutAlgorithms))
-    .option('--resume', 'continue a stopped or paused release, by default with its steps and its interval')
+    .option('--resume', 'continue after a guard, an alert, a pause or off --hold, with the former steps and interval')
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
