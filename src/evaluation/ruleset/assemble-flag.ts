@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import { memoize } from '../../base/cache/memoize.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { FlagSource } from '../compile/compiled-flag.ts'
 import { formatInstant } from '../compile/time/instant.ts'
@@ -31,6 +32,8 @@ export interface FlagRegisters {
 
 const off: SwitchData = { enabled: false }
 const noEnvironments: readonly string[] = []
+/** The flags of one write share the text of its time. */
+const instantOf = memoize(64, (stamp) => formatInstant(wallMsOf(stamp)))
 
 /**
  * Assembles a flag from its registers (see `Generation` in `registers.ts`). Ignores lives up to `ended`. Creates the
@@ -202,8 +205,8 @@ export class AssembledFlag implements FlagSource {
       ...pickTargeting(this.#held(targetings.get(defaultEnvironment))?.data ?? {}),
       ...(environments.length > 0 && { environments: Object.fromEntries(environments) }),
       version: this.version,
-      createdAt: formatInstant(wallMsOf(newestBirth(this.#registers))),
-      updatedAt: formatInstant(wallMsOf(this.version)),
+      createdAt: instantOf(newestBirth(this.#registers)),
+      updatedAt: instantOf(this.version),
       ...(author?.by !== undefined && { updatedBy: author.by }),
     }
   }

@@ -33,14 +33,31 @@ function writesOfNow(): Promise<void> {
   return new Promise((done) => process.nextTick(done))
 }
 
-/** Runs a generator and yields to the event loop every `sliceMs`. */
+/**
+ * Runs a generator and yields to the event loop every `sliceMs`. All generators share this time, and take turns, so
+ * that evaluations wait no longer for ten of them than for one.
+ */
 export async function yieldEvery<T>(work: Generator<unknown, T>): Promise<T> {
-  let startedMs = performance.now()
   for (;;) {
-    const step = work.next()
-    if (step.done) return step.value
-    if (performance.now() - startedMs < sliceMs) continue
-    await setImmediate()
-    startedMs = performance.now()
+    const endsMs = sliceEndsMs ?? startSlice()
+    do {
+      const step = work.next()
+      if (step.done) return step.value
+    } while (performance.now() < endsMs)
+    await new Promise<void>((resume) => waiting.push(resume))
   }
+}
+
+/** The end of the time for generators in this turn of the event loop. Undefined if none has run yet. */
+let sliceEndsMs: number | undefined
+const waiting: (() => void)[] = []
+
+/** Also schedules the next turn, which resumes the generator that has waited longest. */
+function startSlice(): number {
+  sliceEndsMs = performance.now() + sliceMs
+  void setImmediate().then(() => {
+    sliceEndsMs = undefined
+    waiting.shift()?.()
+  })
+  return sliceEndsMs
 }
