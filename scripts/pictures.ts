@@ -114,10 +114,13 @@ async function drawStale(mesh: PageMesh, page: Tab): Promise<void> {
     return report.flags.some(({ reasons }) => reasons.includes('unused')) || null
   })
   const { flags } = (await mesh.call(0, 'GET', '/flags')) as { flags: { key: string }[] }
+  const { secret } = await mesh.call(0, 'POST', '/keys', { name: 'orders-api', role: 'evaluate' })
   // Every fourth flag stays unused.
   for (const { key } of flags.filter((_, index) => index % 4 > 0)) {
     const path = `/flags/${key}/evaluate?environment=production&user_id=`
-    await Promise.all(Array.from({ length: 40 }, (_, user) => mesh.call(0, 'GET', `${path}user-${user}`)))
+    await Promise.all(
+      Array.from({ length: 40 }, (_, user) => mesh.call(0, 'GET', `${path}user-${user}`, undefined, String(secret))),
+    )
   }
   await page.getByRole('link', { name: 'Stale flags' }).click()
   await page.getByText('Not evaluated').first().waitFor()
