@@ -116,6 +116,18 @@ export const shapes: Readonly<Record<string, Shape>> = {
     request: to(ofrep, compressed),
     goal: [1.3, 'all'],
   },
+  brotli: {
+    label: 'The same with Brotli',
+    ...browser,
+    request: to(ofrep, { ...ofPage, 'accept-encoding': 'br' }),
+    goal: [1.3, 'all'],
+  },
+  gzip: {
+    label: 'The same with gzip',
+    ...browser,
+    request: to(ofrep, { ...ofPage, 'accept-encoding': 'gzip' }),
+    goal: [1.3, 'all'],
+  },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
   event: { label: 'A change, for each of 2,000 streams', server: 'streams', request: 'event' },

@@ -9,7 +9,7 @@ import { admin, type Credential, Credentials, type CredentialsDeps } from './cre
 import { Guesses } from './guesses.ts'
 import type { Logins } from './logins.ts'
 import type { RateWindows } from './rate-limit.ts'
-import { endMsOf, holds, makeStreamToken, readStreamToken, type StreamToken } from './stream-tokens.ts'
+import { endMsOf, holds, lastHour, makeStreamToken, readStreamToken, type StreamToken } from './stream-tokens.ts'
 
 export type { Caller } from './authenticator.ts'
 export type { Credential, RateLimitOf } from './credentials.ts'
@@ -68,8 +68,11 @@ export function createCallers(deps: CallersDeps): Callers {
   const credentials = new Credentials(deps)
   const adminHash = sha256(adminKey)
   const signingKeyOf = createSigningKeys(deps)
+  /** The last stream token of each key. Every response with all flags contains one, and signing takes 4 µs. */
+  const tokens = new BoundedCache<string, { readonly hour: number; readonly token: string }>(authenticatedKeysMax)
   keys.onChange(() => {
     known.clear()
+    tokens.clear()
     guesses.forget()
   })
 
@@ -105,7 +108,12 @@ export function createCallers(deps: CallersDeps): Callers {
 
     streamToken({ id }, nowMs) {
       const signingKey = signingKeyOf(id, nowMs)
-      return signingKey && makeStreamToken(id, signingKey, nowMs)
+      if (!signingKey) return undefined
+      const [last, hour] = [tokens.get(id), lastHour(nowMs)]
+      if (last?.hour === hour) return last.token
+      const token = makeStreamToken(id, signingKey, nowMs)
+      tokens.set(id, { hour, token })
+      return token
     },
 
     authenticateToken(text, nowMs) {

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
+import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:zlib'
+import { Negotiator } from '@fastify/accept-negotiator'
 import type { FastifyReply } from 'fastify'
 import { largeResponseBytesMin } from '../../base/limits.ts'
 import type { Caller } from '../access/callers.ts'
-import { encodingFor } from '../server/response-cache.ts'
 import { sendJson } from '../writes/writing.ts'
 
 /** Characters from which compression saves more than a few packets. */
@@ -12,13 +12,27 @@ const charactersMin = largeResponseBytesMin / 4
 const charactersMax = 1024 * 1024
 
 /*
- * Each response is compressed for one client, so these are the fastest settings that reach about a tenth of the size.
- * The small window saves the time to clear the tables of a large one. The thread pool would cost more than it saves.
+ * Each response is compressed for one client, so these are the fastest settings that reach about a sixth of the size.
+ * Small windows save the time to clear the tables of large ones. The thread pool would cost more than it saves.
  */
-const brotliOptions = { params: { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 16 } }
+const zstdOptions = { info: true, params: { [constants.ZSTD_c_compressionLevel]: 1 } }
+const brotliOptions = {
+  info: true,
+  params: { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 16 },
+}
+/** The cheapest comes first. */
 const encoders = {
-  br: (json: string | Buffer) => brotliCompressSync(json, brotliOptions),
-  gzip: (json: string | Buffer) => gzipSync(json, { level: 1 }),
+  zstd: (json) => zstdCompressSync(json, { ...zstdOptions, pledgedSrcSize: Buffer.byteLength(json) }),
+  br: (json) => brotliCompressSync(json, brotliOptions),
+  gzip: (json) => gzipSync(json, { info: true, level: 1 }),
+} satisfies Record<string, (json: string | Buffer) => unknown>
+type Encoding = keyof typeof encoders
+const negotiator = new Negotiator({ supportedValues: [...Object.keys(encoders), 'identity'] })
+
+/** The result of an encoder with the option `info`. The memory of its output is undocumented. */
+interface Encoded {
+  readonly buffer: Buffer
+  readonly engine: { _outBuffer?: Buffer | null }
 }
 
 /** A compressed body, and the headers that describe it. */
@@ -38,10 +52,13 @@ export function compressForApps(
 ): Compressed | undefined {
   const isApp = request.caller?.browser || request.headers.origin !== undefined
   if (!isApp || json.length < charactersMin || json.length > charactersMax) return undefined
-  const encoding = encodingFor(request)
-  if (encoding === 'identity') return undefined
+  const encoding = negotiator.negotiate(String(request.headers['accept-encoding'] ?? ''))
+  if (!encoding || encoding === 'identity') return undefined
   const headers = { 'content-encoding': encoding, vary: vary ? `${vary}, accept-encoding` : 'accept-encoding' }
-  return { body: encoders[encoding](json), headers }
+  const { buffer, engine } = encoders[encoding as Encoding](json) as unknown as Encoded
+  // Only a full garbage collection frees an engine. With its 16 KB of output, these would take longer than compressing.
+  engine._outBuffer = null
+  return { body: buffer, headers }
 }
 
 /** Sends evaluated flags from a handler. */

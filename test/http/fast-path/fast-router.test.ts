@@ -257,10 +257,11 @@ test('pages and apps receive many flags compressed, and services do not', async 
   for (const [headers, encoding, vary] of [
     [{ 'x-api-key': service, 'accept-encoding': 'gzip, br' }, undefined, 'Origin'],
     [{ 'x-api-key': page, 'accept-encoding': 'identity' }, undefined, 'Origin'],
+    [{ 'x-api-key': page, 'accept-encoding': 'gzip, deflate, br' }, 'br', 'Origin, accept-encoding'],
     [{ 'x-api-key': page, 'accept-encoding': 'gzip' }, 'gzip', 'Origin, accept-encoding'],
     [
       { 'x-api-key': service, 'accept-encoding': 'gzip, deflate, br, zstd', origin: 'https://shop.example' },
-      'br',
+      'zstd',
       'Origin, accept-encoding',
     ],
   ] as const) {
