@@ -65,6 +65,20 @@ test('roots are asked for, and a session is held, every so often whatever the ro
   expect(opened).toEqual(['a'])
 })
 
+test('a large mesh asks for a quarter of the roots while it agrees, and for all of them after a change', () => {
+  const { schedule, map, probed, peer } = scheduleOf()
+  const probesInEight = () => {
+    for (let i = 0; i < 8; i++) schedule.onProbeTimer(at(0))
+    return probed.splice(0).length
+  }
+  for (let i = 0; i < 32; i++) schedule.onRoot(at(0), peer(`p${i}`), 'ours', false)
+  expect(probesInEight()).toBe(8)
+  peer('unheard')
+  expect(probesInEight()).toBe(2)
+  map.ownRoot = 'changed'
+  expect(probesInEight()).toBe(8)
+})
+
 test('a node opens no session with a peer that it serves, but resumes when that session has ended', () => {
   const { schedule, opened, antiEntropy, peer } = scheduleOf()
   schedule.onRoot(at(0), peer('a'), 'theirs', false)

@@ -16,6 +16,9 @@ const responseMs = 400
 const urgentProbes = 16
 /** Time during which every difference triggers a session, because a reader waits. */
 const urgentMs = 1_000
+/** A mesh with more peers skips probes while all agree. Peers that receive a change probe at the full rate again. */
+const smallMeshPeersMax = 32
+const quietProbeEvery = 4
 const backoffMsMin = 1_000
 const backoffMsMax = 15_000
 
@@ -28,6 +31,7 @@ export class SyncSchedule {
   readonly #deps: SyncScheduleDeps
   #restUntilMs = Number.NEGATIVE_INFINITY
   #dueMs: number | null = null
+  #probeTimers = 0
   #urgentUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(deps: SyncScheduleDeps) {
@@ -41,8 +45,17 @@ export class SyncSchedule {
 
   onProbeTimer(now: Now): void {
     this.#deps.effects.setTimer({ kind: 'probe' }, this.#deps.profile.probeMs)
+    if (++this.#probeTimers % quietProbeEvery !== 0 && this.#isLargeAndQuiet()) return
     const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
     if (peer !== undefined) this.#probe(now, [peer])
+  }
+
+  /** True if no peer has last reported another root than the present one. */
+  #isLargeAndQuiet(): boolean {
+    const { peers, map } = this.#deps
+    if (peers.size <= smallMeshPeersMax) return false
+    const own = map.root()
+    return peers.all().every(({ root }) => root === own || root === '')
   }
 
   onRoutineTimer(now: Now): void {
