@@ -14,6 +14,7 @@ import { keep, loadBefore, machine } from './support/report.ts'
 const grown = ['flags', 'environments', 'namespaces', 'segmentUsers', 'history', 'clients'] as const
 const machines: readonly Machine[] = [
   { flags: 1_000, clients: 25, memoryMb: 256, cores: 1 },
+  { flags: 10_000, clients: 25, memoryMb: 256, cores: 1, isNative: true },
   { flags: 10_000, clients: 25, memoryMb: 512, cores: 1 },
   { flags: 45_000, clients: 5, memoryMb: 2_048, cores: 2 },
 ]
@@ -26,7 +27,7 @@ interface Results {
   sizing: Record<string, Sized>
 }
 
-const parts = ['usual', ...grown, ...machines.map(({ memoryMb }) => String(memoryMb))]
+const parts = ['usual', ...grown, ...machines.map(nameOf)]
 const asked = process.argv.length > 2 ? process.argv.slice(2) : parts
 if (asked.some((part) => !parts.includes(part))) throw new Error(`The parts are ${parts.join(', ')}.`)
 const stored = join(import.meta.dirname, 'results/growth.json')
@@ -38,8 +39,8 @@ process.once('exit', () => rmSync(root, { recursive: true, force: true }))
 
 for (const part of asked) {
   const folder = mkdtempSync(join(root, 'node-'))
-  const small = machines.find(({ memoryMb }) => String(memoryMb) === part)
-  if (small && process.getuid?.() !== 0) console.log(`Skipped ${part} MB, because control groups need root.`)
+  const small = machines.find((one) => nameOf(one) === part)
+  if (small && process.getuid?.() !== 0) console.log(`Skipped ${part}, because control groups need root.`)
   else if (small) {
     sizing[part] = await measureSizing(folder, small)
     console.log(sizing[part])
@@ -66,6 +67,10 @@ keep('growth', { usual, goals, liveKbPerFlag: Math.round(10 * liveKbPerFlag) / 1
 console.log([...missed, `${machine()}, load before ${loadBefore}`].join('\n'))
 process.exit(missed.length === 0 ? 0 : 1)
 
+function nameOf({ memoryMb, isNative }: Machine): string {
+  return `${memoryMb}${isNative ? '-native' : ''}`
+}
+
 /** Returns the costs that have grown by more than `factorOf` allows. */
 function fasterThanTheJob(size: (typeof grown)[number]): readonly string[] {
   const [base, large] = [companies.usual, companies[size]]
@@ -87,6 +92,7 @@ function factorOf(size: (typeof grown)[number], action: string): number {
   const hasMoreClients =
     action === 'change, all scopes' ? size === 'environments' || size === 'namespaces' : size === 'clients'
   // Each message of flagd contains all flags and lists.
-  const isSameJob = /^(?:change|poll|one more user)/.test(action) && action !== 'change, flagd' && !hasMoreClients
+  const isSameJob =
+    /^(?:change|poll|one more user|inheriting)/.test(action) && action !== 'change, flagd' && !hasMoreClients
   return isSameJob ? 2 : 10
 }

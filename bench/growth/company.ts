@@ -32,7 +32,7 @@ export async function writeHistory(node: ProbedNode, { change }: UsualCompany, c
   await Promise.all(Array.from({ length: 16 }, write))
 }
 
-async function medianOf(measure: () => Promise<Cost>): Promise<Cost> {
+export async function medianOf(measure: () => Promise<Cost>): Promise<Cost> {
   const costs: Cost[] = []
   for (let i = 0; i < repetitions; i++) costs.push(await measure())
   return medians(costs)
@@ -79,17 +79,16 @@ export const polls = {
   goff: ['POST', `/v1/flag/configuration?${inLargest}`, {}],
 } as const
 
-/** Returns the cost of a poll after a change in another namespace. */
+/** Returns the cost of a poll after a change in another environment. */
 export async function costOfPoll(node: ProbedNode, company: UsualCompany, kind: keyof typeof polls): Promise<Cost> {
   const [method, path, body] = polls[kind]
   const sdk = { 'unleash-client-spec': '5.2.0' }
   const first = await node.request(method, path, body, sdk)
   await first.arrayBuffer()
   const headers = { ...sdk, 'if-none-match': first.headers.get('etag') }
-  const elsewhere = company.flags.find(({ namespace }) => namespace !== largest.namespace)
   return medianOf(async () => {
-    const other = company.change(-++changes, elsewhere)
-    await node.send(other.method, other.path, other.body)
+    const other = company.change(-++changes, company.flags[0])
+    await node.send(other.method, other.path.replace(largest.environment, 'staging'), other.body)
     return node.costOf(async () => (await node.send(method, path, body, headers)).length)
   })
 }

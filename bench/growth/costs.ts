@@ -6,6 +6,7 @@ import {
   costOfPoll,
   costOfUser,
   largest,
+  medianOf,
   polls,
   type Sizes,
   store,
@@ -52,8 +53,15 @@ export async function measureCosts(folder: string, sizes: Sizes): Promise<Costs>
   actions['past export'] = await read(`/export?at=${imported}`)
   actions['search of the log'] = await read('/audit?actor=unknown')
   actions['report of changes'] = await read(`/reports/changes?since=${imported}`)
-  const created = `/environments/pull-request?namespace=${largest.namespace}`
-  actions['new environment'] = await node.costOf(() => node.send('PUT', created))
+  const create = (name: string, query = '') =>
+    node.send('PUT', `/environments/${name}?namespace=${largest.namespace}${query}`)
+  let pullRequests = 0
+  const open = () => create(`pr-${++pullRequests}`, '&inherit=true')
+  while (pullRequests < 4 * sizes.environments) await open()
+  actions['inheriting environment'] = await medianOf(() => node.costOf(open))
+  while (pullRequests > 0)
+    await node.send('DELETE', `/environments/pr-${pullRequests--}?namespace=${largest.namespace}`)
+  actions['new environment'] = await node.costOf(() => create('acceptance'))
   const inLargest = company.flags.filter(({ namespace }) => namespace === largest.namespace)
   const patches = Object.fromEntries(inLargest.map(({ key }) => [key, { enabled: false }]))
   actions['all flags off'] = await node.costOf(() =>

@@ -10,6 +10,8 @@ export interface Machine {
   readonly clients: number
   readonly memoryMb: number
   readonly cores: number
+  /** True if there are no SDKs of other servers, only the clients of Flags and of OFREP. */
+  readonly isNative?: true
 }
 
 export interface Sized extends Machine {
@@ -27,7 +29,10 @@ export interface Sized extends Machine {
 /** Flags per import that fills the node. */
 const addedAtOnce = 200
 
-/** Serves a company under the limits of a machine, and then adds flags until the node rejects them. Needs root. */
+/**
+ * Serves a company under the limits of a machine, and then adds flags until the node rejects them. The full
+ * node must start again. Needs root.
+ */
 export async function measureSizing(folder: string, machine: Machine): Promise<Sized> {
   const company = usualCompany({ flags: machine.flags })
   const unlimited = await ProbedNode.start(folder)
@@ -37,17 +42,20 @@ export async function measureSizing(folder: string, machine: Machine): Promise<S
   const small = new SmallMachine(machine)
   let node: ProbedNode | undefined
   try {
-    node = await ProbedNode.start(folder, { servesFlagd: true, within: small.within })
+    node = await ProbedNode.start(folder, { servesFlagd: !machine.isNative, within: small.within })
     const storedBytes = Number(/^flags_ruleset_bytes (\d+)/m.exec(await node.send('GET', '/metrics'))?.[1])
     const clients: Follower[] = []
-    for (const kind of Object.keys(followers) as (keyof typeof followers)[])
-      clients.push(...(await connect(node, kind, machine.clients, key)))
-    for (const [method, path, body] of Object.values(polls))
+    const kinds = machine.isNative ? ['typescript' as const] : (Object.keys(followers) as (keyof typeof followers)[])
+    for (const kind of kinds) clients.push(...(await connect(node, kind, machine.clients, key)))
+    for (const [method, path, body] of machine.isNative ? [polls.ofrep] : Object.values(polls))
       await node.send(method, path, body, { 'unleash-client-spec': '5.2.0' })
     const { cpuMs: changeMs } = await costOfChange(node, company, clients)
     const [peakMb, liveMb] = [node.peakMb(), await node.liveMb()]
     for (const client of clients) client.close()
     const full = await fill(node, company.flags)
+    await node.send('GET', '/metrics')
+    await node.process.end('SIGKILL')
+    node = await ProbedNode.start(folder, { within: small.within })
     await node.send('GET', '/metrics')
     return { ...machine, storedMb: Math.round(storedBytes / 1e6), liveMb, peakMb, changeMs, full }
   } finally {

@@ -5,11 +5,12 @@ const { companies, sizing, liveKbPerFlag } = growth
 
 /** What a node needs for a number of flags and clients. */
 export function sizingTable(): string {
+  const rows = Object.values(sizing).sort((a, b) => a.flags - b.flags || a.memoryMb - b.memoryMb)
   return tableOf([
     ['Flags; stored size', 'Streams', 'Memory; cores', 'Peak memory (RSS)', 'Processor time of a change', 'Full at'],
-    ...Object.values(sizing).map(({ flags, storedMb, clients, memoryMb, cores, peakMb, changeMs, full }) => [
+    ...rows.map(({ flags, storedMb, clients, memoryMb, cores, peakMb, changeMs, full, ...row }) => [
       `${count(flags)}; ${storedMb} MB`,
-      `4 x ${clients}`,
+      'isNative' in row ? `${clients} of TypeScript` : `4 x ${clients}`,
       `${count(memoryMb)} MB; ${cores}`,
       `${count(peakMb)} MB`,
       ms(changeMs),
@@ -34,12 +35,13 @@ const actions = {
   'change, unleash': 'For SDKs of Unleash',
   'change, flagd': 'For providers of flagd',
   'change, all scopes': 'With an SDK in each namespace and environment',
-  'poll, ofrep': 'A poll of OFREP after a change in another namespace',
+  'poll, ofrep': 'A poll of OFREP after a change in another environment',
   'one more user': 'One more user in a list',
   'first scrape': 'The first scrape',
   'past export': 'An export of the state before the history',
   'search of the log': 'A search of the audit log',
-  'new environment': 'A new environment',
+  'inheriting environment': 'A new environment that inherits',
+  'new environment': 'A new environment in which flags start off',
   'all flags off': 'A switch-off of all flags in one environment',
 } satisfies Partial<Record<keyof typeof companies.usual.actions, string>>
 
