@@ -204,7 +204,7 @@ export class AntiEntropy {
   }
 
   #serve(now: Now, from: Address, frame: SyncFrame): Running | undefined {
-    // The peer would not open a session during one that it knows, so it has given that one up or has restarted.
+    // A peer opens no session while another is running, so it has given these up or has restarted.
     const givenUp = this.#with(from).filter((running) => running !== this.#opened || running.session.turn > 0)
     // A new session would send the records again that are still on their way.
     if (givenUp.length > 0 && this.#deps.effects.isSending(from)) return this.#refuse(from, frame)
