@@ -63,3 +63,21 @@ test('a node of 8042f97 lacks stops, but has the freezes that 1b8a737 with the s
   expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
   expect((await run('members')).out).not.toContain('freezes')
 })
+
+test.each(['1b8a737', '8042f97'])(
+  'a node of %s serves the same values in an inheriting environment',
+  async (release) => {
+    const { old, current, run } = await startMixedMesh(release)
+    const values = async (key: string) => {
+      await convergence([old, current])
+      const valueAt = async (url: string) =>
+        JSON.parse((await run('eval', key, '-u', 'ann', '-e', 'pr-1', '--url', url, '--json')).out).value
+      return [await valueAt(old.url), await valueAt(current.url)]
+    }
+    expect((await run('environments', 'create', 'pr-1', '--inherit')).err).toBe('')
+    await run('create', 'later', '--on')
+    expect(await values('later')).toEqual([true, true])
+    await run('off', 'a', '-e', 'pr-1')
+    expect(await values('a')).toEqual([false, false])
+  },
+)
