@@ -12,7 +12,6 @@ import { parseArgs } from 'node:util'
 const all = [
   'evaluation',
   'http',
-  'http-limit',
   'shapes',
   'half-load',
   'new-connections',
@@ -20,7 +19,6 @@ const all = [
   'start',
   'artifacts',
   'cluster-start',
-  'workers',
   'access',
   'counting',
   'propagation',
@@ -42,7 +40,7 @@ const all = [
   'growth',
 ] as const
 /** Benchmarks that support `--compare`. */
-const comparing = ['http-limit', 'shapes', 'new-connections']
+const comparing = ['shapes', 'new-connections']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -26,6 +26,9 @@ import { generator, onCore, type Question } from './support/wrk.ts'
 /** Minimum requests for the same processor time, as a multiple of the best peer's. */
 const goals: Readonly<Record<Asked, number>> = { single: 3.5, bulk5: 3, bulk350: 8 }
 
+/** Milliseconds for one response from which a server gets few connections. */
+const slowMs = 10
+
 /** A server with its requests and the parser of its responses. */
 interface Competitor extends Side, Pick<Protocol, 'valuesOf'> {
   readonly question: Question
@@ -125,7 +128,14 @@ async function start(peer: Peer, route: Asked): Promise<Started> {
     child,
   }
   await until(`${peer.command} answers`, () => responseOf(started, 0).catch(() => null), 60_000)
-  return started
+  const tookMs: number[] = []
+  for (let i = 0; i < 5; i++) {
+    const askedMs = performance.now()
+    await responseOf(started, i)
+    tookMs.push(performance.now() - askedMs)
+  }
+  // With all connections, most requests to a slow server would be unfinished at the end of a round, and not count.
+  return { ...started, connections: Math.min(...tookMs) > slowMs ? 2 : undefined }
 }
 
 /**

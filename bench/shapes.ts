@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { profile, profiledOptions } from './shapes/profile.ts'
+import { prepareProfiles, profile } from './shapes/profile.ts'
 import { isBare, type Running, startServer } from './shapes/servers.ts'
 import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
 import { StreamReaders, streamsCount } from './shapes/stream-readers.ts'
@@ -15,13 +15,13 @@ import { RequestSender } from './support/send-requests.ts'
  * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
  * `--compare REV` adds the nodes of that revision to the turns, and stores nothing. `--profile N` prints where each
  * shape spends its time, with the N most expensive functions. It needs `perf`.
- * `node bench/shapes.ts [NAME...] [--rounds 7] [--turn-ms 150] [--compare REV] [--profile 20]`
+ * `node bench/shapes.ts [NAME...] [--rounds 11] [--turn-ms 150] [--compare REV] [--profile 20]`
  */
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: 'string', default: '7' },
+    rounds: { type: 'string', default: '11' },
     'turn-ms': { type: 'string', default: '150' },
     compare: { type: 'string' },
     profile: { type: 'string' },
@@ -30,12 +30,14 @@ const { values, positionals } = parseArgs({
 const [rounds, turnMs] = [Number(values.rounds), Number(values['turn-ms'])]
 /** Processor time in which V8 optimizes the code that all shapes of a server share, and the code of one shape. */
 const [serverWarmUpMs, warmUpMs] = [3_000, 500]
+/** Code that runs once for each request needs this many of them, even if they take longer. */
+const warmUpRequests = 10_000
 const profiledTurns = 8
 const warm = new Set<Running>()
 const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
 // The certificate of the servers with TLS is that of the tests.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
-if (values.profile !== undefined) process.env.NODE_OPTIONS = profiledOptions
+if (values.profile !== undefined) prepareProfiles()
 
 const names = Object.keys(shapes).filter(
   (name) => positionals.length === 0 || positionals.some((one) => one === name || shapes[one]?.goal?.[1] === name),
@@ -72,6 +74,7 @@ interface Cost {
 
 interface Turn {
   readonly pid: number
+  readonly threads: number
   /** Sends the same number of requests for each turn. */
   measure(turns?: number): Promise<Cost>
   readonly costs: Cost[]
@@ -82,14 +85,14 @@ interface Turn {
 /** Compares within each round, because the speed of a shared machine changes from minute to minute. */
 function resultOf(name: string) {
   const { label, goal: [goal, of] = [] } = shapes[name] as Shape
-  const { costs, bytes } = turns.get(name) as Turn
+  const { costs, threads, bytes } = turns.get(name) as Turn
   function ratioTo(otherName = ''): number | undefined {
     const ratios = turns.get(otherName)?.costs.map((other, round) => (costs[round] as Cost).us / other.us)
     return ratios && Math.round(100 * percentile(ratios, 50)) / 100
   }
   const [times, ofRevision] = [ratioTo(of), ratioTo(`${name} ${values.compare}`)]
   const { us, mainUs } = medians(costs)
-  return { label, us: tenth(us), mainUs: tenth(mainUs), bytes: Math.round(bytes), times, of, goal, ofRevision }
+  return { label, us: tenth(us), mainUs: tenth(mainUs), threads, bytes: Math.round(bytes), times, of, goal, ofRevision }
 }
 
 async function printProfile(name: string, functionsMax: number): Promise<void> {
@@ -115,9 +118,10 @@ async function prepare(shape: Shape, root?: string): Promise<Turn> {
   // Each thread optimizes its own code.
   const ms = (warm.has(server) ? warmUpMs : serverWarmUpMs) * threads
   warm.add(server)
-  for (const end = cpuUsOf(pid) + ms * 1_000; cpuUsOf(pid) < end; )
+  const endUs = cpuUsOf(pid) + ms * 1_000
+  for (let sent = 0; cpuUsOf(pid) < endUs || sent < warmUpRequests * threads; sent += count)
     count = unit * Math.ceil((turnMs * 1_000) / (await measure(count)).us / unit)
-  return { pid, measure: (turns = 1) => measure(turns * count), costs: [], bytes }
+  return { pid, threads, measure: (turns = 1) => measure(turns * count), costs: [], bytes }
 }
 
 /** Returns the clients of a shape. They send a multiple of `unit` requests. */

@@ -56,6 +56,16 @@ const prefix = flags
 const browser = { namespace: 'tested', key: { browser: true } } as const
 const ofPage = { origin: 'https://shop.example' }
 const compressed = { ...ofPage, 'accept-encoding': 'gzip, deflate, br, zstd' }
+const gzip = { 'accept-encoding': 'gzip' }
+
+function byGet({ targetingKey: user_id, orders, ...texts }: User): Request {
+  const query = new URLSearchParams({ user_id, orders: String(orders), ...texts })
+  return { method: 'GET', path: `/flags/${oneFlag.key}/evaluate?${query}` }
+}
+
+function byPost(context: User): Request {
+  return { path: '/evaluate', body: { flagKey: oneFlag.key, context } }
+}
 
 function fromProxy(user: User, i: number): Request {
   const id = (i * 2_654_435_761).toString(16).padStart(32, '0')
@@ -85,6 +95,8 @@ export const shapes: Readonly<Record<string, Shape>> = {
   bareThreads: { label: 'The same, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
   one: { label: 'One flag', request: one, goal: [1, 'bare'] },
   workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
+  get: { label: '`GET /flags/:key/evaluate`', request: byGet, goal: [1.5, 'one'] },
+  post: { label: '`POST /evaluate`', request: byPost, goal: [1.5, 'one'] },
   proxy: { label: 'Behind a load balancer that adds request ids', request: fromProxy, goal: [1.5, 'one'] },
   experiment: { label: 'A flag with an experiment', ...oneTested, goal: [1.5, 'one'] },
   experimentWorkers: { label: 'The same, two workers', ...oneTested, server: 'workers', goal: [1.2, 'experiment'] },
@@ -111,23 +123,12 @@ export const shapes: Readonly<Record<string, Shape>> = {
   page: { label: '350 flags for a browser, five with an experiment', ...page, goal: [1.3, 'all'] },
   pageWorkers: { label: 'The same, two workers', ...page, server: 'workers', goal: [1.4, 'all'] },
   compressed: {
-    label: 'The same, one worker, compressed',
+    label: 'The same, one worker, with zstd',
     ...browser,
     request: to(ofrep, compressed),
     goal: [1.3, 'all'],
   },
-  brotli: {
-    label: 'The same with Brotli',
-    ...browser,
-    request: to(ofrep, { ...ofPage, 'accept-encoding': 'br' }),
-    goal: [1.3, 'all'],
-  },
-  gzip: {
-    label: 'The same with gzip',
-    ...browser,
-    request: to(ofrep, { ...ofPage, 'accept-encoding': 'gzip' }),
-    goal: [1.3, 'all'],
-  },
+  gzip: { label: 'The same with gzip', ...browser, request: to(ofrep, gzip), goal: [1.3, 'all'] },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
   event: { label: 'A change, for each of 2,000 streams', server: 'streams', request: 'event' },
@@ -144,6 +145,13 @@ export const shapes: Readonly<Record<string, Shape>> = {
     key: { browser: true },
     request: fromUnleash,
     goal: [1.3, 'all'],
+  },
+  unleashWorkers: {
+    label: 'The same, two workers',
+    server: 'workers',
+    key: { browser: true },
+    request: fromUnleash,
+    goal: [1.2, 'unleash'],
   },
   launchdarkly: {
     label: '350 flags for an app of LaunchDarkly',

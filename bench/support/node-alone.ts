@@ -7,8 +7,6 @@ interface Alone {
   /** The root of another checkout. */
   readonly root?: string | undefined
   readonly dataDir?: string
-  /** True to use all cores instead of core 0. */
-  readonly onAnyCore?: boolean
   /** Further command-line options. */
   readonly args?: readonly string[]
   readonly env?: NodeJS.ProcessEnv
@@ -18,12 +16,11 @@ interface Alone {
 export async function startNode({
   root,
   dataDir = ':memory:',
-  onAnyCore = false,
   args = [],
   env = {},
 }: Alone = {}): Promise<NodeProcess & { readonly child: ChildProcess }> {
   const alone = ['--port', '0', '--mesh-port', '0', '--multicast', 'off', '--data-dir', dataDir, ...args]
-  const child = spawnMain(alone, { within: onAnyCore ? [] : onCore(0), root, env })
+  const child = spawnMain(alone, { within: onCore(0), root, env })
   const node = await whenReady(child)
   for (const [namespace, flags] of Object.entries(flagsAsked)) {
     const imported = await fetch(`${node.url}/import?namespace=${namespace}`, {

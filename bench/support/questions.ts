@@ -1,7 +1,7 @@
 import type { Question } from './wrk.ts'
 
 /** The ways to evaluate over HTTP. */
-export type Route = 'get' | 'single' | 'native' | 'bulk5' | 'bulk350' | 'alike350'
+export type Route = 'get' | 'single' | 'native' | 'bulk5' | 'bulk350'
 
 /** Subjects of the requests, in turn. */
 const subjects = Array.from({ length: 1_000 }, (_, i) => ({
@@ -15,9 +15,9 @@ const subjects = Array.from({ length: 1_000 }, (_, i) => ({
  * Returns flags with two rules and a rollout each. A node evaluates equal rules of several flags once per request. So
  * that it has the work of real flags, each flag compares with values of its own, which no subject has.
  */
-function flags(count: number, ownValue: (flag: number) => string = (flag) => `flag-${flag}`): object[] {
+function flags(count: number): object[] {
   return Array.from({ length: count }, (_, i) => {
-    const own = ownValue(i)
+    const own = `flag-${i}`
     const french = { attribute: 'country', op: 'in', values: ['FR', 'IT', own] }
     const paying = { attribute: 'plan', op: 'in', values: ['pro', own] }
     const young = { attribute: 'age', op: 'lt', values: [18 - own.length / 100] }
@@ -34,7 +34,6 @@ export const flagsAsked = {
   default: flags(1_000),
   five: flags(5),
   wide: flags(350),
-  alike: flags(350, () => 'any'),
 } as const
 
 function ofrep(path: string): Question {
@@ -64,7 +63,6 @@ export const questions: Readonly<Record<Route, Question>> = {
   },
   bulk5: ofrep(ofrepPaths.bulk5),
   bulk350: ofrep(ofrepPaths.bulk350),
-  alike350: ofrep('/ofrep/v1/evaluate/flags?namespace=alike'),
 }
 
 export const routes = Object.keys(questions) as Route[]

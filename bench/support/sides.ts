@@ -11,6 +11,8 @@ export interface Side {
   readonly name: string
   readonly origin: string
   readonly pid: number
+  /** Replaces the connections of the pace. */
+  readonly connections?: number | undefined
 }
 
 /** The load settings for all servers in a comparison. */
@@ -46,12 +48,12 @@ export interface Summary {
 
 /** Sends requests as fast as the server answers. Throws if a request fails. */
 async function measure(
-  { origin, pid }: Side,
+  { origin, pid, connections: own }: Side,
   question: Question,
   { connections, seconds }: Omit<Pace, 'rounds'>,
 ): Promise<Round> {
   const before = statsOf(pid).cpuMs
-  const loaded = await load(origin, question, connections, seconds)
+  const loaded = await load(origin, question, own ?? connections, seconds)
   const { cpuMs, rssMb } = statsOf(pid)
   return { ...loaded, cpuUsPerRequest: ((cpuMs - before) * 1_000) / loaded.requests, rssMb }
 }
@@ -62,7 +64,7 @@ export async function measureInTurn(
   pace: Pace,
 ): Promise<readonly Summary[]> {
   const measured = sides.map((side) => ({ side, rounds: [] as Round[] }))
-  for (const { origin, question } of sides) await load(origin, question, pace.connections, Math.min(2, pace.seconds))
+  for (const side of sides) await measure(side, side.question, { ...pace, seconds: Math.min(2, pace.seconds) })
   for (let round = 0; round < pace.rounds; round++) {
     for (const { side, rounds } of measured) rounds.push(await measure(side, side.question, pace))
   }

@@ -3,7 +3,7 @@ import { clientSizesTable } from './client-sizes.ts'
 import { faultsTable } from './faults.ts'
 import { growthTable, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
-import { evaluationTable, nodeTable, peersTable, shapesTable } from './performance.ts'
+import { latencyTable, nodeTable, peersTable, shapesTable } from './performance.ts'
 import { allFigures, readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { smallTable, wearTable } from './small.ts'
@@ -13,7 +13,7 @@ import { testedClientsTable } from './tested-clients.ts'
 export const documents: readonly { readonly path: string; readonly name: string; readonly text: () => string }[] = [
   { path: 'README.md', name: 'numbers', text: readmeFigures },
   { path: 'docs/performance.md', name: 'all', text: allFigures },
-  { path: 'docs/performance.md', name: 'evaluations', text: evaluationTable },
+  { path: 'docs/performance.md', name: 'latency', text: latencyTable },
   { path: 'docs/performance.md', name: 'shapes', text: shapesTable },
   { path: 'docs/performance.md', name: 'peers', text: peersTable },
   { path: 'docs/performance.md', name: 'node', text: nodeTable },

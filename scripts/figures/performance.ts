@@ -1,11 +1,9 @@
 import firstWrite from '../../bench/results/first-write.json' with { type: 'json' }
 import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
-import limit from '../../bench/results/http-limit.json' with { type: 'json' }
 import newConnections from '../../bench/results/new-connections.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
 import shapes from '../../bench/results/shapes.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
-import workers from '../../bench/results/workers.json' with { type: 'json' }
 import writes from '../../bench/results/writes.json' with { type: 'json' }
 import { count, ms, tableOf } from './markdown.ts'
 
@@ -18,41 +16,22 @@ const routes = {
 } as const
 const names = Object.keys(routes) as (keyof typeof routes)[]
 
-function sidesOf(route: keyof typeof limit.routes) {
-  const [bare, node] = limit.routes[route]
-  if (!bare || !node) throw new Error(`bench/results/http-limit.json has no pair for ${route}.`)
-  return { bare, node }
-}
-
-function shareOf(route: keyof typeof limit.routes): string {
-  return sidesOf(route).node.ofTheLimit.toFixed(2)
-}
-
-/** Compares each way to evaluate with the maximum of Node.js, and gives its latency at half of the node's capacity. */
-export function evaluationTable(): string {
+/** Lists the latency of each way to evaluate at half of the node's capacity. */
+export function latencyTable(): string {
   return tableOf([
-    [
-      'Request',
-      'Processor time',
-      'Requests compared with `node:http`',
-      'Goal',
-      'p50; p99 at half load',
-      'p99 of `node:http`',
-    ],
-    ...names.map((route) => [
-      routes[route],
-      `${sidesOf(route).node.cpuUsPerRequest} us`,
-      `${shareOf(route)}${route === 'bulk350' ? `; ${shareOf('alike350')} with equal rules` : ''}`,
-      `${limit.goals[route]}`,
-      `${ms(halfLoad.results[route].p50Ms)}; ${ms(halfLoad.results[route].p99Ms)}`,
-      ms(halfLoad.results[route].bareP99Ms),
-    ]),
+    ['Request', 'Requests per second', 'p50', 'p99', 'p99 of `node:http`'],
+    ...names.map((route) => {
+      const { most, p50Ms, p99Ms, bareP99Ms } = halfLoad.results[route]
+      return [routes[route], count(Math.round(most / 2)), ...[p50Ms, p99Ms, bareP99Ms].map((value) => ms(value))]
+    }),
   ])
 }
 
 interface ShapeResult {
   readonly label: string
   readonly us: number
+  readonly mainUs: number
+  readonly threads: number
   readonly bytes: number
   readonly times?: number
   readonly of?: string
@@ -62,10 +41,11 @@ interface ShapeResult {
 export function shapesTable(): string {
   const results: Readonly<Record<string, ShapeResult>> = shapes.results
   return tableOf([
-    ['Request', 'Processor time', 'Bytes of the body', 'Times', 'Compared with'],
-    ...Object.values(results).map(({ label, us, bytes, times, of = '' }) => [
+    ['Request', 'Processor time', 'Of the main thread', 'Bytes of the body', 'Times', 'Compared with'],
+    ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '' }) => [
       label,
       `${us} us`,
+      threads > 1 ? `${mainUs} us` : '',
       count(bytes),
       times?.toFixed(2) ?? '',
       results[of]?.label ?? '',
@@ -81,13 +61,16 @@ function rowOf(server: string, route: (typeof comparedRoutes)[number]) {
   return row
 }
 
+const productNames: Readonly<Record<string, string>> = { relayproxy: 'GO Feature Flag', 'unleash-edge': 'Unleash Edge' }
+
+function nameOf({ name, version }: (typeof peers.peers)[number]): string {
+  return `${productNames[name] ?? name} ${version}`
+}
+
 /** Names the servers that the last run has compared, with their versions. */
 export function comparedServers(): string {
-  const names: Readonly<Record<string, string>> = { relayproxy: 'GO Feature Flag', 'unleash-edge': 'Unleash Edge' }
-  const all = new Intl.ListFormat('en-GB').format(
-    peers.peers.map(({ name, version }) => `${names[name] ?? name} ${version}`),
-  )
-  return peers.peers.length > 1 ? `the fastest of ${all}` : all
+  const all = new Intl.ListFormat('en-GB').format(peers.peers.map(nameOf))
+  return peers.peers.length > 1 ? `the best of ${all}` : all
 }
 
 /** Returns a node's requests per processor second as a multiple of the best other server's, for 1, 5 and 350 flags. */
@@ -107,7 +90,7 @@ export function peersTable(): string {
   return tableOf([
     ['Requests per processor second', ...comparedRoutes.map((route) => routes[route])],
     row('Flags', 'a node'),
-    ...peers.peers.map(({ name, version }) => row([`\`${name}\``, version].filter(Boolean).join(' '), name)),
+    ...peers.peers.map((peer) => row(nameOf(peer), peer.name)),
     row('`node:http` that sends the same bytes', 'bare node:http'),
     row('`node:net` that sends the same bytes', 'bare node:net'),
     row('nginx that sends the same bytes', 'nginx with a file'),
@@ -139,11 +122,6 @@ export function nodeTable(): string {
       'Evaluation during an import of 10,000 flags',
       `p50 ${ms(evaluationMs.p50)}, p99 ${ms(evaluationMs.p99)}`,
       `p99 ${goals.importP99Ms} ms`,
-    ],
-    [
-      'Requests per processor second with two workers, compared with one',
-      workers.efficiency.toFixed(2),
-      `${workers.goalEfficiency}`,
     ],
     [
       'Start with 1,000 flags; processor time; memory (RSS)',
