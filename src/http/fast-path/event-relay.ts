@@ -42,7 +42,7 @@ export class EventRelay {
     }
     const reader: Reader = { response, isAwaited: false, isSliced: false, onFlushed }
     this.#readers.set(id, reader)
-    upstream.resume().once('close', () => upstream.complete || response.destroy())
+    upstream.resume()
     response.once('close', () => {
       this.#readers.delete(id)
       upstream.destroy()

@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import type { IncomingHttpHeaders, IncomingMessage, RequestListener } from 'node:http'
 import { connect, type Socket } from 'node:net'
-import { pipeline } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import { streamStalledMs } from '../../base/limits.ts'
 import { Agent, request as send } from '../../base/node-http.ts'
@@ -12,7 +11,7 @@ import type { EventRelay } from './event-relay.ts'
 import { streamIdHeader } from './relayed-streams.ts'
 
 /** Headers that apply to a single connection and are not forwarded. */
-const ofConnection = [
+const ofConnection = new Set([
   'connection',
   'keep-alive',
   'transfer-encoding',
@@ -20,7 +19,7 @@ const ofConnection = [
   'te',
   'expect',
   streamIdHeader,
-] as const
+])
 
 /**
  * Proxies requests to the thread that listens at a local socket. Appends the address of the connection to
@@ -57,7 +56,9 @@ export function proxyTo(
       response.setTimeout(stalledMs, () => response.writableLength > 0 && response.destroy())
       // Event streams start before their first event.
       if (headers['content-length'] === undefined) response.flushHeaders()
-      if (headers[streamIdHeader] === undefined) pipeline(result, response, () => undefined)
+      // Not `pipeline`, which creates an abort signal and an error for each response.
+      result.once('close', () => result.complete || response.destroy())
+      if (headers[streamIdHeader] === undefined) result.pipe(response)
       else streams.add(Number(headers[streamIdHeader]), result, response)
     })
     // The progress of a large frame. See `readFrame`.
@@ -112,7 +113,7 @@ function headersOf({ method, headers, socket }: IncomingMessage): IncomingHttpHe
 }
 
 function without(headers: IncomingHttpHeaders): IncomingHttpHeaders {
-  const left = { ...headers }
-  for (const name of ofConnection) delete left[name]
+  const left: IncomingHttpHeaders = {}
+  for (const name in headers) if (!ofConnection.has(name)) left[name] = headers[name]
   return left
 }

@@ -92,14 +92,14 @@ test('small and large events arrive in order, before the end of their stream', a
   expect((await all) === frames.join('')).toBe(true)
 })
 
-test('a stream that breaks in the main thread breaks for its client', async () => {
-  const { sent, received } = await openResponse(events)
+test.each([events, 'application/json'])('%s that breaks in the main thread breaks for its client', async (type) => {
+  const { sent, received } = await openResponse(type)
   sent.destroy()
   await expect(text(received)).rejects.toThrow('aborted')
 })
 
-test('a stream that its client closes ends in the main thread', async () => {
-  const { sent, received } = await openResponse(events)
+test.each([events, 'application/json'])('%s that its client closes ends in the main thread', async (type) => {
+  const { sent, received } = await openResponse(type)
   received.destroy()
   await expect.poll(() => sent.closed).toBe(true)
 })
