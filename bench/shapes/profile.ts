@@ -18,7 +18,7 @@ export function prepareProfiles(): void {
 const parts = Object.entries({
   kernel: /^\[kernel/,
   JavaScript: /^perf-\d+\.map| Builtins_/,
-  compression: /Brotli|BuildAndStore|CreateCommands|StoreCommands|deflate|ZSTD/,
+  compression: /Brotli|BuildAndStore|CreateCommands|StoreCommands|deflate|compress_block|longest_match|ZSTD|HUF_|HIST_/,
   TLS: /ssl|SSL|TLS|\btls|gcm|aes|BIO|ERR_/,
   'garbage collection': /Scaveng|Marking|Sweep|Evacuat|Heap::|GlobalHandles/,
   compiler: /compiler::|maglev::/,
