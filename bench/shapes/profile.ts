@@ -62,7 +62,7 @@ export async function profile(
   }
 }
 
-/** Returns the names of JavaScript functions by address. V8 reuses addresses, and `perf` may pick an earlier function. */
+/** Returns the names of JavaScript functions by address. V8 reuses addresses, which misleads `perf`. */
 function readFunctions(pid: number): (address: string) => string {
   const lines = readFileSync(`/tmp/perf-${pid}.map`, 'utf8').matchAll(/^(?:0x)?(\w+) (?:0x)?(\w+) (.*)$/gm)
   const functions = Array.from(lines, ([, start, size, name = '']) => ({

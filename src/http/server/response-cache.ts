@@ -69,7 +69,7 @@ export async function sendPacked(
 }
 
 /** Returns the best encoding that the client accepts. */
-export function encodingFor({ headers }: Pick<FastifyRequest, 'headers'>): Packed['encoding'] {
+function encodingFor({ headers }: Pick<FastifyRequest, 'headers'>): Packed['encoding'] {
   const accepted = headers['accept-encoding']
   return (accepted !== undefined && negotiator.negotiate(String(accepted))) || 'identity'
 }
