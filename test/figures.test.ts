@@ -11,6 +11,11 @@ test.each(documents)('$path has the figures "$name" of bench/results; `npm run f
   expect(document).toBe(withFigures(document, place.name, place.text()))
 })
 
+test('each figure has a cell of its own, and goals stay in bench/README.md', () => {
+  const cells = documents.flatMap(({ text }) => text().split('|')).map((cell) => cell.trim())
+  expect(cells.filter((cell) => /^(p\d+ |max )?\d.*[;,] (p\d+ |max )?\d[\d.,]*( \S+)?$|^Goal$/.test(cell))).toEqual([])
+})
+
 /** Ratios that a benchmark has already computed. */
 const ratios = ['ratio', 'ofTheLimit', 'efficiency', 'goalEfficiency']
 
@@ -26,7 +31,7 @@ test('each ratio comes from one run: it stays the same if another machine had tw
   const texts = () => documents.flatMap(({ text }) => text().split('\n'))
   const compared = () => texts().filter((line) => line.includes('compared with'))
   const [before, all] = [compared(), texts()]
-  expect(before.some((line) => / times for 1 flag/.test(line))).toBe(true)
+  expect(before.some((line) => / one flag .* times \|$/.test(line))).toBe(true)
   const changed = new Set<string>()
   for (const path of globSync('bench/results/*.json', { cwd: join(import.meta.dirname, '..') })) {
     // The module that the figures use.

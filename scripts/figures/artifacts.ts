@@ -9,11 +9,12 @@ export function artifactsTable(): string {
     label,
     `${sizes[name].downloadMb} MB`,
     `${sizes[name].installedMb} MB`,
-    start ? `${ms(start.readyMs)}; ${ms(start.cpuMs)}` : '',
+    start ? ms(start.readyMs) : '',
+    start ? ms(start.cpuMs) : '',
     start ? `${Math.round(start.rssMb)} MB` : '',
   ]
   return tableOf([
-    ['Artifact', 'Download', 'Installed', 'Ready after; processor time', 'Memory (RSS)'],
+    ['Artifact', 'Download', 'Installed', 'Ready after', 'CPU time', 'Memory (RSS)'],
     row('Executable, contains Node.js', 'executable', artifacts.executable),
     row('npm package, without Node.js', 'package', artifacts.package),
     row('Debian package, contains Node.js', 'debian'),

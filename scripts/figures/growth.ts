@@ -1,5 +1,5 @@
 import growth from '../../bench/results/growth.json' with { type: 'json' }
-import { count, ms, tableOf } from './markdown.ts'
+import { count, megabytes, ms, tableOf } from './markdown.ts'
 
 const { companies, sizing, liveKbPerFlag } = growth
 
@@ -7,12 +7,14 @@ const { companies, sizing, liveKbPerFlag } = growth
 export function sizingTable(): string {
   const rows = Object.values(sizing).sort((a, b) => a.flags - b.flags || a.memoryMb - b.memoryMb)
   return tableOf([
-    ['Flags; stored size', 'Streams', 'Memory; cores', 'Peak memory (RSS)', 'Processor time of a change', 'Full at'],
+    ['Flags', 'Stored size', 'Streams', 'Memory', 'Cores', 'Peak memory (RSS)', 'CPU time of a change', 'Full at'],
     ...rows.map(({ flags, storedMb, clients, memoryMb, cores, peakMb, changeMs, full, ...row }) => [
-      `${count(flags)}; ${storedMb} MB`,
-      'isNative' in row ? `${clients} of TypeScript` : `4 x ${clients}`,
-      `${count(memoryMb)} MB; ${cores}`,
-      `${count(peakMb)} MB`,
+      count(flags),
+      megabytes(storedMb),
+      'isNative' in row ? `${clients} of TypeScript` : `${clients} of each kind`,
+      megabytes(memoryMb),
+      count(cores),
+      megabytes(peakMb),
       ms(changeMs),
       `${count(full.flags)} flags`,
     ]),
@@ -45,23 +47,33 @@ const actions = {
   'all flags off': 'A switch-off of all flags in one environment',
 } satisfies Partial<Record<keyof typeof companies.usual.actions, string>>
 
+const all = Object.keys(sizes).map((size) => companies[size as keyof typeof sizes])
+
+/** Returns one cost of each action that has it, with ten times one size. */
+function costTable(title: string, name: 'cpuMs' | 'turnMs' | 'bytes', format: (value: number) => string): string {
+  const rows = Object.entries(actions).flatMap(([action, label]) => {
+    const values = all.map((company) => {
+      const cost: Partial<Record<typeof name, number>> = company.actions[action as keyof typeof actions]
+      return cost[name]
+    })
+    return values.every((value) => value !== undefined) ? [[label, ...values.map(format)]] : []
+  })
+  return tableOf([[title, ...Object.values(sizes)], ...rows])
+}
+
 /** The costs with ten times one size. */
-export function growthTable(): string {
-  const all = Object.keys(sizes).map((size) => companies[size as keyof typeof sizes])
-  const rows = Object.entries(actions).map(([action, label]) => [
-    label,
-    ...all.map((company) => {
-      const cost: { cpuMs: number; turnMs: number; bytes?: number } = company.actions[action as keyof typeof actions]
-      const times = [cost.cpuMs, cost.turnMs].map((value) => count(Math.round(value)))
-      return [...times, ...(cost.bytes === undefined ? [] : [kilobytes(cost.bytes)])].join('; ')
-    }),
-  ])
-  const memory = all.map(({ liveMb }) => `${Math.round(liveMb)} MB`)
-  return tableOf([
-    ['Processor ms; longest turn in ms; KB per client', ...Object.values(sizes)],
-    ...rows,
-    [`Memory in use, of which a flag takes ${liveKbPerFlag} KB`, ...memory],
-  ])
+export function growthTables(): string {
+  const whole = (value: number) => count(Math.round(value))
+  return [
+    costTable('CPU time in ms', 'cpuMs', whole),
+    costTable('Longest turn in ms', 'turnMs', whole),
+    costTable('KB per client', 'bytes', kilobytes),
+    tableOf([
+      ['Memory in MB', ...Object.values(sizes)],
+      ['In use after a garbage collection', ...all.map(({ liveMb }) => whole(liveMb))],
+    ]),
+    `Each flag takes ${liveKbPerFlag} KB of this memory.`,
+  ].join('\n\n')
 }
 
 function kilobytes(bytes: number): string {

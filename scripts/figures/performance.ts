@@ -1,11 +1,12 @@
-import firstWrite from '../../bench/results/first-write.json' with { type: 'json' }
+import access from '../../bench/results/access.json' with { type: 'json' }
+import counting from '../../bench/results/counting.json' with { type: 'json' }
 import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
 import newConnections from '../../bench/results/new-connections.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
 import shapes from '../../bench/results/shapes.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
 import writes from '../../bench/results/writes.json' with { type: 'json' }
-import { count, ms, tableOf } from './markdown.ts'
+import { count, durationsTable, figuresTable, megabytes, ms, tableOf } from './markdown.ts'
 
 const routes = {
   get: '`GET /flags/:key/evaluate`',
@@ -41,7 +42,7 @@ interface ShapeResult {
 export function shapesTable(): string {
   const results: Readonly<Record<string, ShapeResult>> = shapes.results
   return tableOf([
-    ['Request', 'Processor time', 'Of the main thread', 'Bytes of the body', 'Times', 'Compared with'],
+    ['Request', 'CPU time', 'Of the main thread', 'Bytes of the body', 'Times', 'Compared with'],
     ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '' }) => [
       label,
       `${us} us`,
@@ -88,7 +89,7 @@ export function peersTable(): string {
     ...comparedRoutes.map((route) => count(Math.round(1e6 / rowOf(server, route).cpuUsPerRequest))),
   ]
   return tableOf([
-    ['Requests per processor second', ...comparedRoutes.map((route) => routes[route])],
+    ['Requests per CPU second', ...comparedRoutes.map((route) => routes[route])],
     row('Flags', 'a node'),
     ...peers.peers.map((peer) => row(nameOf(peer), peer.name)),
     row('`node:http` that sends the same bytes', 'bare node:http'),
@@ -97,41 +98,38 @@ export function peersTable(): string {
   ])
 }
 
+/** Lists how long requests wait at a busy node. */
+export function nodeTimesTable(): string {
+  return durationsTable([
+    [
+      'First response on a new connection, while 64 others fetch 350 flags',
+      newConnections.results.this,
+      'new-connections',
+    ],
+    ['An evaluation during an import of 10,000 flags', writes.evaluationMs, 'writes'],
+  ])
+}
+
 /** Lists the other figures of a single node. */
 export function nodeTable(): string {
-  const { alone, duringEvaluation, evaluationMs, goals } = writes
-  const first = newConnections.results.this
-  return tableOf([
-    ['Figure', 'Measured', 'Goal'],
+  const perSecond = ({ requestsPerSecond }: typeof writes.alone) => count(Math.round(requestsPerSecond))
+  return figuresTable([
+    ['Writes to disk per second', perSecond(writes.alone), 'writes'],
+    ['The same under full evaluation load', perSecond(writes.duringEvaluation), 'writes'],
+    ['Start with 1,000 flags', ms(start.bundle.readyMs), 'start'],
+    ['CPU time of this start', ms(start.bundle.cpuMs), 'start'],
+    ['Memory (RSS) after this start', megabytes(start.bundle.rssMb), 'start'],
+    ['Median memory while 64 connections fetch 350 flags', megabytes(start.loadedRssMb.p50), 'start'],
+    ['Peak memory under this load', megabytes(start.loadedRssMb.max), 'start'],
     [
-      'First response on a new connection while 64 others fetch 350 flags',
-      `p50 ${ms(first.p50)}, p99 ${ms(first.p99)}`,
-      `p99 ${newConnections.goalP99Ms} ms`,
+      'Cost of API keys, rate limits and the audit log on a route of Fastify',
+      `${(100 * access.cost).toFixed(1)} %`,
+      'access',
     ],
     [
-      'Writes to disk, alone; under full evaluation load',
-      `${count(Math.round(alone.requestsPerSecond))}/s; ${count(Math.round(duringEvaluation.requestsPerSecond))}/s`,
-      `${count(goals.alone)}/s; ${count(goals.duringEvaluation)}/s`,
-    ],
-    [
-      `The first write at a node is visible on all of ${firstWrite.nodes} nodes; a later one`,
-      `p50 ${ms(firstWrite.firstMs)}; ${ms(firstWrite.laterMs)}`,
-      `${firstWrite.goalTimes} times a later one`,
-    ],
-    [
-      'Evaluation during an import of 10,000 flags',
-      `p50 ${ms(evaluationMs.p50)}, p99 ${ms(evaluationMs.p99)}`,
-      `p99 ${goals.importP99Ms} ms`,
-    ],
-    [
-      'Start with 1,000 flags; processor time; memory (RSS)',
-      `${ms(start.bundle.readyMs)}; ${ms(start.bundle.cpuMs)}; ${Math.round(start.bundle.rssMb)} MB`,
-      `${start.goals.readyMs} ms; none; ${start.goals.rssMb} MB`,
-    ],
-    [
-      'Memory (RSS) while 64 connections fetch 350 flags',
-      `p50 ${Math.round(start.loadedRssMb.p50)} MB, max ${Math.round(start.loadedRssMb.max)} MB`,
-      `${start.goals.loadedRssMb} MB`,
+      'Cost of counting an evaluation',
+      counting.cost > 0 ? `${(100 * counting.cost).toFixed(1)} %` : 'not measurable',
+      'counting',
     ],
   ])
 }

@@ -8,15 +8,19 @@ export function scaleTable(): string {
   return tableOf([
     [
       'Nodes',
-      'Write visible on all, p50; p99',
-      'Packets; bytes per node and write',
+      'Write visible on all, p50',
+      'p99',
+      'Packets per node and write',
+      'Bytes per node and write',
       'Bytes per second when idle',
       'Partitions agree after',
     ],
     ...sizes.map((row) => [
       count(row.nodes),
-      `${ms(row.visibleMs.p50)}; ${ms(row.visibleMs.p99)}`,
-      `${row.packetsPerNodeAndWrite}; ${count(row.bytesPerNodeAndWrite)}`,
+      ms(row.visibleMs.p50),
+      ms(row.visibleMs.p99),
+      count(row.packetsPerNodeAndWrite),
+      count(row.bytesPerNodeAndWrite),
       count(row.quietBytesPerNodeAndSecond),
       row.healMs === null ? 'not simulated' : seconds(row.healMs),
     ]),

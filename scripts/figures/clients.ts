@@ -1,0 +1,62 @@
+import client from '../../bench/results/client.json' with { type: 'json' }
+import evaluation from '../../bench/results/evaluation.json' with { type: 'json' }
+import failover from '../../bench/results/failover.json' with { type: 'json' }
+import page from '../../bench/results/page.json' with { type: 'json' }
+import streams from '../../bench/results/streams.json' with { type: 'json' }
+import unleash from '../../bench/results/unleash.json' with { type: 'json' }
+import { count, durationsTable, figuresTable, tableOf } from './markdown.ts'
+
+const streamCount = count(streams.streams + 1)
+
+/** The time of one evaluation without HTTP. */
+export function inProcessTable(): string {
+  const { 'bulk over 1,000 flags': _bulk, ...single } = evaluation.nanoseconds
+  const labels = ['One variation for all', 'Ten rules', 'A percentage', 'A segment of 10,000 ids']
+  return tableOf([
+    ['Flag', 'In a node', 'In the TypeScript client'],
+    ...Object.values(single).map((row, index) => [
+      labels[index] as string,
+      `${count(row.flags)} ns`,
+      `${count(row['flags-mesh-client'])} ns`,
+    ]),
+  ])
+}
+
+/** How long clients and the dashboard wait. */
+export function clientTimesTable(): string {
+  return durationsTable([
+    ['The TypeScript client is ready with 1,000 flags', client.ready, 'client'],
+    ['It has a change from another node', client.change, 'client'],
+    [`Unleash's server SDK with ${count(unleash.features)} flags has such a change`, unleash.change, 'unleash'],
+    [`All of ${streamCount} event streams of a node have a change`, streams.allReceivedMs, 'streams'],
+    ['An evaluation at that node meanwhile', streams.evaluationMs, 'streams'],
+    ['99 % of their clients have confirmed the change', streams.confirmedMs, 'streams'],
+    ['The same for the first change after a start', { p50: streams.firstConfirmedMs }, 'streams'],
+    ['An evaluation during the confirmations', streams.confirmingEvaluationMs, 'streams'],
+    ['An evaluation at that node without changes', streams.idleEvaluationMs, 'streams'],
+    [
+      `One of ${count(failover.clients)} clients has a stream again after a crash`,
+      failover.killed.withoutStreamMs,
+      'failover',
+    ],
+    ['The same during a rolling restart', failover.restarted.withoutStreamMs, 'failover'],
+    ['First paint of the dashboard with 1,000 flags', page.firstPaintMs, 'page'],
+    ['The dashboard is usable', page.interactiveMs, 'page'],
+    ['It shows a change from another node', page.changeMs, 'page'],
+  ])
+}
+
+/** What clients cost a node. */
+export function clientCostsTable(): string {
+  return figuresTable([
+    ['Memory of an event stream', `${streams.streamKb} KB`, 'streams'],
+    ['CPU time for an open tab of the dashboard', `${page.nodeCpuPercent} % of a core`, 'page'],
+    ["Polls of Unleash's SDK per second, compared with an empty Fastify route", unleash.ratio.toFixed(2), 'unleash'],
+    ['The same with pipelining', unleash.pipelinedRatio.toFixed(2), 'unleash'],
+    [
+      'Evaluations that failed in clients during the crash and the restarts',
+      count(failover.failedEvaluations),
+      'failover',
+    ],
+  ])
+}
