@@ -63,6 +63,7 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillFreezes(send)
   await fillKeyPatterns(send)
   await fillDefaultAlgorithms(send)
+  await fillEmergency(send)
   const alerts = await fillAlerts(send)
   await fillRenames(send, { FLAGS_URL: url, FLAGS_API_KEY: admin })
   return { keys, at, alerts }
@@ -211,6 +212,16 @@ async function fillDefaultAlgorithms(send: Send): Promise<void> {
   await send('POST', '/flags?namespace=hashed', { key: 'before', rolloutPercentage: 25 })
   await send('PUT', '/default-algorithms/hashed', { algorithm: 'launchdarkly' })
   await send('POST', '/flags?namespace=hashed', { key: 'after', rolloutPercentage: 25 })
+}
+
+/** Creates a flag that is held off in production, and an environment that inherits. */
+async function fillEmergency(send: Send): Promise<void> {
+  const environments = { production: { enabled: true, rolloutPercentage: 60 } }
+  await send('POST', '/flags?namespace=stopped', { key: 'held', enabled: true, environments })
+  await send('PATCH', '/flags/held?namespace=stopped&environment=production&hold=true&reason=outage', {
+    enabled: false,
+  })
+  await send('PUT', '/environments/pr-1?namespace=stopped&inherit=true')
 }
 
 /** Creates a pattern that an earlier key does not match, and a pattern that is removed. */

@@ -76,6 +76,7 @@ export async function askAll(url: string, recording: Recording): Promise<Respons
     await questioner.askWrites(recording.alerts)
   }
   await questioner.askDefaultAlgorithms()
+  await questioner.askEmergency()
   return questioner.answers
 }
 
@@ -256,6 +257,17 @@ class Questioner {
   async askDefaultAlgorithms(): Promise<void> {
     await this.#get('/default-algorithms')
     await this.#get('/export?namespace=hashed')
+  }
+
+  /** Checks that an import does not end a held stop, and that an environment still inherits. */
+  async askEmergency(): Promise<void> {
+    const { json } = await this.#get('/stops?namespace=stopped')
+    // Data before 0.4.0 has no such flag.
+    if (!JSON.stringify(json).includes('"held"')) return
+    await this.#get('/environments?namespace=stopped')
+    const flags = [{ key: 'held', enabled: true, environments: { production: { enabled: true } } }]
+    await this.#write('an import over a stop', { method: 'POST', path: '/import?namespace=stopped', body: { flags } })
+    for (const environment of ['production', 'pr-1']) await this.#evaluateIn('stopped', environment, ['held'])
   }
 
   /** Requests created environments, freezes, key patterns, alerts and renamed flags. */
