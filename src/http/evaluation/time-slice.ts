@@ -40,7 +40,8 @@ const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
  */
 export function timeSlice(ruleset: Ruleset, namespace: string, environment: string, nowMs: number): string {
   const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))
-  const version = `${ruleset.version(namespace, environment)} ${ruleset.environment(namespace, environment)}`
+  // One write gives the same version to namespaces with the same keys.
+  const version = `${namespace}|${ruleset.environment(namespace, environment)}|${ruleset.version(namespace, environment)}`
   let motion = motions.get(version)
   if (!motion) {
     const flags = ruleset.all(namespace, environment)

@@ -46,3 +46,15 @@ test('a schedule inside a rule counts, one of another environment does not', asy
   const elsewhere = await sliceOf({ environments: { qa: { fallthrough: { rollout } } } })
   expect(elsewhere(before)).toBe(elsewhere(between))
 })
+
+test('a schedule counts although one write has created a flag with the same key in another namespace', async () => {
+  const { send, catalog } = await createTestbed()
+  const flags = [
+    { namespace: 'plain', key: 'a', enabled: true },
+    { namespace: 'timed', key: 'a', enabled: true, fallthrough: { rollout: { weights: weights(0), schedule } } },
+  ]
+  expect((await send('POST', '/import', { flags })).status).toBe(200)
+  const slice = (namespace: string, nowMs: number) => timeSlice(catalog.ruleset, namespace, 'default', nowMs)
+  expect(slice('plain', before)).toBe('')
+  expect(slice('timed', before)).not.toBe(slice('timed', between))
+})
