@@ -16,7 +16,7 @@ const responseMs = 400
 const urgentProbes = 16
 /** Time during which every difference triggers a session, because a reader waits. */
 const urgentMs = 1_000
-/** A mesh with more peers skips probes while all agree. Peers that receive a change probe at the full rate again. */
+/** A larger mesh skips probes of near peers while all agree. Nodes that receive a change send all of them again. */
 const smallMeshPeersMax = 32
 const quietProbeEvery = 4
 const backoffMsMin = 1_000
@@ -45,9 +45,10 @@ export class SyncSchedule {
 
   onProbeTimer(now: Now): void {
     this.#deps.effects.setTimer({ kind: 'probe' }, this.#deps.profile.probeMs)
-    if (++this.#probeTimers % quietProbeEvery !== 0 && this.#isLargeAndQuiet()) return
     const peer = this.#deps.peers.pickMostlyNear(this.#deps.random)
-    if (peer !== undefined) this.#probe(now, [peer])
+    if (peer === undefined) return
+    const isOptional = ++this.#probeTimers % quietProbeEvery !== 0 && this.#deps.peers.distanceMs(peer) === 0
+    if (!isOptional || !this.#isLargeAndQuiet()) this.#probe(now, [peer])
   }
 
   /** True if no peer has last reported another root than the present one. */
