@@ -54,7 +54,7 @@ export function warningTexts(warnings: readonly InputIssue[]): readonly string[]
 export function warningText({ path, message }: InputIssue): string {
   if (isSentence(message)) return message
   const numbered = message.replaceAll(
-    /\b(?:environments(?:\.[\w$-]+|\["[^"]*"\])\.)?rules\[(\d{1,5})\]/g,
+    /\b(?:environments(?:\.[\w$-]{1,200}|\["[^"]{1,200}"\])\.)?rules\[(\d{1,5})\]/g,
     (_, index) => `rule ${Number(index) + 1}`,
   )
   const said = replacements.reduce((text, [found, words]) => text.replace(found, words), numbered)
@@ -68,7 +68,7 @@ export function warningText({ path, message }: InputIssue): string {
 export function warningPlace(path: string): string {
   const { resource, rest: inResource } = withoutResource(path)
   const { environment, rest } = withoutEnvironment(inResource)
-  const fromOne = rest.replaceAll(/\[(\d+)\]/g, (_, index) => `[${Number(index) + 1}]`)
+  const fromOne = rest.replaceAll(/\[(\d{1,9})\]/g, (_, index) => `[${Number(index) + 1}]`)
   const found = nouns.find(([pattern]) => pattern.test(fromOne))
   const noun = found ? fromOne.replace(...found) : rest && `the property ${rest}`
   const named = resource && noun === 'the flag' ? resource : [noun, resource].filter(Boolean).join(' of ')
