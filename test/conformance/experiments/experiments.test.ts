@@ -62,6 +62,6 @@ test.each([
   for (const user of users) if (await client.evaluate('guarded', user)) await client.track('error', user)
   await client.flush()
   const read = async () => ((await node.call('GET', '/flags/guarded/guards')) as { warnings: string[] }).warnings
-  await expect.poll(read).toEqual([expect.stringContaining('cannot report it')])
+  await expect.poll(read).toEqual([expect.stringContaining('do not report their evaluations')])
   expect(await node.call('GET', '/flags/guarded')).toMatchObject({ enabled: true })
 })
