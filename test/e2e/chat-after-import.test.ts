@@ -21,7 +21,7 @@ test('a chat that accepts one message a second shows a switch-off within a few m
   expect((await ask(node, 'POST', '/import', { flags }))?.status).toBe(200)
   await ask(node, 'PATCH', '/flags/pay', { enabled: false })
   const [before, startedMs] = [accepted.length, Date.now()]
-  const placeOfSwitchOff = () => accepted.findIndex((text) => text.startsWith('flag pay updated'))
+  const placeOfSwitchOff = () => accepted.findIndex((text) => text.startsWith('anonymous changed the flag pay'))
   await expect.poll(placeOfSwitchOff).toBeGreaterThanOrEqual(0)
   console.info(`the chat showed the switch-off after ${Date.now() - startedMs} ms`)
   // One message can be on its way.
