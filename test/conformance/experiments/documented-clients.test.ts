@@ -36,6 +36,7 @@ test.each(Object.entries(rows))('%s reports what the documentation says', async 
     const { evaluations } = (await node.call('GET', '/flags/compared/usage')) as { evaluations: number }
     return { subjects, isUsed: evaluations >= users.length, warnings }
   }
-  const warnings = exposures ? [] : [expect.stringContaining('do not report their evaluations')]
+  const cause = name === 'flagd' ? 'do not report their evaluations' : 'cannot report it'
+  const warnings = exposures ? [] : [expect.stringContaining(cause)]
   await expect.poll(read).toEqual({ subjects: exposures ? users.length : 0, isUsed: usage, warnings })
 })
