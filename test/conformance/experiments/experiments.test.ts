@@ -52,7 +52,7 @@ test.each(clients)(
 test.each([
   ['SDKs of Unleash for servers', 'unleash', unleash],
   ['providers of flagd', 'flagd', flagd],
-])('%s cannot report who got a variation, and the flag says that its guard lacks data', async (_name, own, connect) => {
+])('%s cannot report who got a variation, and the flag says that its guard lacks data', async (name, own, connect) => {
   const flagdPort = await freePort()
   const node = await startRealNode({ '--flagd-port': String(flagdPort) })
   await expect.poll(async () => (await fetch(`${node.url}/health/ready`)).status).toBe(200)
@@ -62,6 +62,7 @@ test.each([
   for (const user of users) if (await client.evaluate('guarded', user)) await client.track('error', user)
   await client.flush()
   const read = async () => ((await node.call('GET', '/flags/guarded/guards')) as { warnings: string[] }).warnings
-  await expect.poll(read).toEqual([expect.stringContaining('do not report their evaluations')])
+  const cause = name.includes('flagd') ? 'do not report their evaluations' : 'cannot report it'
+  await expect.poll(read).toEqual([expect.stringContaining(cause)])
   expect(await node.call('GET', '/flags/guarded')).toMatchObject({ enabled: true })
 })

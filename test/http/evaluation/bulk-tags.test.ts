@@ -50,7 +50,8 @@ test('all flags of an environment have the same entity tag only if they have the
       for (const name of environments) {
         const path = `/ofrep/v1/evaluate/flags?environment=${name}`
         const { headers, json } = await send('POST', path, { context: { targetingKey: 'ann' } })
-        const results = json.flags.map(({ key, value, reason }: Record<string, unknown>) => [key, value, reason])
+        const { flags: evaluated } = json as { flags: Record<string, unknown>[] }
+        const results = evaluated.map(({ key, value, reason }) => [key, value, reason])
         expect(seen.getOrInsert(headers.etag, results), name).toEqual(results)
       }
     }
