@@ -4,7 +4,7 @@ from ssl import SSLContext
 from typing import Final
 from urllib.parse import urlsplit
 
-VERSION: Final = "0.4.0"
+VERSION: Final = "0.5.0.dev0"
 
 
 @dataclass(frozen=True)
