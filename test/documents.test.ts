@@ -38,7 +38,7 @@ test('each page is linked from the README or from another page, and the README s
     [...read(page).matchAll(/\]\(([^)\s#]+)/g)].map(([, link = '']) => join(dirname(page), link)),
   )
   expect(pages.filter((page) => page.startsWith('docs/') && !targets.includes(page))).toEqual([])
-  expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(110)
+  expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(100)
 })
 
 test('no page installs or runs a package by a name that others can register', () => {

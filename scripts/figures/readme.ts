@@ -1,13 +1,8 @@
 import chaos from '../../bench/results/chaos.json' with { type: 'json' }
-import evaluation from '../../bench/results/evaluation.json' with { type: 'json' }
 import propagation from '../../bench/results/propagation.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
 import { count, ms, tableOf } from './markdown.ts'
 import { comparedServers, shareOfBest } from './performance.ts'
-
-function sumOf(outcome: 'failed' | 'lost'): string {
-  return count(chaos.rows.reduce((sum, row) => sum + row[outcome], 0))
-}
 
 /** Returns the headline figures of README.md. */
 export function readmeFigures(): string {
@@ -17,16 +12,10 @@ export function readmeFigures(): string {
     [`A write at one node is visible on all of ${propagation.nodes} nodes (median)`, ms(propagation.lastNodeMs.p50)],
     [`Requests for one flag per CPU second, compared with ${comparedServers()}`, `${single} times`],
     ['Requests for 350 flags, compared with the same servers', `${bulk350} times`],
+    ['Memory of a node with 1,000 flags, after its start', `${Math.round(start.bundle.rssMb)} MB`],
     [
-      'An evaluation of ten rules in the TypeScript client',
-      `${count(evaluation.nanoseconds['ten rules, the last matches']['flags-mesh-client'])} ns`,
+      `Failed evaluations and lost writes in ${chaos.minutes} minutes of crashes, partitions and packet loss on ${chaos.nodes} nodes`,
+      count(chaos.rows.reduce((sum, { failed, lost }) => sum + failed + lost, 0)),
     ],
-    ['Start of a node with 1,000 flags', ms(start.bundle.readyMs)],
-    ['Its memory after the start', `${Math.round(start.bundle.rssMb)} MB`],
-    [
-      `Failed evaluations in ${chaos.minutes} minutes of crashes, partitions and packet loss on ${chaos.nodes} nodes`,
-      sumOf('failed'),
-    ],
-    ['Lost writes in the same test', sumOf('lost')],
   ])
 }

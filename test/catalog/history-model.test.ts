@@ -187,8 +187,6 @@ async function run(mesh: TestMesh, steps: readonly Step[], from: Repertoire): Pr
     await mesh.converged()
     for (const { catalog } of mesh.nodes)
       expect(responses(catalog.ruleset, nowMs)).toEqual(responses(first.catalog.ruleset, nowMs))
-    // The log learns of a stop that overrides a concurrent write only when a node has repaired the switch.
-    if (keys.some((key) => first.catalog.ruleset.overridden(ns, key).length > 0)) continue
     recorded.push({ atMs: nowMs, answers: responses(first.catalog.ruleset, nowMs) })
   }
   for (const { catalog } of mesh.nodes) {

@@ -92,9 +92,9 @@ test('two rollouts have the same hash function exactly if all subjects have the 
 })
 
 test('a rollout that draws at random for each evaluation has no subjects', () => {
-  const lots = { weights: weigh(10_000), algorithm: 'unleash', bucketBy: 'random' }
-  expect(flagOf(lots, { experiment }).evaluate({ targetingKey: 'u' }, 0).reason).toBe('SPLIT')
-  expect(splitAt('06-01', lots)).toBeUndefined()
+  const randomServe = { weights: weigh(10_000), algorithm: 'unleash', bucketBy: 'random' }
+  expect(flagOf(randomServe, { experiment }).evaluate({ targetingKey: 'u' }, 0).reason).toBe('SPLIT')
+  expect(splitAt('06-01', randomServe)).toBeUndefined()
 })
 
 test('only flags with an experiment, a guard or a bandit report the split of their subjects', () => {
