@@ -62,6 +62,22 @@ test.each(
   expect([isOn(a), isOn(b), a.catalog.ruleset.stops(ns, 'pay')]).toEqual([true, true, []])
 })
 
+test.each(unawareWrites)('answers for an earlier time show that a switch-off has won against %s', async (_, write) => {
+  const { a, b, heal } = await separated({ enabled: true })
+  await patch(a, { enabled: false }).then(later)
+  await write(b)
+  await heal()
+  const [atMs, served] = [Date.now(), flagOf(a)]
+  const repair = () => a.catalog.stopSettler.settle(ns, 'pay', a.actor)
+  for (const step of [later, repair, () => patch(b, { enabled: true })]) {
+    await step().then(heal)
+    for (const { catalog } of [a, b]) {
+      const past = await catalog.rulesetAt({ namespace: ns, key: 'pay', atMs })
+      expect(past.flag(ns, 'pay')).toEqual(served)
+    }
+  }
+})
+
 test('a switch-off is recorded at a node that has missed the release', async () => {
   const { a, b, heal } = await separated({ enabled: false })
   await a.catalog.flags.patch(ns, 'pay', { enabled: false }, { actor: a.actor, reason: 'incident' })

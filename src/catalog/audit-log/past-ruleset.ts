@@ -13,6 +13,7 @@ import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
+import { overridingStops } from './past-stops.ts'
 
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
@@ -107,6 +108,7 @@ export function* registersAt<D, T extends D & Stored>(
   // Before the first pause, because the history lacks the writes that arrive later.
   const held = model.get(namespace, key)
   const current = new Map((held ? model.registerKeys(held) : []).map((name) => [name, collection.get(name)]))
+  const generation = model.generation(namespace, key)
   const history: LogEntry[] = []
   for (const entry of log.entriesOf(namespace, model.kind, key)) {
     history.push(entry)
@@ -137,7 +139,7 @@ export function* registersAt<D, T extends D & Stored>(
     const record = current.get(name) ?? collection.get(name)
     if (record && !changed.has(name.slice(prefix.length + 1) || model.kind)) registers.set(name, record)
   }
-  return registers.values()
+  return [...registers.values(), ...overridingStops({ namespace, key, registers, since, current: generation })]
 }
 
 /** True if the resource did not exist before its first change after the given time. */

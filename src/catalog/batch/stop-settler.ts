@@ -25,7 +25,7 @@ export interface StopSettlerDeps {
 
 /**
  * Brings the registers of a flag into line with its stops after a merge. Evaluations on this node do not wait for it,
- * but the history and the nodes of earlier releases know only the switches. Also keeps former keys up to date.
+ * but the nodes of earlier releases know only the switches. Also keeps former keys up to date.
  */
 export class StopSettler {
   readonly #deps: StopSettlerDeps

@@ -50,6 +50,8 @@ export class AssembledFlag implements FlagSource {
   readonly overridden: readonly string[]
   readonly #ended: string
   readonly #newest: string
+  /** The stop of each environment in `overridden`. */
+  readonly #overriding: ReadonlyMap<string, FlagStop> | undefined
   readonly #registers: FlagRegisters
   readonly #startingOff: readonly string[]
   #flag: Flag | undefined
@@ -66,6 +68,7 @@ export class AssembledFlag implements FlagSource {
     const named = [...environments].filter((name) => this.#held(switches.get(name)) ?? this.#held(targetings.get(name)))
     this.stops = stops.length === 0 ? noStops : stops.map((stop) => withEffect(stop, switches))
     const stopped = stops.length === 0 ? undefined : overridden(this.stops, named, (name) => this.#switchIn(name))
+    this.#overriding = stopped?.size ? stopped : undefined
     this.overridden = stopped?.size ? [...stopped.keys()] : noEnvironments
     // The state of most flags after a single write.
     const isOfOneWrite = all(registers).every(({ stamp, others }) => stamp === this.#newest && !others)
@@ -100,11 +103,13 @@ export class AssembledFlag implements FlagSource {
       if (this.#isPart(name, register)) parts[name] = register.stamp
       else gone[name] = register.stamp
     }
+    const overriding = this.#overriding?.entries().map(([name, { stamp }]) => [name, stamp])
     return {
       birth: newestBirth(this.#registers),
       ended: this.#ended,
       parts,
       ...(Object.keys(gone).length > 0 && { gone }),
+      ...(overriding && { overriding: Object.fromEntries(overriding) }),
     }
   }
 

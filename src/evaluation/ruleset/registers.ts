@@ -37,6 +37,8 @@ export interface Generation {
   readonly parts?: PartStamps
   /** Its other registers: deleted ones, and those of an earlier life. */
   readonly gone?: PartStamps
+  /** The stamps of the stops that override switches, by environment. Missing in entries up to version 0.4.0. */
+  readonly overriding?: Readonly<Record<string, string>>
 }
 
 /** The generation of a write (see `Ruleset.generation`) and its author. */
