@@ -55,7 +55,7 @@ const patches: readonly object[] = [
   { switchSchedule: [{ at: new Date(startMs + 6_000).toISOString(), enabled: false }] },
 ]
 
-const kinds = ['create', 'put', 'patch', 'remove', 'segment', 'import', 'rollback', 'undo'] as const
+const kinds = ['create', 'put', 'patch', 'remove', 'segment', 'import', 'rollback', 'undo', 'settle'] as const
 
 /** The changes of one run. A few kinds that repeat often combine in more ways than many kinds. */
 const repertoire = fc.record({
@@ -134,6 +134,7 @@ async function change(node: TestNode, { key, choice, ...step }: Step, { kinds, b
   } else if (kind === 'remove') await flags.remove(ns, key, node)
   else if (kind === 'segment') await segments.put(ns, 's', { included: [pick(['ann', 'bob'], choice)] }, node)
   else if (kind === 'undo') await undo(node, key, choice)
+  else if (kind === 'settle') await node.catalog.stopSettler.settle(ns, key, node.actor)
   else if (kind === 'import') {
     const document = { flags: [body, { ...pick(bodies, choice + 1), key: 'g' }].slice(0, key === 'g' ? 1 : 2) }
     const mode = choice % 3 === 0 ? 'replace' : 'merge'

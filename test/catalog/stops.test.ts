@@ -123,6 +123,21 @@ test('a flag has another version while a stop overrides its switch, and settling
   expect([flagOf(b).enabled, b.catalog.stopSettler.isDue(ns, 'pay')]).toEqual([false, false])
 })
 
+test('while a stop overrides a switch, other writes of the flag leave this switch to the repair', async () => {
+  const { a, b, heal } = await separated({ enabled: true, ...inProduction(true) })
+  await patch(a, inProduction(false)).then(later)
+  await patch(b, { environments: { production: { switchSchedule: [{ at: '2020-01-01T00:00:00Z', enabled: true }] } } })
+  await heal()
+  const { value: again } = await a.catalog.importDocument(a.catalog.exportDocument(), 'replace', ns, {
+    ...a,
+    dryRun: true,
+  })
+  expect(again.changes).toEqual([])
+  await patch(a, { environments: { staging: { enabled: false } } })
+  expect(a.catalog.flags.history(ns, 'pay')[0]?.registers).toEqual(['switch|staging', 'targeting|staging'])
+  expect([isOn(a, 'production'), a.catalog.stopSettler.isDue(ns, 'pay')]).toEqual([false, true])
+})
+
 test.each([
   ['has seen the switch-off', true],
   ['has not seen it', false],

@@ -51,7 +51,8 @@ export class StopSettler {
     if (stop && isOverridden()) {
       const reason = `A concurrent write would have turned the flag on. It stays off, because ${withoutAuthor(stop)}.`
       const revise = (held: object | undefined) => (isOverridden() ? held : undefined)
-      await applyBatch([{ kind: 'flag', namespace, key, revise }], { actor, reason, change: 'updated' })
+      const intentOf = () => ({ repairs: true })
+      await applyBatch([{ kind: 'flag', namespace, key, revise }], { actor, reason, change: 'updated', intentOf })
     }
     await locks.run([resourceKey('flag', namespace, key)], async () => {
       const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))

@@ -16,6 +16,8 @@ export interface SwitchIntent {
   readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
   /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
   readonly isDirect?: boolean
+  /** True to store all switches as off that stops override. */
+  readonly repairs?: boolean
   /** Former keys of the flag, whose stops move to it. */
   readonly takesStopsOf?: readonly string[]
   /** Returns undefined for the default: `keep` for a held stop, otherwise `allow` for a direct write, and `warn`. */

@@ -68,14 +68,18 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const moved = taken.filter((stop) => !replaced.has(stop) && !ended.includes(stop))
     // The audit log shows a stop as a write of the register that it concerns.
     const announced = [...requested, ...taken, ...ended.filter(({ action }) => action !== 'off')]
+    const removed = [...replaced, ...ended, ...moved]
+    // Without its stop, an overridden switch would be on.
+    const losesStop = (name: string) =>
+      removed.some(({ environment }) => environment === name || environment === defaultEnvironment)
+    const repaired = ruleset.overridden(namespace, key).filter((name) => intent?.repairs || losesStop(name))
     return {
       ends: [...stops, ...added],
       rewritten: [
         ...announced.map(({ action, environment }) =>
           settingsPart(action === 'off' ? 'switch' : 'targeting', environment),
         ),
-        // The stop that overrides these switches can end with this write.
-        ...ruleset.overridden(namespace, key).map((environment) => settingsPart('switch', environment)),
+        ...repaired.map((environment) => settingsPart('switch', environment)),
       ],
       ...(requested.length > 0 && { logged: requested }),
       registers: [
@@ -83,7 +87,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
         ...moved.map(({ action, held, at, by, reason, exempt, ...name }) =>
           stopRegister({ ...name, key }, { action, held, at, by, reason, except: exempt }),
         ),
-        ...[...replaced, ...ended, ...moved].map((stop) => stopRegister(stop, null)),
+        ...removed.map((stop) => stopRegister(stop, null)),
       ],
     }
   }
