@@ -8,7 +8,7 @@ export function clientSizesTable(): string {
     ['Client', 'Evaluates', 'Download'],
     ...sizes.map(({ name, version = '', local, kb }) => [
       `\`${name}\` ${version}`.trim(),
-      local ? 'in the page' : 'on a server',
+      local ? 'in the browser' : 'on a server',
       `${kb} KB`,
     ]),
   ])

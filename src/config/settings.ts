@@ -202,7 +202,7 @@ export const settings = {
     {
       value: 'NUMBER',
       default: '100',
-      help: 'Percentage of subjects whose evaluations go to the OpenTelemetry collector.',
+      help: 'Percentage of users whose evaluations go to the OpenTelemetry collector.',
     },
     'a whole number from 0 to 100',
     (text) => readWhole(text, 100),
@@ -211,7 +211,7 @@ export const settings = {
   serverNamespaces: setting(
     {
       value: 'NAME,...',
-      help: 'Namespaces whose new flags are never sent to web pages. Set it on all nodes.',
+      help: 'Namespaces whose new flags are never sent to browser apps. Set it on all nodes.',
       mistakeIn: namespaceMistake,
     },
     'names of namespaces, separated by commas',
@@ -235,7 +235,7 @@ export const settings = {
     {
       value: 'ORIGIN,...',
       default: '*',
-      help: 'Origins of web pages that may evaluate; * for any, off for none.',
+      help: 'Origins of browser apps that may evaluate; * for any, off for none.',
     },
     'off, *, or origins separated by commas, like https://shop.example,http://localhost:3000',
     readOrigins,

@@ -12,7 +12,7 @@ export const signInSettings = {
     readSecureUrl,
   ),
   signInName: setting(
-    { value: 'NAME', help: 'Name of the identity provider on the page, such as Acme. Default: its host.' },
+    { value: 'NAME', help: 'Name of the identity provider in the dashboard, such as Acme. Default: its host.' },
     'a name of at most 40 characters',
     (text) => (text.length > 40 ? null : text.trim()),
   ),
@@ -28,7 +28,7 @@ export const signInSettings = {
   ),
   /** The provider accepts a single URL, so people from all nodes return to this one. */
   signInUrl: setting(
-    { value: 'URL', help: 'Where browsers reach the page; allow it at the provider, with a slash at the end.' },
+    { value: 'URL', help: 'Where browsers reach the dashboard; allow it at the provider, with a slash at the end.' },
     urlWanted,
     readSecureUrl,
   ),

@@ -139,7 +139,7 @@ export const rights: readonly Right[] = [
     },
   },
   {
-    what: 'Log in on the web page',
+    what: 'Log in to the dashboard',
     allowed: from('read'),
     requests: { 'POST /login': none },
   },

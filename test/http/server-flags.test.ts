@@ -107,7 +107,7 @@ test('the stream of a page never contains the key of a flag for servers only, or
   expect(seen.join('')).not.toContain(secret)
 })
 
-test('a flag that pages receive cannot refer to a flag for servers only', async () => {
+test('a flag that browser apps receive cannot refer to a flag for servers only', async () => {
   const bed = await startShop()
   const prerequisites = [{ flag: secret, variations: ['on'] }]
   const rejected = await bed.as(adminKey, 'POST', '/flags', { key: 'new', prerequisites })

@@ -29,7 +29,7 @@ test.each([
   expect(await hintsOf(bed)).toEqual([])
   const { status, headers } = await bed.send(method, `${url}environment=prodction`, body)
   expect([status, headers['flags-warning']]).toEqual([200, 'no flag has the environment prodction'])
-  const hint = /^no flag has the environment prodction, so programs that use it receive the settings of default/
+  const hint = /^no flag has the environment prodction, so applications that use it receive the settings of default/
   expect(await hintsOf(bed)).toEqual([expect.stringMatching(hint)])
 })
 

@@ -72,7 +72,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
       .replaceAll(/\b\d{12,}\b/g, 'TIME')
       .replaceAll(/"requestId":"[^"]*"/g, 'REQUEST')
       // Evaluations count since the time of the version.
-      .replaceAll(/(\d+ evaluations by |The event .{5,9} arrives, but no program has evaluated)[^"]*/g, 'LACKS')
+      .replaceAll(/(\d+ evaluations by |The event .{5,9} arrives, but no application has evaluated)[^"]*/g, 'LACKS')
       // SDKs of LaunchDarkly need versions that are numbers.
       .replaceAll(/"(version|target|state)":(\d+|"[^"]*")/g, 'VERSION')
   // The audit log lists the entries of one write in a random order.

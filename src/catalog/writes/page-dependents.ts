@@ -65,7 +65,7 @@ function serverFlagsBehind(result: Existing, { namespace, key }: FlagDefinition)
 
 function keptForPages(change: FlagChange, dependent: string): Finding {
   const availableTo = change.before?.availableTo
-  const message = `still includes "page", because a flag that pages receive needs this one: ${dependent}. Set availableTo to ["server"] there too`
+  const message = `still includes "page", because a flag that browser apps receive needs this one: ${dependent}. Set availableTo to ["server"] there too`
   return {
     ...rejected(change, dependent),
     warning: { code: 'KEPT_FOR_PAGES', path: 'availableTo', message },
@@ -77,11 +77,11 @@ function keptForPages(change: FlagChange, dependent: string): Finding {
 }
 
 function brokenForPages(change: FlagChange, dependent: string): Finding {
-  const message = `does not include "page", so pages cannot evaluate a flag that refers to this one: ${dependent}. Remove this reference, or set availableTo to ["server"] there too`
+  const message = `does not include "page", so browser apps cannot evaluate a flag that refers to this one: ${dependent}. Remove this reference, or set availableTo to ["server"] there too`
   return { ...rejected(change, dependent), warning: { code: 'BROKEN_FOR_PAGES', path: 'availableTo', message } }
 }
 
 function rejected(change: FlagChange, dependent: string): Finding {
-  const message = `must include "page", because a flag that pages receive refers to this one: ${dependent}`
+  const message = `must include "page", because a flag that browser apps receive refers to this one: ${dependent}`
   return { change, faults: [{ path: 'availableTo', message }] }
 }

@@ -120,7 +120,7 @@ export function eventsRoute(app: App, { tracker }: ExperimentDeps): void {
       access: explaining,
       operation: {
         tag: 'Experiments',
-        summary: 'List the events that programs report',
+        summary: 'List the events that applications report',
         responses: { 200: eventsResponse },
       },
     },

@@ -54,7 +54,7 @@ export async function runWritingTool(tool: WritingTool, input: object, call: Cal
   const obstacle = whyUnasked(planned, client.canAsk)
   if (obstacle === undefined) return ask(planned, await writes.sign(planned, context), api)
   await warningsOf(planned, api)
-  const detail = `${obstacle} Nothing was changed. Ask the user to run the command or to use the page.`
+  const detail = `${obstacle} Nothing was changed. Ask the user to run the command or to use the dashboard.`
   return failed({ detail, command: planned.command, page: pageOf(planned, api) })
 }
 
@@ -112,7 +112,7 @@ async function written({ request }: PlannedWrite, api: AgentApi): Promise<CallTo
     const state = describeSettings(flag, 'default', Date.now())
     const guards = fallthrough && 'rollout' in fallthrough ? fallthrough.rollout.guards : undefined
     const events = guards?.map(({ event }) => `"${event}"`).join(' and ')
-    const next = events && `Check that programs report ${events} with POST /track. The guard needs these events.`
+    const next = events && `Check that applications report ${events} with POST /track. The guard needs these events.`
     return succeeded({ key, environment, state, guards, version, warnings, next })
   } catch (error) {
     if (!(error instanceof ApiRejection && error.problem.code === 'APPROVAL_REQUIRED')) throw error

@@ -40,7 +40,7 @@ export class UnnamedEnvironments {
         environment !== '' && nowMs - lastMs < namedMs && inForce(namespace, environment) !== environment
       if (!isCurrent || !isSeen(one)) return []
       const place = namespace === 'default' ? '' : ` of the namespace ${namespace}`
-      return `no flag${place} has the environment ${environment}, so programs that use it receive the settings of default (last request: ${new Date(lastMs).toISOString()})`
+      return `no flag${place} has the environment ${environment}, so applications that use it receive the settings of default (last request: ${new Date(lastMs).toISOString()})`
     })
   }
 }

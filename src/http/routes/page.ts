@@ -47,7 +47,7 @@ export function pageRoutes(
     files ??= readPageFiles(builtPage)
     const page = (await files).get('index.html')
     if (!page)
-      throw new FlagsError('NOT_FOUND', 'The web page is not built. Run npm run build:page and restart this node.')
+      throw new FlagsError('NOT_FOUND', 'The dashboard is not built. Run npm run build:page and restart this node.')
     return sendPageAt(request, reply.header('cache-control', 'no-cache'), page)
   }
 
@@ -74,7 +74,7 @@ export function pageRoutes(
       if (!name.startsWith('assets/')) return sendPage(request, reply)
       files ??= readPageFiles(builtPage)
       const file = (await files).get(name)
-      if (!file) throw new FlagsError('NOT_FOUND', `The page has no file "${name}".`)
+      if (!file) throw new FlagsError('NOT_FOUND', `The dashboard has no file "${name}".`)
       return sendPageFile(request, reply.header('cache-control', 'public, max-age=31536000, immutable'), file)
     },
   })

@@ -28,7 +28,7 @@ export function invalidFlagHints(ruleset: Ruleset, isSeen: (scope: Scope) => boo
     for (const [key, missing] of hasIssues ? missingSegments(ruleset, namespace) : [])
       issues.set(`segment "${key}"`, `refers to the segment "${missing}", which does not exist`)
     for (const [key, hidden] of brokenForPages(ruleset, namespace, seen)) {
-      const issue = `pages cannot evaluate it, because it refers to the flag "${hidden}", which is for servers only. Give both the same availableTo`
+      const issue = `browser apps cannot evaluate it, because it refers to the flag "${hidden}", which is for servers only. Give both the same availableTo`
       if (!issues.has(`flag "${key}"`)) issues.set(`flag "${key}"`, issue)
     }
     const place = namespace === 'default' ? '' : ` of the namespace ${namespace}`

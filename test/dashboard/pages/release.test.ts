@@ -21,7 +21,7 @@ test('four clicks start a guarded release in production, which Rollouts follows 
   await page.click(/^production/)
   await page.click('Release…')
   await page.text(/Now On for 5%.*On for 25%.*On for 50%.*On for everyone.*Turn off if error events increase/)
-  await page.text('No program has reported the event error in production')
+  await page.text('No application has reported the event error in production')
   await page.click('Start release')
   await page.text(/On for 5% \(25% from /)
   expect(await rollout()).toMatchObject({ schedule: [{}, {}, {}], guards: [{ event: 'error', against: 'off' }] })

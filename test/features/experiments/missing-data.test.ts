@@ -63,7 +63,7 @@ test('an event that arrives for a flag without evaluations is named', async () =
   const bed = await createGuarded()
   await track(bed, 'purchase', 'ann')
   expect((await warningsOf(bed)).experiment).toEqual([
-    expect.stringMatching(/^The event "purchase" arrives, but no program has evaluated this flag/),
+    expect.stringMatching(/^The event "purchase" arrives, but no application has evaluated this flag/),
   ])
 })
 
@@ -73,7 +73,7 @@ test('missing data names the event that no client sends, and the most similar on
   await track(bed, 'payment_failed', '1')
   await track(bed, 'purchase', 'a user who did not evaluate the flag')
   expect(await warningsOf(bed)).toMatchObject({
-    guards: ['No program reported the event "payment-failed" yet. Is it "payment_failed", which arrives?'],
+    guards: ['No application reported the event "payment-failed" yet. Is it "payment_failed", which arrives?'],
     experiment: [expect.stringMatching(/^The event "purchase" arrives, but not for users who evaluated the flag/)],
   })
   await track(bed, 'purchase', '1')

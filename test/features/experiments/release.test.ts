@@ -31,7 +31,7 @@ test('one command turns a flag on in one environment, with its steps and its gua
   ])
   expect(err).toMatch(/^Plan for pay in production:\n +now +On for 5%\n.* UTC +On for 25%\n.*50%\n.*On for everyone\n/)
   expect(err).toMatch(/guard +turn off if crash events increase by more than 20%\n/)
-  expect(err).toContain('warning: No program has reported the event crash in production')
+  expect(err).toContain('warning: No application has reported the event crash in production')
   expect(await steps()).toEqual([5, 25, 50, 100])
   const { schedule = [], guards } = (await rollout()) ?? {}
   expect(Date.parse(schedule[1]?.at ?? '') - Date.parse(schedule[0]?.at ?? '')).toBe(7_200_000)

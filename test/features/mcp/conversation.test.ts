@@ -55,7 +55,7 @@ test('an agent answers three questions of its user with the tools', async () => 
     environment: 'staging',
     state: 'On: 1 rule, then 10%',
     guards: [{ event: 'error', against: 'off' }],
-    next: 'Check that programs report "error" with POST /track. The guard needs these events.',
+    next: 'Check that applications report "error" with POST /track. The guard needs these events.',
   })
   expect((await as(adminKey, 'GET', '/flags/new-checkout/guards?environment=staging')).json).toMatchObject({
     guards: [{ event: 'error', variation: 'on', fires: false }],
@@ -117,7 +117,7 @@ test('an agent learns that no program requests a flag', async () => {
   await agent.client.connect(transportTo([app], adminKey))
   const { json } = await agent.use('find_stale_flags')
   expect(Object.fromEntries(json.flags.map(({ key, inCode }: Record<string, string>) => [key, inCode]))).toEqual({
-    'never-used': 'No program has requested the flag. Delete code that still names it.',
+    'never-used': 'No application has requested the flag. Delete code that still names it.',
     'old-banner': expect.stringMatching(/^The last request was at \S+\. Delete code that still names it\.$/),
   })
 })

@@ -27,7 +27,7 @@ export function addRenameCommand(program: Command, start: Start): void {
         [
           `Renamed ${old} to ${to}${others}.`,
           `${old} still works: it serves the same, and changes of it apply to ${to}.`,
-          `Delete it when no program uses it: flags-mesh usage ${old}${scopeOptions(session)}`,
+          `Delete it when no application uses it: flags-mesh usage ${old}${scopeOptions(session)}`,
           '',
         ].join('\n'),
       )

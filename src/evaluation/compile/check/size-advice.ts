@@ -9,7 +9,7 @@ const remedies = {
   'values in conditions': toSegment,
   'individual targets': toSegment,
   descriptions: 'Shorten them, or link to a document',
-  metadata: 'Remove the entries that no program reads',
+  metadata: 'Remove the entries that no application reads',
   schema: 'Remove its examples and descriptions',
   rules: 'Combine similar rules, or move their conditions to segments',
 } as const

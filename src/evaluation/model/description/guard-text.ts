@@ -75,7 +75,7 @@ export function unreportedEventText(event: string, environment: string, arrived:
   if (arrived.includes(event)) return undefined
   const similar = similarEvent(arrived, event)
   const isFew = arrived.length > 0 && arrived.length <= offeredEventsMax
-  const others = isFew ? ` Programs report ${listed(arrived.map(nameText))}.` : ''
+  const others = isFew ? ` Applications report ${listed(arrived.map(nameText))}.` : ''
   const advice = similar ? `Did you mean ${nameText(similar)}?` : `Report it with track() or POST /track.${others}`
-  return `No program has reported the event ${nameText(event)} in ${environment}, and the guard cannot act without it. ${advice}`
+  return `No application has reported the event ${nameText(event)} in ${environment}, and the guard cannot act without it. ${advice}`
 }

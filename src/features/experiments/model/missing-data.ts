@@ -114,7 +114,7 @@ function unexposed(events: Received['events'], { evaluations, clients }: Evaluat
   if (!arriving) return undefined
   return {
     missing: 'exposures',
-    message: `The event "${arriving.name}" arrives, but no program has evaluated this flag since its last change. Providers of flagd do not report their evaluations.`,
+    message: `The event "${arriving.name}" arrives, but no application has evaluated this flag since its last change. Providers of flagd do not report their evaluations.`,
   }
 }
 
@@ -123,14 +123,14 @@ function silenceOf(event: Received['events'][number]): string | undefined {
   const { name, hasSubjects, lacksAmounts, arrives, similar, missingSince } = event
   if (missingSince !== undefined) {
     const since = new Date(missingSince * 1_000).toISOString()
-    return `No user has had the event "${name}" since ${since}, but many should have. Does a program still report it?`
+    return `No user has had the event "${name}" since ${since}, but many should have. Does an application still report it?`
   }
   if (hasSubjects && lacksAmounts)
     return `The event "${name}" arrives without a value, so its total is 0. Report the amount as "value".`
   if (hasSubjects) return undefined
   if (arrives)
     return `The event "${name}" arrives, but not for users who evaluated the flag. Report it with the same context.`
-  return `No program reported the event "${name}" yet.${similar ? ` Is it "${similar}", which arrives?` : ''}`
+  return `No application reported the event "${name}" yet.${similar ? ` Is it "${similar}", which arrives?` : ''}`
 }
 
 /** Returns the evaluations of each flag since its last change, because the comparison can be new. */

@@ -93,7 +93,7 @@ function appOnlyWarnings({ flags }: LdProject): readonly Warning[] {
     availability?.usingMobileKey && !availability.usingEnvironmentId ? `"${key}"` : [],
   )
   if (keys.length === 0) return []
-  const message = `browser keys can read the values and rules of flags that were only for apps: ${keys.join(', ')}. To hide them from pages, move them to a namespace that only the key of the apps has`
+  const message = `browser keys can read the values and rules of flags that were only for apps: ${keys.join(', ')}. To hide them from browsers, move them to a namespace that only the key of the apps has`
   return [{ code: 'VISIBLE_TO_PAGES', path: '', message }]
 }
 

@@ -76,7 +76,7 @@ function adviceFor({ reasons, lastEvaluatedAt }: StaleFlag, value: unknown): str
     return `Keep the code for the value ${JSON.stringify(value)}. Delete the check and the code for other values.`
   if (reasons.includes('unused')) {
     const last =
-      lastEvaluatedAt === null ? 'No program has requested the flag' : `The last request was at ${lastEvaluatedAt}`
+      lastEvaluatedAt === null ? 'No application has requested the flag' : `The last request was at ${lastEvaluatedAt}`
     return `${last}. Delete code that still names it.`
   }
   return 'Users still get different values. Ask the owner which one to keep.'

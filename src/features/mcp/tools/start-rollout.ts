@@ -17,7 +17,7 @@ export const startRollout = writingTool({
   input: z.strictObject({
     key,
     percentage: z.number().min(0).max(100).multipleOf(0.01),
-    guardEvent: z.string().optional().describe('An event that programs report with POST /track, such as error'),
+    guardEvent: z.string().optional().describe('An event that applications report with POST /track, such as error'),
     variation: z.string().optional().describe('Default: on'),
     namespace,
     environment,

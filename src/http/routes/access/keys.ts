@@ -45,7 +45,7 @@ const newKeyBody = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'For web pages, whose visitors can read the key. Requires the role evaluate. Rulesets contain no user ids',
+      'For browser apps, whose visitors can read the key. Requires the role evaluate. Rulesets contain no user ids',
     ),
   namespaces: confinedTo.describe('The namespaces that the key can access. Default: all'),
   environments: confinedTo.describe('The environments that the key can access. Default: all'),
@@ -59,7 +59,7 @@ const newKeyBody = z.strictObject({
     .string()
     .regex(/^[!-~]{16,256}$/, 'must have 16 to 256 characters of ASCII without blanks')
     .optional()
-    .describe('A random secret that programs already have, such as a token of another server. Default: a new one'),
+    .describe('A random secret that applications already have, such as a token of another server. Default: a new one'),
 })
 
 const keysQuery = z.strictObject(ackFields)

@@ -15,7 +15,7 @@ const daySeconds = 24 * 60 * 60
  */
 export function loginRoute(app: App, { callers }: Pick<RouteServices, 'callers'>): void {
   const logins = callers?.logins
-  const undocumented = 'for the web page'
+  const undocumented = 'for the dashboard'
 
   app.route({
     method: 'POST',

@@ -51,7 +51,7 @@ const flags = await FlagsClient.connect(${clientOptions(use)})
     { ...common, name: 'Node.js', code: `${connect}\nconst value = ${evaluate}` },
     {
       ...common,
-      name: 'Web page',
+      name: 'Browser',
       code: `${connect}\nconst show = () => console.log(${evaluate})\nshow()\nflags.on('change', show)`,
     },
   ]
