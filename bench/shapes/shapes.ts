@@ -159,4 +159,11 @@ export const shapes: Readonly<Record<string, Shape>> = {
     request: fromLaunchDarkly,
     goal: [1.3, 'all'],
   },
+  launchdarklyWorkers: {
+    label: 'The same, two workers',
+    server: 'workers',
+    key: { browser: true },
+    request: fromLaunchDarkly,
+    goal: [1.2, 'launchdarkly'],
+  },
 }

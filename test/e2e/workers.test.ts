@@ -121,6 +121,48 @@ test('workers accept a key until it is revoked, and share its rate limit', async
   expect(statuses).toEqual([200, 200, 200, 200, 200, 429, 429, 429])
 })
 
+test('workers answer the apps of Unleash and LaunchDarkly until their key is revoked, and the node records them', async () => {
+  const node = await startNode(options('--admin-key', adminKey))
+  const admin = { 'x-api-key': adminKey }
+  const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
+  await ask(node, '/flags', { headers: admin, body: { key: 'tested', rolloutPercentage: 50, experiment } })
+  const made = await ask(node, '/keys', {
+    headers: admin,
+    body: { name: 'shop', role: 'evaluate', browser: true, rateLimit: 0 },
+  })
+  const { id, secret } = made.json as { id: string; secret: string }
+  const encoded = (key: string) => Buffer.from(JSON.stringify({ kind: 'user', key })).toString('base64url')
+  const apps: readonly (readonly [path: string, asked: Asked])[] = [
+    ['/api/frontend?environment=default&userId=ann', { headers: { authorization: secret } }],
+    ['/api/proxy/all', { headers: { authorization: secret }, body: { context: { userId: 'bob' } } }],
+    [`/ld/sdk/evalx/${id}/contexts/${encoded('cem')}`, {}],
+    ['/ld/msdk/evalx/context', { method: 'REPORT', headers: { authorization: secret }, body: { key: 'dan' } }],
+  ]
+  /** The requests for these routes that the main thread has answered. */
+  const proxied = async () => {
+    const metrics = await (await fetch(`${node.url}/metrics`, { headers: admin })).text()
+    return metrics.match(/^flags_http_request_seconds_count.*route="\/(api|ld)\/.*/gm)?.join()
+  }
+  const askAll = () => Promise.all(apps.map(async ([path, asked]) => (await ask(node, path, asked)).json))
+  const expected = await askAll()
+  await until('workers know the key, and answer without the main thread', async () => {
+    const before = await proxied()
+    for (const _ of times(10)) expect(await askAll()).toEqual(expected)
+    return (await proxied()) === before || null
+  })
+
+  for (const i of times(10)) await ask(node, `/ld/sdk/evalx/${id}/contexts/${encoded(`user-${i}`)}`)
+  const read = async (path: string) => (await ask(node, path, { headers: admin })).json
+  await expect.poll(() => read('/flags/tested/experiment')).toMatchObject({ subjects: 14 })
+  await until('the node warns of requests without a user', async () => {
+    for (const _ of times(50)) await ask(node, '/api/frontend?sessionId=s', { headers: { authorization: secret } })
+    return JSON.stringify(await read('/mesh')).includes('--by targetingKey,sessionId') || null
+  })
+
+  await ask(node, `/keys/${id}`, { method: 'DELETE', headers: admin })
+  for (const [path, asked] of apps) expect((await ask(node, path, asked)).status).toBeGreaterThan(400)
+})
+
 test('bodies of every kind pass through, and one that is rejected early gets its error', async () => {
   const headers = { 'content-type': 'application/json' }
   const inPieces = new ReadableStream({

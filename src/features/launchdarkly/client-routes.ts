@@ -1,27 +1,17 @@
 import { hash } from 'node:crypto'
-import type { FastifyReply, FastifyRequest } from 'fastify'
-import { z } from 'zod'
-import { FlagsError } from '../../base/errors.ts'
-import { isObject } from '../../base/is-object.ts'
+import type { FastifyRequest } from 'fastify'
 import { nodeTime } from '../../base/node-time.ts'
-import type { Catalog } from '../../catalog/ports.ts'
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
-import { parseExactly } from '../../evaluation/model/values/whole-numbers.ts'
-import { evaluatingByKeyId } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { type EvaluateAllDeps, evaluateAll, evaluatedJson, sendEvaluated } from '../../http/compat/evaluate-all.ts'
+import { evaluateAll, evaluatedJson } from '../../http/compat/evaluate-all.ts'
 import { followState, type Update } from '../../http/compat/follow-state.ts'
-import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { sendForApps } from '../../http/evaluation/compress-for-apps.ts'
-import { checkContext } from '../../http/evaluation/context.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { RecentChanges } from '../../http/stream/recent-changes.ts'
 import { jsonFrame } from '../../http/stream/sse.ts'
 import type { App } from '../../http/types.ts'
-import { contextOf } from './contexts.ts'
-import type { EvaluatedDeps } from './evaluated-flags.ts'
-import { evaluatedDocument, evaluatedObjects, evaluatedVersion } from './evaluated-flags.ts'
-import { sdkConfig } from './sdk-config.ts'
+import { askedBy, clientRoute, contextIn } from './app-routes.ts'
+import { type EvaluatedDeps, evaluatedDocument, evaluatedObjects, evaluatedVersion } from './evaluated-flags.ts'
 import { framesOf, intentOf, type TransferEvent, transferParts, transferred } from './transfer-events.ts'
 
 /** What the routes for SDKs in browsers and apps share. */
@@ -30,45 +20,12 @@ export type ClientDeps = Pick<
   'anonymous' | 'catalog' | 'changes' | 'clients' | 'isAdmitted' | 'meter' | 'recent' | 'streams'
 >
 
-/** `basis` is the state that an SDK with the newer protocol (FDv2) has. */
-const querystring = vendorQuery.extend({
-  withReasons: z.enum(['true', 'false']).optional(),
-  basis: z.string().optional(),
-})
-export const clientRoute = {
-  config: sdkConfig(evaluatingByKeyId),
-  schema: { querystring },
-  onRequest: readBodyAsJson,
-}
-
-/** Ignores the media type of a context, because the SDK for iOS sends none. Such a request changes nothing. */
-function readBodyAsJson({ method, headers }: FastifyRequest, _reply: FastifyReply, done: () => void): void {
-  if (method === 'POST' || method === 'REPORT') headers['content-type'] = 'application/json'
-  done()
-}
-
-function askedBy(request: FastifyRequest, { ruleset }: Pick<Catalog, 'ruleset'>): EvaluatedDeps {
-  const { withReasons } = request.query as z.infer<typeof querystring>
-  return { ruleset, scope: scopeOfRequest(request), withReasons: withReasons === 'true' }
-}
-
-/** Reads the context from the body, or from base64url in the URL. */
-function contextIn({ method, params, body }: FastifyRequest): EvaluationContext {
-  const sent = method === 'GET' ? decoded((params as { readonly '*': string })['*']) : body
-  if (!isObject(sent)) throw new FlagsError('MALFORMED', 'The context must be a JSON object, in URLs as base64url.')
-  return checkContext(contextOf(sent))
-}
-
-function decoded(text: string): unknown {
-  try {
-    return parseExactly(Buffer.from(text, 'base64url').toString())
-  } catch {
-    return undefined
-  }
+function askedIn(request: FastifyRequest, { catalog }: ClientDeps): EvaluatedDeps {
+  return askedBy(catalog.ruleset, { scope: scopeOfRequest(request), query: request.query })
 }
 
 /** Describes an evaluation for the context of a request at the current time. */
-function askedNow(request: FastifyRequest, context: EvaluationContext, { meter }: EvaluateAllDeps) {
+function askedNow(request: FastifyRequest, context: EvaluationContext, { meter }: ClientDeps) {
   return { scope: scopeOfRequest(request), context, nowMs: nodeTime.wallMs(), ...meter.askerOf(request) }
 }
 
@@ -94,31 +51,13 @@ function afterChangesIn(
 
 /** The paths of a kind of SDK. */
 export interface ClientPaths {
-  readonly evaluate: string
   readonly stream: string
   readonly ping: string
 }
 
-/** Adds the routes for SDKs in browsers and apps, for which the node evaluates all flags. */
-export function clientRoutes(app: App, paths: ClientPaths, deps: ClientDeps): void {
-  const { catalog, recent } = deps
-
-  // Older SDKs send a user instead of a context.
-  for (const [method, url] of [
-    ['GET', '/contexts/*'],
-    ['GET', '/users/*'],
-    ['REPORT', '/context'],
-    ['REPORT', '/user'],
-  ] as const) {
-    app.route({
-      ...clientRoute,
-      method,
-      url: `${paths.evaluate}${url}`,
-      handler(request, reply) {
-        return sendEvaluated(evaluatedDocument(askedBy(request, catalog)), deps, request, reply, contextIn(request))
-      },
-    })
-  }
+/** Adds the streams for SDKs in browsers and apps, for which the node evaluates all flags. */
+export function clientStreamRoutes(app: App, paths: ClientPaths, deps: ClientDeps): void {
+  const { recent } = deps
 
   for (const [method, url] of [
     ['GET', '/*'],
@@ -133,7 +72,7 @@ export function clientRoutes(app: App, paths: ClientPaths, deps: ClientDeps): vo
         const context = contextIn(request)
         /** Sends all flags after each change that affects the context. */
         async function next(sent: string): Promise<Update> {
-          const format = evaluatedDocument(askedBy(request, catalog))
+          const format = evaluatedDocument(askedIn(request, deps))
           const json = await evaluatedJson(format, deps, request, askedNow(request, context, deps))
           const state = hash('sha256', json, 'base64url')
           return { state, frame: state === sent ? null : jsonFrame('put', state, json) }
@@ -158,11 +97,11 @@ export function clientRoutes(app: App, paths: ClientPaths, deps: ClientDeps): vo
 
 /** Adds the routes of the newer protocol (FDv2) for SDKs in browsers and apps. */
 export function clientTransferRoutes(app: App, deps: ClientDeps): void {
-  const { catalog, recent } = deps
+  const { recent } = deps
 
   /** Returns the events for an SDK with the state `basis`: that nothing is new, or all flags. */
   async function transferFor(request: FastifyRequest, context: EvaluationContext, basis: string | undefined) {
-    const format = evaluatedObjects(askedBy(request, catalog))
+    const format = evaluatedObjects(askedIn(request, deps))
     const texts = await evaluateAll(format, deps, request, askedNow(request, context, deps))
     const state = hash('sha256', texts.join(), 'base64url')
     if (state === basis) return { state, events: [intentOf(evaluatedVersion, 'none')] }

@@ -1,16 +1,18 @@
 import { evaluatingByKeyId, readingUnleash } from '../../http/access/access.ts'
+import { addAppRoutes } from '../../http/compat/app-routes.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { type ClientPaths, clientRoute, clientRoutes, clientTransferRoutes } from './client-routes.ts'
+import { clientRoute, launchDarklyAppRoutes } from './app-routes.ts'
+import { type ClientPaths, clientStreamRoutes, clientTransferRoutes } from './client-routes.ts'
 import { eventRoutes } from './event-routes.ts'
 import { makeSdksRetry } from './retry.ts'
 import { serverRoutes } from './server-routes.ts'
 
 /** SDKs in browsers send the id of their key in the path, and SDKs in apps send the key in a header. */
 const pathsOfClients: readonly ClientPaths[] = [
-  { evaluate: '/sdk/evalx/:id', stream: '/eval/:id', ping: '/ping/:id' },
-  { evaluate: '/msdk/evalx', stream: '/meval', ping: '/mping' },
+  { stream: '/eval/:id', ping: '/ping/:id' },
+  { stream: '/meval', ping: '/mping' },
 ]
 const eventsOfClients = [
   '/events/bulk/:id',
@@ -33,6 +35,7 @@ export async function launchDarklyRoutes(
     | 'clients'
     | 'documents'
     | 'events'
+    | 'headersForPages'
     | 'isAdmitted'
     | 'logger'
     | 'meter'
@@ -55,7 +58,8 @@ export async function launchDarklyRoutes(
         const origins = deps.settings.corsOrigins ?? ['*']
         await handlePreflights(clients, origins, ['GET', 'POST', 'REPORT'])
         allowBrowsers(clients, origins)
-        for (const paths of pathsOfClients) clientRoutes(clients, paths, deps)
+        addAppRoutes(clients, launchDarklyAppRoutes, deps)
+        for (const paths of pathsOfClients) clientStreamRoutes(clients, paths, deps)
         clientTransferRoutes(clients, deps)
         eventRoutes(clients, eventsOfClients, evaluatingByKeyId, deps)
         // SDKs in browsers ask for clicks and page views to report. The node defines none.

@@ -1,4 +1,3 @@
-import type { FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { keyIdOf, secretOf } from '../../http/access/guard.ts'
 import type { NodeView } from '../../http/ports.ts'
@@ -32,8 +31,7 @@ export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isola
     return nowMs - firstMs < replicationMs || node.isolated()
   }
 
-  app.addHook('onRequest', (request, _reply, done) => {
-    readPrefixedKey(request)
+  app.addHook('onRequest', (_request, _reply, done) => {
     checkReady(node)
     done()
   })
@@ -45,9 +43,4 @@ export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isola
       retryAfterSeconds: 1,
     })
   })
-}
-
-/** Accepts `api_key KEY`, as the SDK for iOS sends it. */
-function readPrefixedKey({ headers }: FastifyRequest): void {
-  if (headers.authorization) headers.authorization = headers.authorization.replace(/^api_key /i, '')
 }

@@ -6,6 +6,7 @@ import { checkLoaded } from '../../http/routes/health.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
+import { frontendPrefixes } from './app-routes.ts'
 import { type UnleashClientDeps, unleashClientRoutes } from './client-routes.ts'
 import { readEnvironmentAsField, type UnleashFrontendDeps, unleashFrontendRoutes } from './frontend-routes.ts'
 import { type UnleashReportDeps, unleashReportRoutes } from './report-routes.ts'
@@ -32,8 +33,7 @@ export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> 
     },
     { prefix: '/api/client' },
   )
-  // Unleash Edge also offers the second path.
-  for (const prefix of ['/api/frontend', '/api/proxy']) {
+  for (const prefix of frontendPrefixes) {
     await app.register(
       async (scope: App) => {
         const origins = deps.settings.corsOrigins ?? ['*']

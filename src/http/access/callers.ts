@@ -2,7 +2,6 @@ import { createHash, scryptSync, timingSafeEqual } from 'node:crypto'
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
-import type { CallerKey } from '../../catalog/access/api-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Authenticator, Caller } from './authenticator.ts'
 import { admin, type Credential, Credentials, type CredentialsDeps } from './credentials.ts'
@@ -45,6 +44,8 @@ export interface Callers {
   authenticateToken(token: string, nowMs: number): Credential
   /** Returns the credential of a browser key by its id. Throws UNAUTHENTICATED for all others. */
   authenticatePage(id: string, nowMs: number): Credential
+  /** Does the same, but returns undefined for all others. */
+  recallPage(id: string, nowMs: number): Credential | undefined
 }
 
 export interface CallersDeps extends CredentialsDeps {
@@ -96,8 +97,14 @@ export function createCallers(deps: CallersDeps): Callers {
     return held && nowMs < held.expiresAtMs ? held : undefined
   }
 
+  function recallPage(id: string, nowMs: number): Credential | undefined {
+    const key = keys.find(id, nowMs)?.key
+    return key?.browser ? credentials.ofKey(key) : undefined
+  }
+
   return {
     recall,
+    recallPage,
     logins,
     uses: credentials.windows,
 
@@ -124,7 +131,11 @@ export function createCallers(deps: CallersDeps): Callers {
       return byToken(held ? credentials.ofKey(held.key) : credentials.ofAdmin(), token)
     },
 
-    authenticatePage: (id, nowMs) => credentials.ofKey(browserKey(keys.find(id, nowMs)?.key)),
+    authenticatePage(id, nowMs) {
+      const credential = recallPage(id, nowMs)
+      if (!credential) throw unknownKey()
+      return credential
+    },
 
     authenticate(secret, nowMs, from) {
       const held = recall(secret, nowMs)
@@ -149,11 +160,6 @@ export function createCallers(deps: CallersDeps): Callers {
       })
     },
   }
-}
-
-function browserKey(key: CallerKey | undefined): CallerKey {
-  if (!key?.browser) throw unknownKey()
-  return key
 }
 
 /** Returns a function that finds the key for the stream tokens of a caller. */

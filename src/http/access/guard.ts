@@ -159,19 +159,19 @@ function authenticate(
  * full check can decide. Does not check the scope.
  */
 export function recall(
-  callers: Pick<Callers, 'recall'>,
-  headers: IncomingHttpHeaders,
+  callers: Pick<Callers, 'recall' | 'recallPage'>,
+  { headers, keyId }: { readonly headers: IncomingHttpHeaders; readonly keyId?: string | undefined },
   { role, shows }: Access,
   nowMs: number,
 ): Credential | undefined {
   const secret = secretOf({ headers })
-  const credential = secret === undefined ? undefined : callers.recall(secret, nowMs)
+  const credential = secret === undefined ? keyId && callers.recallPage(keyId, nowMs) : callers.recall(secret, nowMs)
   if (!credential || credential.rank < roles.indexOf(role as Role)) return undefined
   return sees(credential.caller, shows) ? credential : undefined
 }
 
 /** Returns the id of a browser key from the URL, for routes with `takesKeyId`. */
-export function keyIdOf({ params, query }: FastifyRequest): string | undefined {
+export function keyIdOf({ params, query }: Pick<FastifyRequest, 'params' | 'query'>): string | undefined {
   const id = (params as { readonly id?: string }).id ?? (query as { readonly auth?: unknown }).auth
   return typeof id === 'string' ? id : undefined
 }
@@ -184,9 +184,9 @@ export function secretOf({ headers }: { readonly headers: IncomingHttpHeaders })
   return authorization === undefined ? undefined : keyIn(authorization.trim())
 }
 
-/** Accepts `Bearer KEY`, or only the key, as Unleash SDKs send it. */
+/** Accepts `Bearer KEY`. Unleash's SDKs send only the key, and LaunchDarkly's SDK for iOS sends `api_key KEY`. */
 function keyIn(authorization: string): string | undefined {
-  const key = /^bearer /i.test(authorization) ? authorization.slice('bearer '.length).trimStart() : authorization
+  const key = authorization.replace(/^(?:bearer|api_key) \s*/i, '')
   return /\s/.test(key) ? undefined : key
 }
 

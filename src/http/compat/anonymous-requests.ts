@@ -3,9 +3,10 @@ import { nodeTime } from '../../base/node-time.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
-import type { EvaluationContext, FlagDefinition, Serve } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Serve } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { type AnonymousCount, type AnonymousCounter, addCount, noRequests } from '../metering/anonymous-count.ts'
 import type { Scope } from '../schemas.ts'
 
 /** Requests at which both counts of a scope are halved, so that they follow a corrected app. */
@@ -15,11 +16,7 @@ const validMs = 86_400_000
 /** Maximum scopes, and flags that a hint names. */
 const [scopesMax, namedMax] = [1_000, 3]
 
-interface Requests extends Scope {
-  all: number
-  anonymous: number
-  /** True if the last request without a user had a session, as those of Unleash's SDKs have. */
-  hasSessions: boolean
+interface Requests extends Scope, AnonymousCount {
   lastMs: number
 }
 
@@ -27,24 +24,22 @@ interface Requests extends Scope {
  * The share of requests without a user among those of other servers' SDKs for pages and apps, at this node. A
  * percentage gives all of them the same variation, and their protocols have no place for an error.
  */
-export class AnonymousRequests {
+export class AnonymousRequests implements AnonymousCounter {
   readonly #scopes = new BoundedCache<string, Requests>(scopesMax)
 
-  note({ namespace, environment }: Scope, context: EvaluationContext, nowMs: number): void {
+  add({ namespace, environment }: Scope, count: Readonly<AnonymousCount>, nowMs: number): void {
     const name = `${namespace}|${environment}`
     let requests = this.#scopes.get(name)
     if (!requests) {
-      requests = { namespace, environment, all: 0, anonymous: 0, hasSessions: false, lastMs: nowMs }
+      requests = { namespace, environment, ...noRequests(), lastMs: nowMs }
       this.#scopes.set(name, requests)
     }
     requests.lastMs = nowMs
-    if (context.targetingKey === undefined) {
-      requests.anonymous++
-      requests.hasSessions = context.sessionId !== undefined
+    addCount(requests, count)
+    while (requests.all >= requestsMax) {
+      requests.all /= 2
+      requests.anonymous /= 2
     }
-    if (++requests.all < requestsMax) return
-    requests.all /= 2
-    requests.anonymous /= 2
   }
 
   /** Warns of percentages by user in environments in which most requests have none. */

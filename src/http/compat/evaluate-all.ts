@@ -1,21 +1,17 @@
-import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { EvaluationContext } from '../../evaluation/model/model.ts'
+import type { FastifyRequest } from 'fastify'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { scopeOfRequest } from '../access/scope.ts'
 import { type BulkFormat, bulkEvaluation, whenCompiled } from '../evaluation/bulk-evaluation.ts'
-import { sendForApps } from '../evaluation/compress-for-apps.ts'
-import { requesterOf } from '../evaluation/flag-responses.ts'
 import type { Envelope } from '../evaluation/item-texts.ts'
-import { openBulk } from '../evaluation/ofrep-bulk.ts'
 import { WorkBudget } from '../evaluation/work-budget.ts'
-import type { EvaluationRequest } from '../metering/enrollment.ts'
+import { type AnonymousCounter, countOf } from '../metering/anonymous-count.ts'
+import type { Enrollment, EvaluationRequest } from '../metering/enrollment.ts'
 import type { Scope } from '../schemas.ts'
-import { revalidated } from '../server/cache-control.ts'
-import type { RouteServices } from '../services.ts'
 import { takeText } from '../transport/body-buffers.ts'
-import { knows } from '../writes/writing.ts'
 
-export type EvaluateAllDeps = Pick<RouteServices, 'anonymous' | 'catalog' | 'meter'>
+export interface EvaluateAllDeps {
+  readonly anonymous: AnonymousCounter
+  readonly meter: Pick<Enrollment, 'enroll' | 'enrollAll'>
+}
 
 /** The format in which the SDKs of another server receive evaluated flags. */
 export interface EvaluatedFormat extends BulkFormat {
@@ -40,7 +36,7 @@ export async function evaluateAll(
   asked: Asked,
 ): Promise<string[]> {
   const { scope, context, nowMs } = asked
-  anonymous.note(scope, context, nowMs)
+  anonymous.add(scope, countOf(context), nowMs)
   const work = new WorkBudget(request)
   const texts: string[] = []
   await whenCompiled(ruleset, scope)
@@ -59,34 +55,25 @@ export async function evaluateAll(
   return texts
 }
 
-/** Does the same, and returns the whole document. Most rulesets need only one pass, with cached texts. */
+/**
+ * Does the same in one pass with cached texts, and returns the whole document in a borrowed buffer. Returns undefined if
+ * the flags need pauses, and then counts nothing.
+ */
+export function evaluatedAtOnce(format: EvaluatedDocument, deps: EvaluateAllDeps, asked: Asked): Buffer | undefined {
+  const { anonymous, meter } = deps
+  const enrolling = { count: meter.enroll, countAll: meter.enrollAll }
+  const json = bulkEvaluation(format.ruleset, asked.scope).document(format, format.envelope, asked, enrolling)
+  if (json) anonymous.add(asked.scope, countOf(asked.context), asked.nowMs)
+  return json
+}
+
+/** Returns the whole document for any number of flags. */
 export async function evaluatedJson(
   format: EvaluatedDocument,
   deps: EvaluateAllDeps,
   request: FastifyRequest,
   asked: Asked,
 ): Promise<string> {
-  const { anonymous, meter } = deps
-  const enrolling = { count: meter.enroll, countAll: meter.enrollAll }
-  const json = bulkEvaluation(format.ruleset, asked.scope).document(format, format.envelope, asked, enrolling)
-  if (!json) return format.envelope.join((await evaluateAll(format, deps, request, asked)).join())
-  anonymous.note(asked.scope, asked.context, asked.nowMs)
-  return takeText(json)
-}
-
-/** Responds with all flags for a context, or with 304 if nothing has changed. */
-export async function sendEvaluated(
-  format: EvaluatedDocument,
-  deps: EvaluateAllDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  context: EvaluationContext,
-): Promise<FastifyReply> {
-  const requester = requesterOf(request, scopeOfRequest(request))
-  const { catalog } = deps
-  await whenCompiled(catalog.ruleset, requester.scope)
-  const { bulk, etag } = openBulk({ catalog, streamToken: () => undefined }, requester, { context, stale: false })
-  reply.header('etag', etag).header('cache-control', revalidated)
-  if (knows(request, etag)) return reply.code(304).send()
-  return sendForApps(reply, await evaluatedJson(format, deps, request, bulk))
+  const json = evaluatedAtOnce(format, deps, asked)
+  return json ? takeText(json) : format.envelope.join((await evaluateAll(format, deps, request, asked)).join())
 }

@@ -12,15 +12,18 @@ import { createTlsIdentity } from '../transport/tls-identity.ts'
 import { usualConfirmation } from './confirmations.ts'
 import type { EventRelay } from './event-relay.ts'
 import { type BulkFastDeps, usualGet, usualOfrep, usualOfrepBulk, usualPost } from './fast-handlers.ts'
-import { FastRouter, type TraceFastRequest } from './fast-router.ts'
+import { FastRouter, type ShortRoute, type TraceFastRequest } from './fast-router.ts'
 import { createFastServer } from './fast-server.ts'
 import { proxyTo } from './proxy-to.ts'
+import type { PresentedKey } from './worker-api.ts'
 
 export interface EvaluationServerDeps extends Omit<BulkFastDeps, 'streamToken'> {
   /** undefined if the node is open. */
   readonly keys:
-    | (Pick<Callers, 'recall'> & Pick<BulkFastDeps, 'streamToken'> & { learn(secret: string): void })
+    | (Pick<Callers, 'recall' | 'recallPage'> & Pick<BulkFastDeps, 'streamToken'> & { learn(key: PresentedKey): void })
     | undefined
+  /** The routes of features. */
+  readonly routes: readonly Omit<ShortRoute, 'time'>[]
   /** True while this thread must proxy every request, for example because it lacks the last change. */
   readonly isPaused: () => boolean
   /** True if the node may be isolated. */
@@ -57,9 +60,12 @@ export function createEvaluationServer(deps: EvaluationServerDeps): Server {
   fastRouter.add({ ...post, url: '/evaluate', access: evaluating, fastHandler: usualPost(deps) })
   fastRouter.add({ method: 'GET', time, url: '/flags/:key/evaluate', access: evaluating, fastHandler: usualGet(deps) })
   fastRouter.add({ ...post, url: '/stream', access: evaluating, fastHandler: usualConfirmation(deps) })
+  for (const route of deps.routes) fastRouter.add({ ...route, time })
   const onward = proxyTo(socketPath, streams, (request) => {
     const secret = secretOf(request)
-    if (secret !== undefined) keys?.learn(secret)
+    const id = secret === undefined ? fastRouter.keyIdIn(request) : undefined
+    if (secret !== undefined) keys?.learn({ form: 'secret', text: secret })
+    else if (id) keys?.learn({ form: 'id', text: id })
   })
   const identity = tls && createTlsIdentity(tls, logger)
   const server = createFastServer({ ...deps, fastRouter, identity }, onward)

@@ -21,7 +21,7 @@ import { pollOf } from '../stream/poll.ts'
 import { returnBuffer } from '../transport/body-buffers.ts'
 import { selectionOf } from '../views/selection.ts'
 import { knows } from '../writes/writing.ts'
-import { type FastHandler, hasOnlyScope } from './fast-router.ts'
+import { type FastHandler, type FastResponse, hasOnlyScope, type UsualRequest } from './fast-router.ts'
 
 /*
  * Fast handlers for evaluations. They call the same functions as the handlers of the routes. They return undefined for
@@ -94,9 +94,18 @@ export function usualOfrepBulk(deps: BulkFastDeps): FastHandler {
     const headers = evaluationHeaders(bulk.root, ofrepWarnings(deps, scope, body, context))
     headers.etag = etag
     Object.assign(headers, deps.headersForPages(usual.headers.origin), flagConfigEtag === '' && deps.peerHeaders())
-    const compressed = json === null ? undefined : compressForApps(usual, json, headers.vary)
-    if (!json || !compressed) return { json, headers }
-    returnBuffer(json)
-    return { json: compressed.body, headers: Object.assign(headers, compressed.headers) }
+    return compressedForApps(usual, json, headers)
   }
+}
+
+/** Returns a response with many flags, or with `null` a 304. Takes a borrowed buffer. See `compressForApps`. */
+export function compressedForApps(
+  usual: UsualRequest,
+  json: Buffer | null,
+  headers: FastResponse['headers'],
+): FastResponse {
+  const compressed = json === null ? undefined : compressForApps(usual, json, headers.vary)
+  if (!json || !compressed) return { json, headers }
+  returnBuffer(json)
+  return { json: compressed.body, headers: Object.assign(headers, compressed.headers) }
 }

@@ -6,7 +6,7 @@ import { nodeTime } from '../../base/node-time.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
 import type { Access } from '../access/access.ts'
 import type { Callers } from '../access/callers.ts'
-import { ignoresKeys, recall, secretOf, viewOf } from '../access/guard.ts'
+import { ignoresKeys, keyIdOf, recall, secretOf, viewOf } from '../access/guard.ts'
 import { isQuiet } from '../access/rate-limit.ts'
 import { scopeOf } from '../access/scope.ts'
 import { joinWarnings } from '../add-warning.ts'
@@ -20,15 +20,17 @@ import { wholeBody } from '../server/read-body.ts'
 import { returnBuffer, takeText } from '../transport/body-buffers.ts'
 import type { ClientAddresses } from '../transport/client-addresses.ts'
 import { encodingOf, type RawResponse } from '../transport/held-responses.ts'
-import { pathSegmentCharactersMax } from '../transport/limits.ts'
 import type { RawHandler } from '../transport/raw-requests.ts'
 import { withoutPrefix } from '../transport/url-prefix.ts'
 import type { App } from '../types.ts'
+import { type PathParameters, pathPattern } from './path-pattern.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** Answers common requests several times faster than the handler of the route, which answers all others. */
     fastHandler?: FastHandler
+    /** Changes the query before the key check reads the scope from it. The route needs a hook that does the same. */
+    readQuery?: ShortRoute['readQuery']
   }
 }
 
@@ -36,6 +38,7 @@ declare module 'fastify' {
 export interface UsualRequest extends Requester {
   /** The decoded `:key` of the path. */
   readonly key: string
+  readonly params: PathParameters
   /** Only a GET can repeat a parameter. */
   readonly query: Query
   /** Parsed but not validated. undefined for GET. */
@@ -57,26 +60,28 @@ export interface FastResponse {
 /** Returns undefined, or throws, if it cannot answer. It then has counted nothing. */
 export type FastHandler = (request: UsualRequest) => FastResponse | undefined
 
+const methods = ['GET', 'POST', 'REPORT'] as const
+type Method = (typeof methods)[number]
+
 /** A route with a fast handler. */
 export interface ShortRoute {
-  readonly method: 'GET' | 'POST'
-  /** In the syntax of Fastify. One segment can be `:key`. */
+  readonly method: Method
+  /** See `pathPattern`. */
   readonly url: string
   readonly access: Access
   readonly fastHandler: FastHandler
+  readonly readQuery?: ((query: Query) => Query) | undefined
   readonly time: (status: number, seconds: number) => void
 }
 
 interface Route extends ShortRoute {
-  /** The URL before `:key`, or all of it, and the URL after `:key`, if any. */
-  readonly stem: string
-  readonly tail: string | undefined
+  readonly match: ReturnType<typeof pathPattern>
 }
 
 /** A parsed URL. */
 interface Target {
   readonly route: Route
-  readonly key: string
+  readonly params: PathParameters
   readonly query: Query
 }
 
@@ -96,7 +101,7 @@ export type TraceFastRequest = (
 interface FastHandlerDeps {
   readonly addresses: Pick<ClientAddresses, 'of'>
   /** undefined if the node is open. */
-  readonly callers: Pick<Callers, 'recall'> | undefined
+  readonly callers: Pick<Callers, 'recall' | 'recallPage'> | undefined
   /** True if the node may be isolated. */
   readonly isolated: () => boolean
   /** True while no fast handler may answer. */
@@ -126,7 +131,7 @@ const emptyBody = Buffer.alloc(0)
 export class FastRouter {
   readonly #routes: Route[] = []
   /** Keyed by method and URL. GET URLs have no query here, because it differs for each subject. */
-  readonly #targets: { GET?: BoundedCache<string, Target | null>; POST?: BoundedCache<string, Target | null> } = {}
+  readonly #targets: Partial<Record<Method, BoundedCache<string, Target | null>>> = {}
   #deps: FastHandlerDeps | undefined
   #unreadBytes = 0
 
@@ -137,8 +142,7 @@ export class FastRouter {
   /** Ignores a route that it has. */
   add(route: ShortRoute): void {
     if (this.#routes.some(({ method, url }) => method === route.method && url === route.url)) return
-    const [stem = '', tail] = route.url.split(':key')
-    this.#routes.push({ ...route, stem, tail })
+    this.#routes.push({ ...route, match: pathPattern(route.url) })
     this.#targets[route.method] = new BoundedCache(urlsMax)
   }
 
@@ -169,6 +173,12 @@ export class FastRouter {
     return target ? this.#answer(target, request, request.body, address) : undefined
   }
 
+  /** Returns the id of a browser key in the URL, if a route with a fast handler accepts it. */
+  keyIdIn(request: Pick<IncomingMessage, 'method' | 'url'>): string | undefined {
+    const target = this.#find(request)
+    return target?.route.access.takesKeyId && keyIdOf(target)
+  }
+
   #respond(target: Target, request: IncomingMessage, response: ServerResponse): boolean {
     const bytes = request.method === 'GET' ? emptyBody : wholeBody(request)
     if (bytes === null) return false
@@ -192,17 +202,20 @@ export class FastRouter {
 
   #handle(
     { addresses, callers, isolated }: FastHandlerDeps,
-    { route, key, query }: Target,
+    target: Target,
     headers: IncomingHttpHeaders,
     bytes: Buffer,
     peer: string | undefined,
   ): RawResponse | undefined {
     const startedMs = performance.now()
     const nowMs = nodeTime.wallMs()
+    const { route, params } = target
+    const query = route.readQuery?.(target.query) ?? target.query
+    const keyId = route.access.takesKeyId && keyIdOf(target)
     // Unleash SDKs always send a secret, which an open node ignores. Only Fastify knows the scope of a real key.
     const ignored = callers ? undefined : secretOf({ headers })
-    if (ignored !== undefined && secretPattern.test(ignored)) return undefined
-    const credential = callers && recall(callers, headers, route.access, nowMs)
+    if (!callers && (ignored === undefined ? keyId : secretPattern.test(ignored))) return undefined
+    const credential = callers && recall(callers, { headers, keyId }, route.access, nowMs)
     if (callers && !(credential && isQuiet(credential, nowMs))) return undefined
     const confined = credential?.isConfined ? credential.caller : undefined
     const readsHeaders = route.access.namespace === 'header'
@@ -214,7 +227,7 @@ export class FastRouter {
     const response = attempt(() => {
       const body = route.method === 'GET' ? undefined : parseJson(bytes)
       const [caller, address] = [credential?.caller ?? null, addresses.of(peer, headers)]
-      return route.fastHandler({ key, scope, headers, query, caller, body, address, stale })
+      return route.fastHandler({ key: params.key ?? '', params, scope, headers, query, caller, body, address, stale })
     })
     if (!response) return undefined
     credential?.window.use(nowMs)
@@ -244,14 +257,15 @@ export class FastRouter {
 
   #find({ method, url = '' }: Pick<IncomingMessage, 'method' | 'url'>): Target | null {
     const isGet = method === 'GET'
-    const targets = this.#targets[isGet ? 'GET' : 'POST']
+    const targets = this.#targets[method as Method]
     if (!targets) return null
     const queryAt = isGet ? url.indexOf('?') : -1
     const asked = queryAt < 0 ? url : url.slice(0, queryAt)
     let target = targets.get(asked)
     if (target === undefined) {
-      target = this.#read(isGet ? 'GET' : 'POST', asked)
-      if (asked.length <= urlCharactersMax) targets.set(asked, target)
+      target = this.#read(method, asked)
+      // A wildcard contains a context, which differs for each subject.
+      if (asked.length <= urlCharactersMax && !target?.params['*']) targets.set(asked, target)
     }
     if (target === null || queryAt < 0) return target
     const query = parseQuery(url.slice(queryAt + 1))
@@ -259,13 +273,12 @@ export class FastRouter {
   }
 
   /** Returns null for a URL that Fastify must parse. */
-  #read(method: string, url: string): Target | null {
-    const [, path = '', search] = /^([\w./%:~-]+)(?:\?(.*))?$/.exec(withoutPrefix(url)) ?? []
+  #read(method: string | undefined, url: string): Target | null {
+    const [, path = '', search] = /^([\w./%:~=-]+)(?:\?(.*))?$/.exec(withoutPrefix(url)) ?? []
     const query = postQuery(search)
     for (const route of this.#routes) {
-      const part = route.method === method ? keyPart(path, route) : undefined
-      const key = part === undefined ? undefined : attempt(() => decodeURIComponent(part))
-      if (query && key !== undefined) return { route, key, query }
+      const params = route.method === method && attempt(() => route.match(path))
+      if (query && params) return { route, params, query }
     }
     return null
   }
@@ -279,10 +292,10 @@ export function addFastHandlers(
 ): void {
   fastRouter.open(deps)
   app.addHook('onRoute', ({ method: asked, url, config }) => {
-    const method = (['GET', 'POST'] as const).find((one) => one === asked)
+    const method = methods.find((one) => one === asked)
     if (!config?.fastHandler || !config.access || !method) return
-    const { fastHandler, access } = config
-    fastRouter.add({ method, url, access, fastHandler, time: times.of({ method, url, config }) })
+    const { fastHandler, readQuery, access } = config
+    fastRouter.add({ method, url, access, fastHandler, readQuery, time: times.of({ method, url, config }) })
   })
   app.addHook('preClose', (done) => {
     fastRouter.close()
@@ -305,13 +318,6 @@ export function hasOnlyScope(query: Query): boolean {
   return true
 }
 
-/** Returns the encoded `:key` of the path, '' if the route has none, or undefined if the path does not match. */
-function keyPart(path: string, { stem, tail }: Route): string | undefined {
-  if (tail === undefined) return path === stem ? '' : undefined
-  const key = path.slice(stem.length, path.length - tail.length)
-  return path === stem + key + tail && /^[^/]+$/.test(key) && key.length <= pathSegmentCharactersMax ? key : undefined
-}
-
 /**
  * False if a header changes the response or the encoding of the body. Header names are literals here and below, because
  * property access by a variable is several times slower.
@@ -319,7 +325,7 @@ function keyPart(path: string, { stem, tail }: Route): string | undefined {
 function isUsual({ method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): boolean {
   if (method === 'GET') {
     if (headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined) return false
-  } else if (method !== 'POST' || !usualMediaTypes.includes(headers['content-type'])) return false
+  } else if (!usualMediaTypes.includes(headers['content-type'])) return false
   return (
     headers['flags-min-version'] === undefined &&
     headers['content-encoding'] === undefined &&

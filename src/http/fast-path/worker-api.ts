@@ -2,10 +2,12 @@ import { nodeTime } from '../../base/node-time.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Weights } from '../../evaluation/compile/serve/split.ts'
 import type { Caller, Callers } from '../access/callers.ts'
+import type { AnonymousCount, AnonymousCounter } from '../metering/anonymous-count.ts'
 import type { CountedEvaluation } from '../metering/enrollment.ts'
 import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
 import type { CountedFlag } from '../metering/flag-tally.ts'
 import type { Visitor } from '../metering/page-subjects.ts'
+import type { NodeView } from '../ports.ts'
 import type { Scope } from '../schemas.ts'
 import type { ConnectedClients } from '../stream/clients.ts'
 import type { Poll } from '../stream/poll.ts'
@@ -22,8 +24,10 @@ declare module 'fastify' {
 /** The interface of the main thread for evaluation workers (docs/decisions/035). */
 export interface WorkerApi {
   readonly streams: Pick<RelayedStreams, 'connect'>
-  /** Returns the holder of a secret that was accepted before. Returns null if it is unknown or has a rate limit. */
-  holderOf(secret: string): KeyHolder | null
+  /** Returns the holder of a key that was accepted before. Returns null if it is unknown or has a rate limit. */
+  holderOf(key: PresentedKey): KeyHolder | null
+  /** False while the node starts or stops. */
+  isReady(): boolean
   /** Adds the counts of a worker since its last call. */
   count(answered: Served): void
   /** Counts the confirmations that clients have sent to a worker. */
@@ -48,6 +52,12 @@ export interface Exposures {
   readonly subjects: [variation: string, subject: string, bucket: number, visitor: Visitor | null][]
 }
 
+/** The secret of a key, or the id of a browser key. */
+export interface PresentedKey {
+  readonly form: 'secret' | 'id'
+  readonly text: string
+}
+
 export interface KeyHolder {
   readonly caller: Caller
   readonly rank: number
@@ -65,6 +75,7 @@ export interface Served {
   readonly missing: readonly (readonly [flag: CountedFlag, times: number])[]
   /** Requests for environments that no flag names. */
   readonly unnamed: readonly (readonly [scope: Scope, times: number])[]
+  readonly ofApps: readonly (readonly [scope: Scope, count: AnonymousCount])[]
   /** Ids of the used keys, with the wall clock of their last use. */
   readonly keys: readonly (readonly [id: string, lastUsedMs: number])[]
 }
@@ -77,6 +88,8 @@ export interface ServedEvaluations {
 }
 
 interface WorkerDeskDeps {
+  readonly anonymous: AnonymousCounter
+  readonly node: Pick<NodeView, 'notReady'>
   readonly callers: Callers | undefined
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'expose' | 'unnamedEnvironments'>
@@ -90,7 +103,7 @@ interface WorkerDeskDeps {
 const hourMs = 3_600_000
 
 export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
-  const { callers, catalog, meter, cuts, clients, countHot, peerHeaders } = deps
+  const { anonymous, callers, catalog, meter, cuts, clients, countHot, peerHeaders } = deps
 
   function expose({ flag: { namespace, environment, key }, weights, nowMs, subjects }: Exposures): void {
     const flag = catalog.ruleset.find(namespace, environment, key)
@@ -104,26 +117,28 @@ export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
   app.decorate('workers', {
     streams: deps.relayedStreams,
     peerHeaders,
+    isReady: () => deps.node.notReady() === null,
     record({ exposures, polls }) {
       for (const ofRollout of exposures) expose(ofRollout)
       for (const poll of polls) clients.polled(poll)
     },
-    holderOf(secret) {
+    holderOf({ form, text }) {
       const nowMs = nodeTime.wallMs()
-      const credential = callers?.recall(secret, nowMs)
+      const credential = form === 'id' ? callers?.recallPage(text, nowMs) : callers?.recall(text, nowMs)
       // The main thread counts all requests of keys with a limit.
       if (!credential || credential.limit > 0) return null
       const { caller, rank, isConfined, expiresAtMs } = credential
       const untilMs = Math.min(expiresAtMs, (Math.floor(nowMs / hourMs) + 1) * hourMs)
       return { caller, rank, isConfined, untilMs, streamToken: callers?.streamToken(caller, nowMs) }
     },
-    count({ requests, seconds, cuts: more, evaluations, missing, unnamed, keys }) {
+    count({ requests, seconds, cuts: more, evaluations, missing, unnamed, ofApps, keys }) {
       countHot(requests, seconds)
       cuts.tooMany += more.tooMany
       cuts.pipelined += more.pipelined
       for (const served of evaluations) addEvaluations(meter, served)
       for (const [flag, times] of missing) meter.countMissing(flag, times)
       for (const [scope, times] of unnamed) meter.unnamedEnvironments.count(scope, nodeTime.wallMs(), times)
+      for (const [scope, count] of ofApps) anonymous.add(scope, count, nodeTime.wallMs())
       for (const [id, usedMs] of keys) callers?.uses.noteUse(id, usedMs)
     },
     confirm(texts) {

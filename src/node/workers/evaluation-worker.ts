@@ -1,6 +1,8 @@
 import type { Server } from 'node:http'
 import { parentPort, workerData } from 'node:worker_threads'
 import { connectionsMax } from '../../base/limits.ts'
+import { appRoutes } from '../../features/app-routes.ts'
+import { usualAppRequest } from '../../http/compat/app-routes.ts'
 import { createEvaluationServer } from '../../http/fast-path/evaluation-server.ts'
 import { EventRelay } from '../../http/fast-path/event-relay.ts'
 import { createEnrollment } from '../../http/metering/enrollment.ts'
@@ -16,6 +18,7 @@ import {
   type FromWorker,
   isolated,
   newest,
+  ready,
   type ToWorker,
   type WorkerTask,
   wrongClock,
@@ -45,7 +48,7 @@ const relay = new ObservationRelay((json) => {
   Atomics.add(shared, backlog, json.length)
   tell({ type: 'observed', json })
 })
-const keys = new KnownKeys((secret) => tell({ type: 'whoHolds', secret }))
+const keys = new KnownKeys((key) => tell({ type: 'whoHolds', key }))
 const streams = new EventRelay(batched((ids: number[]) => tell({ type: 'ready', ids })))
 const confirm = batched((texts: string[]) => tell({ type: 'confirmed', texts }))
 
@@ -65,7 +68,7 @@ function serve(telemetry: Telemetry): void {
     else if (message.type === 'keysChanged') {
       keys.forget()
       copy.hear(message.number)
-    } else if (message.type === 'holder') keys.take(message.secret, message.holder)
+    } else if (message.type === 'holder') keys.take(message.key, message.holder)
     else if (message.type === 'peers') peerHeaders = message.headers
     else if (message.type === 'socketMoved') socketPath = message.socketPath
     else if (message.type === 'drain') closeAfterResponses(server)
@@ -105,15 +108,25 @@ function serve(telemetry: Telemetry): void {
 }
 
 function createServer(counts: ServedCounts, { tracing, events }: Telemetry): Server {
-  const server = createEvaluationServer({
+  const deps = {
     catalog: { ruleset: copy.ruleset, root: () => copy.root },
     meter: counts,
+    anonymous: counts.anonymous,
+    clients: { answer, polled: relay.polled },
+    headersForPages: pageHeaders(task.corsOrigins),
+    node: { notReady: () => (Atomics.load(shared, ready) === 1 ? null : 'the main thread has the reason') },
+  }
+  const server = createEvaluationServer({
+    ...deps,
+    routes: appRoutes.map((route) => ({
+      ...route,
+      access: route.config.access,
+      fastHandler: usualAppRequest(deps, route),
+    })),
     cuts: counts.cuts,
     countRequest: counts.request,
-    clients: { answer, polled: relay.polled },
     peerHeaders: () => peerHeaders,
     trustedProxies: task.trustedProxies,
-    headersForPages: pageHeaders(task.corsOrigins),
     keys: task.keyed ? keys : undefined,
     isPaused: () =>
       Atomics.load(shared, newest) !== copy.heard ||

@@ -13,9 +13,19 @@ import type { WorkerApi } from '../../http/fast-path/worker-api.ts'
 import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { EventCounters, EventExport } from '../telemetry/event-export.ts'
-import { backlog, type FromWorker, isolated, newest, type ToWorker, type WorkerTask, wrongClock } from './protocol.ts'
+import {
+  backlog,
+  type FromWorker,
+  isolated,
+  newest,
+  ready,
+  sharedBytes,
+  type ToWorker,
+  type WorkerTask,
+  wrongClock,
+} from './protocol.ts'
 
-/** Interval to check changes without an event: isolation, peers, and a new root after registers expired. */
+/** Interval to check changes without an event: readiness, isolation, peers, and a new root after registers expired. */
 const lookEveryMs = 250
 /** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
 const replaceAfterMs = 200
@@ -43,7 +53,7 @@ export class EvaluationWorkers {
 
   constructor(deps: EvaluationWorkersDeps, task: Omit<WorkerTask, 'shared'>) {
     this.#deps = deps
-    this.#task = { ...task, shared: new Int32Array(new SharedArrayBuffer(16)) }
+    this.#task = { ...task, shared: new Int32Array(new SharedArrayBuffer(sharedBytes)) }
     this.#root = deps.catalog.root()
     this.#stopListening = [
       deps.catalog.keys.onChange(() => this.#tell({ type: 'keysChanged', number: this.#next() })),
@@ -98,7 +108,7 @@ export class EvaluationWorkers {
         else if (message.type === 'confirmed') workerApi.confirm(message.texts)
         else if (message.type === 'ready') resumeStreams(message.ids)
         else if (message.type === 'exported') this.#countExported(message.counters)
-        else send(worker, { type: 'holder', secret: message.secret, holder: workerApi.holderOf(message.secret) })
+        else send(worker, { type: 'holder', key: message.key, holder: workerApi.holderOf(message.key) })
       })
       worker.once('error', (error) => {
         if (!this.#closing) logger.error({ err: error }, 'evaluation worker failed')
@@ -141,6 +151,7 @@ export class EvaluationWorkers {
   #look(): void {
     Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
     Atomics.store(this.#task.shared, isolated, Number(this.#deps.mesh.isolated()))
+    Atomics.store(this.#task.shared, ready, Number(this.#deps.workerApi.isReady()))
     const headers = this.#deps.workerApi.peerHeaders()
     if (!isDeepStrictEqual(headers, this.#peerHeaders)) this.#tell({ type: 'peers', headers })
     this.#peerHeaders = headers

@@ -2,46 +2,49 @@ import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { Caller, Credential } from '../../http/access/callers.ts'
 import { RateWindow } from '../../http/access/rate-limit.ts'
-import type { KeyHolder } from '../../http/fast-path/worker-api.ts'
+import type { KeyHolder, PresentedKey } from '../../http/fast-path/worker-api.ts'
 
 /** API keys that the main thread has verified. */
 export class KnownKeys {
   /** Null for keys whose requests the main thread must count. */
-  readonly #known = new BoundedCache<string, Credential | null>(authenticatedKeysMax)
+  readonly #known = {
+    secret: new BoundedCache<string, Credential | null>(authenticatedKeysMax),
+    id: new BoundedCache<string, Credential | null>(authenticatedKeysMax),
+  }
   readonly #streamTokens = new WeakMap<Caller, string>()
-  readonly #ask: (secret: string) => void
+  readonly #ask: (key: PresentedKey) => void
 
-  constructor(ask: (secret: string) => void) {
+  constructor(ask: (key: PresentedKey) => void) {
     this.#ask = ask
   }
 
-  recall = (secret: string, nowMs: number): Credential | undefined => {
-    const held = this.#known.get(secret)
-    if (!held || nowMs < held.expiresAtMs) return held ?? undefined
-    this.#known.delete(secret)
-    return undefined
-  }
+  recall = (secret: string, nowMs: number): Credential | undefined => validIn(this.#known.secret, secret, nowMs)
+
+  recallPage = (id: string, nowMs: number): Credential | undefined => validIn(this.#known.id, id, nowMs)
 
   streamToken = (caller: Caller | null): string | undefined => (caller ? this.#streamTokens.get(caller) : undefined)
 
   /** Adds a key that the main thread has accepted. */
-  learn(secret: string): void {
-    if (this.#known.has(secret)) return
-    this.#known.set(secret, null)
-    this.#ask(secret)
+  learn(key: PresentedKey): void {
+    const known = this.#known[key.form]
+    if (known.has(key.text)) return
+    known.set(key.text, null)
+    this.#ask(key)
   }
 
-  take(secret: string, holder: KeyHolder | null): void {
+  take({ form, text }: PresentedKey, holder: KeyHolder | null): void {
+    const known = this.#known[form]
     // The key was removed in the meantime, because keys have changed.
-    if (!holder || !this.#known.has(secret)) return
+    if (!holder || !known.has(text)) return
     const { caller, rank, isConfined, untilMs: expiresAtMs, streamToken } = holder
-    this.#known.set(secret, { caller, rank, isConfined, expiresAtMs, limit: 0, window: new RateWindow() })
+    known.set(text, { caller, rank, isConfined, expiresAtMs, limit: 0, window: new RateWindow() })
     if (streamToken !== undefined) this.#streamTokens.set(caller, streamToken)
   }
 
   /** Returns the keys used since the last call. */
   drainUses(): (readonly [id: string, lastUsedMs: number])[] {
-    const used = [...this.#known.values()].filter((held) => held !== null && held.window.lastUsedMs > 0) as Credential[]
+    const all = Object.values(this.#known).flatMap((known) => [...known.values()])
+    const used = all.filter((held) => held !== null && held.window.lastUsedMs > 0) as Credential[]
     return used.map(({ caller, window }) => {
       const { lastUsedMs } = window
       window.lastUsedMs = 0
@@ -50,6 +53,13 @@ export class KnownKeys {
   }
 
   forget(): void {
-    this.#known.clear()
+    for (const known of Object.values(this.#known)) known.clear()
   }
+}
+
+function validIn(known: BoundedCache<string, Credential | null>, text: string, nowMs: number): Credential | undefined {
+  const held = known.get(text)
+  if (!held || nowMs < held.expiresAtMs) return held ?? undefined
+  known.delete(text)
+  return undefined
 }

@@ -1,6 +1,6 @@
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
 import type { EventBatch } from '../../http/fast-path/relayed-streams.ts'
-import type { KeyHolder, Served } from '../../http/fast-path/worker-api.ts'
+import type { KeyHolder, PresentedKey, Served } from '../../http/fast-path/worker-api.ts'
 import type { Network, TlsFiles } from '../../http/transport/limits.ts'
 import type { EventCounters } from '../telemetry/event-export.ts'
 import type { TelemetrySettings } from '../telemetry/telemetry.ts'
@@ -34,6 +34,10 @@ export const isolated = 1
 export const wrongClock = 2
 /** Index of the characters of observations that the main thread has not recorded yet. */
 export const backlog = 3
+/** Index of a flag that is 1 while the node is ready. */
+export const ready = 4
+/** The size of the shared memory. */
+export const sharedBytes = 5 * Int32Array.BYTES_PER_ELEMENT
 /** Characters from which workers proxy all requests, so that they cannot outrun the main thread. */
 export const backlogMax = 16 * 1024 * 1024
 
@@ -53,7 +57,7 @@ export type ToWorker =
   | { readonly type: 'coming'; readonly registers: readonly RegisterValue[] }
   /** Invalidates all cached keys. */
   | { readonly type: 'keysChanged'; readonly number: number }
-  | { readonly type: 'holder'; readonly secret: string; readonly holder: KeyHolder | null }
+  | { readonly type: 'holder'; readonly key: PresentedKey; readonly holder: KeyHolder | null }
   | { readonly type: 'peers'; readonly headers: Readonly<Record<string, string>> }
   | { readonly type: 'socketMoved'; readonly socketPath: string }
   | { readonly type: 'events'; readonly batch: EventBatch }
@@ -62,7 +66,7 @@ export type ToWorker =
 
 export type FromWorker =
   | { readonly type: 'listening' }
-  | { readonly type: 'whoHolds'; readonly secret: string }
+  | { readonly type: 'whoHolds'; readonly key: PresentedKey }
   | { readonly type: 'answered'; readonly answered: Served }
   /** Exposures and polls: see `Observations`. */
   | { readonly type: 'observed'; readonly json: string }

@@ -1,4 +1,10 @@
 import type { Served } from '../../http/fast-path/worker-api.ts'
+import {
+  type AnonymousCount,
+  type AnonymousCounter,
+  addCount,
+  noRequests,
+} from '../../http/metering/anonymous-count.ts'
 import { BufferedCounts } from '../../http/metering/buffered-counts.ts'
 import type { CountedEvaluation, Enrollment } from '../../http/metering/enrollment.ts'
 import { counting, type EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
@@ -18,13 +24,18 @@ export class ServedCounts {
   readonly cuts: ConnectionCuts = { tooMany: 0, pipelined: 0, unread: 0 }
   readonly count: EvaluationMeter['count']
   readonly countAll: EvaluationMeter['countAll']
+  readonly enroll: Enrollment['enroll']
+  readonly enrollAll: Enrollment['enrollAll']
   readonly #evaluations = new Map<CountedFlag, FlagCounts>()
   readonly #missing = new Map<string, [CountedFlag, number]>()
   readonly #unnamed = new Map<string, [Scope, number]>()
+  readonly #ofApps = new Map<string, [Scope, AnonymousCount]>()
   #requests = 0
   #seconds = 0
 
   constructor({ enroll, enrollAll }: Enrollment) {
+    this.enroll = enroll
+    this.enrollAll = enrollAll
     this.count = counting(this.#add, enroll)
     this.countAll = (counts, numbers, request) => {
       this.#untold.count(counts, numbers, request.userAgent)
@@ -45,6 +56,11 @@ export class ServedCounts {
     count: (scope: Scope): void => {
       this.#unnamed.getOrInsert(nameOf({ ...scope, key: '' }), [scope, 0])[1]++
     },
+  }
+
+  readonly anonymous: AnonymousCounter = {
+    add: (scope, count) =>
+      addCount(this.#ofApps.getOrInsert(nameOf({ ...scope, key: '' }), [scope, noRequests()])[1], count),
   }
 
   readonly #add: EvaluationMeter['add'] = (flag, { variation, reason }, { times, userAgent }) => {
@@ -68,9 +84,10 @@ export class ServedCounts {
       clients: clients.drain(),
     }))
     const [missing, unnamed] = [[...this.#missing.values()], [...this.#unnamed.values()]]
-    const answered = { requests: this.#requests, seconds: this.#seconds, cuts, evaluations, missing, unnamed }
+    const ofApps = [...this.#ofApps.values()]
+    const answered = { requests: this.#requests, seconds: this.#seconds, cuts, evaluations, missing, unnamed, ofApps }
     Object.assign(this.cuts, { tooMany: 0, pipelined: 0, unread: 0 })
-    for (const counts of [this.#evaluations, this.#missing, this.#unnamed]) counts.clear()
+    for (const counts of [this.#evaluations, this.#missing, this.#unnamed, this.#ofApps]) counts.clear()
     this.#requests = 0
     this.#seconds = 0
     return answered

@@ -171,11 +171,16 @@ test.each([
 test('a remembered key has only the rights of its role', () => {
   const keys: Record<string, Credential> = { evaluator: credentialOf({}), reader: credentialOf({ role: 'read' }) }
   const ask = (secret: string | undefined, role: Role = 'evaluate') =>
-    recall(callersWith(keys), secret === undefined ? {} : { 'x-api-key': secret }, { ...evaluating, role }, 0)
+    recall(
+      callersWith(keys),
+      { headers: secret === undefined ? {} : { 'x-api-key': secret } },
+      { ...evaluating, role },
+      0,
+    )
   expect([ask('evaluator'), ask('reader')]).toEqual(Object.values(keys))
   expect([ask('reader', 'read'), ask('evaluator', 'read')]).toEqual([keys.reader, undefined])
   expect([ask(undefined), ask('unknown')]).toEqual([undefined, undefined])
   const page = callersWith({ page: credentialOf({ browser: true }) })
-  expect(recall(page, { 'x-api-key': 'page' }, evaluating, 0)).toBeDefined()
-  expect(recall(page, { 'x-api-key': 'page' }, readingUnleash, 0)).toBeUndefined()
+  expect(recall(page, { headers: { 'x-api-key': 'page' } }, evaluating, 0)).toBeDefined()
+  expect(recall(page, { headers: { 'x-api-key': 'page' } }, readingUnleash, 0)).toBeUndefined()
 })

@@ -1,0 +1,109 @@
+import { z } from 'zod'
+import type { Evaluation, EvaluationContext } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { evaluatingOfrep } from '../../http/access/access.ts'
+import { rulesetFor } from '../../http/access/ruleset-for.ts'
+import type { AppRequest, AppRoute } from '../../http/compat/app-routes.ts'
+import type { EvaluatedDocument } from '../../http/compat/evaluate-all.ts'
+import { vendorQuery } from '../../http/compat/scope-query.ts'
+import { checkContext } from '../../http/evaluation/context.ts'
+import type { Query } from '../../http/query.ts'
+import { notesOf } from './model/feature-tags.ts'
+import { resultOfEvaluation } from './model/variant-result.ts'
+
+/** Unleash Edge also offers the second path. */
+export const frontendPrefixes = ['/api/frontend', '/api/proxy']
+
+export const frontendConfig = {
+  access: evaluatingOfrep,
+  client: 'Unleash SDK',
+  undocumented: 'for the SDKs of Unleash',
+} as const
+
+/** SDKs send the fields in a member `context`. Other clients send them directly, as in a URL. */
+const body = z.looseObject({ context: z.looseObject({}).optional() }).optional()
+
+/** `GET` and `POST /api/frontend` return the flags that are on, and `/api/frontend/all` returns all. */
+export const unleashAppRoutes: readonly AppRoute[] = frontendPrefixes.flatMap((prefix) =>
+  [false, true].flatMap((wantsAll): AppRoute[] => {
+    const route = {
+      url: wantsAll ? `${prefix}/all` : prefix,
+      config: frontendConfig,
+      readQuery: withEnvironmentAsField,
+      contextOf: contextIn,
+      formatOf: (ruleset: Ruleset, request: AppRequest) => formatFor(ruleset, request, wantsAll),
+    }
+    return [
+      { ...route, method: 'GET', schema: { querystring: vendorQuery } },
+      { ...route, method: 'POST', schema: { querystring: vendorQuery, body } },
+    ]
+  }),
+)
+
+/**
+ * Treats the query parameter `environment` as a field of the context. Every SDK sends it as `default`, and the key
+ * determines the environment of the flags.
+ */
+export function withEnvironmentAsField(query: Query): Query {
+  const { environment, ...others } = query
+  return environment === undefined ? query : { ...others, 'properties[environment]': environment }
+}
+
+function formatFor(all: Ruleset, { caller, scope }: AppRequest, wantsAll: boolean): EvaluatedDocument {
+  const ruleset = rulesetFor(all, caller)
+  return {
+    name: wantsAll ? 'unleash all' : 'unleash enabled',
+    ruleset,
+    textOf({ key }, evaluation) {
+      const toggle = toggleOf(key, evaluation, ruleset.flag(scope.namespace, key)?.tags)
+      return toggle.enabled || wantsAll ? JSON.stringify(toggle) : undefined
+    },
+    envelope: ['{"toggles":[', ']}'],
+  }
+}
+
+export function toggleOf(name: string, evaluation: Evaluation, tags: readonly string[] | undefined) {
+  const response = resultOfEvaluation(evaluation)
+  const { enabled } = response
+  const variant = response.enabled ? response.variant : undefined
+  // Old and new SDKs use different names for the same value.
+  const told = {
+    ...(variant ?? { name: 'disabled' }),
+    enabled: variant !== undefined,
+    feature_enabled: enabled,
+    featureEnabled: enabled,
+  }
+  return { name, enabled, variant: told, impressionData: notesOf(tags).impressionData }
+}
+
+/** Reads the context from the query and the body. Throws MALFORMED. */
+export function contextIn(request: Omit<AppRequest, 'params'>): EvaluationContext {
+  const { address, caller, scope, query } = request
+  const sent = request.body as z.infer<typeof body>
+  // As in Unleash, a key for an environment overrides this field of the query.
+  const ofKey = caller?.environments && { environment: scope.environment }
+  return checkContext(
+    contextOf({ remoteAddress: address, ...fromQuery(query as object), ...ofKey, ...(sent?.context ?? sent) }),
+  )
+}
+
+/**
+ * Parses a query such as `userId=7&properties[plan]=pro` to the context of an SDK. Other parameters are attributes too.
+ */
+function fromQuery(query: object): object {
+  const context: Record<string, unknown> = Object.create(null)
+  for (const [name, value] of Object.entries(query)) {
+    if (name === 'namespace') continue
+    const [, property] = /^properties\[(.+)\]$/.exec(name) ?? []
+    context[property ?? name] = value
+  }
+  return context
+}
+
+/** Converts the context of an SDK: properties become attributes, and the user becomes the subject. */
+function contextOf({ userId, properties, ...fields }: Record<string, unknown>): EvaluationContext {
+  const known = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null)
+  const own = typeof properties === 'object' ? properties : {}
+  const subject = userId === undefined || userId === null ? {} : { targetingKey: String(userId) }
+  return { ...own, ...Object.fromEntries(known), ...subject }
+}
