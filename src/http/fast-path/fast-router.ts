@@ -257,7 +257,9 @@ export class FastRouter {
 
   #find({ method, url = '' }: Pick<IncomingMessage, 'method' | 'url'>): Target | null {
     const isGet = method === 'GET'
-    const targets = this.#targets[method as Method]
+    // Literals, because V8 must look up the text of a request before it can use it as a key.
+    const { GET, POST, REPORT } = this.#targets
+    const targets = isGet ? GET : method === 'POST' ? POST : method === 'REPORT' ? REPORT : undefined
     if (!targets) return null
     const queryAt = isGet ? url.indexOf('?') : -1
     const asked = queryAt < 0 ? url : url.slice(0, queryAt)
