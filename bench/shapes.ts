@@ -15,13 +15,13 @@ import { RequestSender } from './support/send-requests.ts'
  * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
  * `--compare REV` adds the nodes of that revision to the turns, and stores nothing. `--profile N` prints where each
  * shape spends its time, with the N most expensive functions. It needs `perf`.
- * `node bench/shapes.ts [NAME...] [--rounds 11] [--turn-ms 150] [--compare REV] [--profile 20]`
+ * `node bench/shapes.ts [NAME...] [--rounds 31] [--turn-ms 150] [--compare REV] [--profile 20]`
  */
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: 'string', default: '11' },
+    rounds: { type: 'string', default: '31' },
     'turn-ms': { type: 'string', default: '150' },
     compare: { type: 'string' },
     profile: { type: 'string' },
