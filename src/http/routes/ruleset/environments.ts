@@ -106,7 +106,8 @@ export function environmentRoutes(app: App, { catalog }: { readonly catalog: Cat
       access: writingAll,
       operation: {
         tag: 'Flags',
-        summary: 'Delete an environment with the settings of all flags for it. Its applications then get those of default',
+        summary:
+          'Delete an environment with the settings of all flags for it. Its applications then get those of default',
         errorResponses: { 404: 'There is no such environment' },
         responses: { 204: null },
       },
