@@ -47,7 +47,7 @@ export interface AppRouteDeps extends EvaluateAllDeps {
   readonly node: Pick<NodeView, 'notReady'>
 }
 
-/** Adds the routes below the prefix of `app`. Its hooks must add the headers for pages and the warnings of the scope. */
+/** Adds the routes below the prefix of `app`, whose hooks must add the CORS headers and the warnings of the scope. */
 export function addAppRoutes(app: App, routes: readonly AppRoute[], deps: AppRouteDeps): void {
   for (const route of routes.filter(({ url }) => url.startsWith(app.prefix))) {
     const { method, url, config, schema, readQuery, onRequest = [] } = route

@@ -56,8 +56,8 @@ export async function evaluateAll(
 }
 
 /**
- * Does the same in one pass with cached texts, and returns the whole document in a borrowed buffer. Returns undefined if
- * the flags need pauses, and then counts nothing.
+ * Does the same in one pass with cached texts, and returns the whole document in a borrowed buffer. Returns undefined
+ * if the flags need pauses, and then counts nothing.
  */
 export function evaluatedAtOnce(format: EvaluatedDocument, deps: EvaluateAllDeps, asked: Asked): Buffer | undefined {
   const { anonymous, meter } = deps
