@@ -221,3 +221,22 @@ test('a rollback to a former key does not pass an earlier switch-off to the flag
   await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
   expect(a.catalog.flags.get(ns, 'payment')?.enabled).toBe(true)
 })
+
+test.each(['rollback', 'import'])(
+  'the %s of a former key from before an environment was created leaves its flag on there',
+  async (kind) => {
+    const { a } = await separated({ enabled: true })
+    await a.catalog.rename({ namespace: ns, key: 'pay', to: 'payment' }, a)
+    const former = flagOf(a)
+    await a.catalog.environments.create({ namespace: ns, name: 'production', startsOff: true }, a)
+    await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
+    await a.catalog.flags.patch(ns, 'payment', inProduction(true), a)
+    if (kind === 'rollback') await a.catalog.flags.rollback(ns, 'pay', former.version, a)
+    else await a.catalog.importDocument({ flags: [withoutProvenance(former)] }, 'merge', ns, a)
+    const served = () =>
+      ['pay', 'payment'].map((key) => a.catalog.ruleset.find(ns, 'production', key)?.evaluate({}, 0).value)
+    const atOnce = served()
+    await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
+    expect({ atOnce, settled: served() }).toEqual({ atOnce: [true, true], settled: [true, true] })
+  },
+)

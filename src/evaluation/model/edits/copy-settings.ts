@@ -47,11 +47,15 @@ export function firstSettings(flag: FlagDefinition, from: string | undefined): o
   return { ...flag.environments?.[from], enabled, ...(switchSchedule.length > 0 && { switchSchedule }) }
 }
 
-/** Disables a flag in the environments in which flags start disabled, unless it has a switch there. */
+/**
+ * Disables a flag in the environments in which flags start disabled, unless it has a switch there. A former key is
+ * enabled there, because its switch-off would pass to the renamed flag.
+ */
 export function withOwnSwitches(flag: FlagDefinition, startingOff: readonly string[]): FlagDefinition {
   const { environments = {} } = flag
   const missing = startingOff.filter((name) => environments[name]?.enabled === undefined)
   if (missing.length === 0) return flag
-  const added = missing.map((name) => [name, { enabled: false, ...environments[name] }] as const)
+  const enabled = renamedTo(flag) !== undefined
+  const added = missing.map((name) => [name, { enabled, ...environments[name] }] as const)
   return { ...flag, environments: { ...environments, ...Object.fromEntries(added) } }
 }

@@ -1,3 +1,4 @@
+import { renamedTo } from '../former-key.ts'
 import type { FlagDefinition } from '../model.ts'
 import type { FlagDocument } from '../schema.ts'
 import { joinPath } from '../values/well-formed.ts'
@@ -9,10 +10,10 @@ import type { Warning } from './warning.ts'
  */
 export function startingOffWarnings(
   sent: unknown,
-  { enabled }: Pick<FlagDefinition, 'enabled'>,
+  flag: Pick<FlagDefinition, 'enabled' | 'metadata'>,
   startingOff: readonly string[],
 ): Warning[] {
-  if (!enabled) return []
+  if (!flag.enabled || renamedTo(flag) !== undefined) return []
   const { environments } = sent as FlagDocument
   return startingOff
     .filter((name) => environments?.[name]?.enabled === undefined)
