@@ -68,3 +68,16 @@ test('an evaluation of a time before the audit log warns that deleted environmen
   expect(await warningAt('2031-01-01T12:00:00Z')).toContain('environments that were deleted before are missing')
   expect(await warningAt('2031-05-31T00:00:00Z')).toBeUndefined()
 })
+
+test('a flag that was created again after its deletion was forgotten does not count as missing before', async () => {
+  vi.setSystemTime(day(0))
+  const { send, catalog, replica } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  vi.setSystemTime(day(2))
+  await send('DELETE', '/flags/pay')
+  vi.setSystemTime(day(150))
+  catalog.onForgotten(replica.forgetExpired(rulesRetention(secrets), Date.now()))
+  await send('POST', '/flags', { key: 'pay' })
+  const { json } = await send('POST', `/evaluate?at=${day(1)}`, { flagKey: 'pay', context: {} })
+  expect(json).toMatchObject({ code: 'NOT_FOUND', detail: expect.stringContaining('does not go back far enough') })
+})

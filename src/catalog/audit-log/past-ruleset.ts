@@ -12,7 +12,7 @@ import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
-import type { LogEntry } from './log-entry.ts'
+import { deletionKeptMs, type LogEntry } from './log-entry.ts'
 import { overridingStops } from './past-stops.ts'
 
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
@@ -145,7 +145,10 @@ export function* registersAt<D, T extends D & Stored>(
 /** True if the resource did not exist before its first change after the given time. */
 function isFirstLife(first: LogEntry | undefined, atMs: number, isComplete: boolean): boolean {
   if (first?.before !== null) return false
-  return isComplete || (first.life !== undefined && wallMsOf(first.life.ended) <= atMs)
+  if (isComplete) return true
+  // The author of a much later creation can have forgotten a deletion after that time.
+  const remembersDeletions = Date.parse(first.at) - atMs < deletionKeptMs
+  return remembersDeletions && first.life !== undefined && wallMsOf(first.life.ended) <= atMs
 }
 
 function notRemembered(kind: string, key: string, oldest: LogEntry | undefined): FlagsError {
