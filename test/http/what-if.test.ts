@@ -61,3 +61,15 @@ test('a draft without a created environment warns about the dependents that it t
   const preview = await send('POST', '/whatif', { flag: { ...flag, environments: {} }, contexts })
   expect(preview.json).toMatchObject({ warnings: [{ code: 'DEPENDENTS_OFF' }] })
 })
+
+test('the dry run of an import warns about dependents in an environment that only this import names', async () => {
+  const { send } = await createTestbed()
+  await send('POST', '/flags', flag)
+  const environments = { qa: { prerequisites: [{ flag: 'f', variations: ['on'] }] } }
+  const flags = [
+    { ...flag, enabled: false },
+    { ...flag, key: 'g', environments },
+  ]
+  for (const url of ['/import?dryRun=true', '/import'])
+    expect((await send('POST', url, { flags })).text).toContain('DEPENDENTS_OFF')
+})

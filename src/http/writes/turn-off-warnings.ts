@@ -18,7 +18,7 @@ export function turnOffWarnings(
   /** All flags of the same write, by key. Null means a deletion. The ruleset lacks them during a dry run. */
   written: ReadonlyMap<string, FlagDefinition | null> = new Map(),
 ): readonly Warning[] {
-  const named = [before, after].flatMap(({ environments = {} }) => Object.keys(environments))
+  const named = new Set([before, after, ...written.values()].flatMap((flag) => Object.keys(flag?.environments ?? {})))
   const environments = [defaultEnvironment, ...named, ...ruleset.others(after.namespace).environments.keys()]
   const off = environments.filter(
     (name) => view.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
