@@ -8,16 +8,20 @@ export type PathParameters = Readonly<Record<string, string>>
  * wildcard matches only base64url. The function returns undefined for other paths, and throws for an invalid encoding.
  */
 export function pathPattern(url: string): (path: string) => PathParameters | undefined {
-  const segments = url.split('/')
-  const names = segments.filter((one) => /^[:*]/.test(one)).map((one) => one.replace(':', ''))
-  const pattern = new RegExp(`^${segments.map(patternOf).join('/')}$`)
+  const patterns = url.split('/')
+  const parameters = patterns.flatMap((one, index) => (/^[:*]/.test(one) ? { name: one.replace(':', ''), index } : []))
+  const start = patterns.slice(0, parameters[0]?.index).join('/')
   return (path) => {
-    const values = pattern.exec(path)?.slice(1)
-    return values && Object.fromEntries(values.map((value, i) => [names[i], decodeURIComponent(value)]))
+    // Most routes differ here, and do not need the segments.
+    if (!path.startsWith(start)) return undefined
+    const segments = path.split('/')
+    if (segments.length !== patterns.length || !patterns.every((one, i) => fits(one, segments[i] ?? '')))
+      return undefined
+    return Object.fromEntries(parameters.map(({ name, index }) => [name, decodeURIComponent(segments[index] ?? '')]))
   }
 }
 
-function patternOf(segment: string): string {
-  if (segment === '*') return '([\\w=-]+)'
-  return segment.startsWith(':') ? `([^/]{1,${pathSegmentCharactersMax}})` : segment.replaceAll('.', '\\.')
+function fits(pattern: string, segment: string): boolean {
+  if (pattern === '*') return /^[\w=-]+$/.test(segment)
+  return pattern.startsWith(':') ? segment !== '' && segment.length <= pathSegmentCharactersMax : segment === pattern
 }
