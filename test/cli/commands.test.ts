@@ -163,8 +163,10 @@ test('why explains an evaluation in the past', async () => {
   await run('off', 'f')
   expect((await run('eval', 'f')).out).toMatch(/^value +false$/m)
   expect((await run('eval', 'f', '--at', String(updatedAt))).out).toMatch(/^value +true$/m)
-  const before = await run('why', 'f', '--at', '2020-01-01T00:00:00Z')
+  const before = await run('why', 'f', '--at', new Date(Date.parse(String(updatedAt)) - 60_000).toISOString())
   expect(before).toMatchObject({ code: 1, err: expect.stringContaining('There is no flag "f"') })
+  const longAgo = await run('why', 'f', '--at', '2020-01-01T00:00:00Z')
+  expect(longAgo).toMatchObject({ code: 1, err: expect.stringContaining('does not go back far enough') })
 })
 
 test('apply changes the mesh to match the files, and diff fails until then', async () => {

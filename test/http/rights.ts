@@ -102,7 +102,7 @@ const launchDarklyClients = {
 
 export const rights: readonly Right[] = [
   {
-    what: 'See the health of a node, the documentation and the web page',
+    what: 'See the health of a node, the documentation and the dashboard',
     allowed: kinds,
     requests: {
       'GET /': none,

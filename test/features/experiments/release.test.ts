@@ -51,7 +51,7 @@ test('a dry run and a declined question change nothing, and an event that arrive
     err: '',
   })
   expect((await live('release pay --guard Error --dry-run')).err).toContain('Did you mean error?')
-  expect((await live('release pay --guard crash --dry-run')).err).toContain('Programs report error.')
+  expect((await live('release pay --guard crash --dry-run')).err).toContain('Applications report error.')
   expect((await live('release pay --guard error --steps 100 --dry-run')).out).toContain('needs a step below 100%')
   expect((await live('release pay --dry-run')).err).toContain('no guard watches this release')
   const terminal = { ...recordingTerminal().terminal, confirm: async () => false }
