@@ -29,7 +29,7 @@ const (
 	// shortLived is the time before which the end of a stream counts as a failure.
 	shortLived = 2 * time.Second
 	delayMax   = 5 * time.Second
-	// recheckInterval applies while the node is isolated, or lacks versions that the client has.
+	// recheckInterval applies while the node is isolated, or the client is ahead of it or behind it.
 	recheckInterval = 5 * time.Second
 	staleAfter      = 5 * time.Second
 	// roundMin is the number of attempts in a round with one URL. A load balancer selects another node for each.
@@ -63,6 +63,7 @@ type follower struct {
 	distant           []string             // The nodes in other regions.
 	failures          int
 	hasLoaded         bool
+	position          position
 	saved             *snapshot
 	saveAt, recheckAt time.Time
 }
@@ -171,6 +172,10 @@ func (f *follower) load(ctx context.Context, isWhole bool) error {
 	if !isWhole && f.store.isAhead && f.store.isComplete(header) {
 		return f.load(ctx, true)
 	}
+	wasBehind := f.position.isBehind
+	if f.position.loaded(f.store.current.Load().root, header); f.position.isBehind && !wasBehind {
+		f.recheckAt = time.Now().Add(recheckInterval / 10)
+	}
 	warning := header.Get("Flags-Warning")
 	if warning != "" && warning != f.warning {
 		f.options.Logger.Warn("the node warns of a probable mistake", "warning", warning)
@@ -198,6 +203,7 @@ func (f *follower) follow(ctx context.Context, timeout time.Duration) error {
 	}
 	defer stream.Close()
 	f.learn(stream.Header)
+	f.position = position{root: f.store.current.Load().root, announcedAt: time.Now()}
 	stream.timeout = silence
 	if ms, err := strconv.Atoi(stream.Header.Get("Flags-Heartbeat")); err == nil {
 		stream.timeout = max(missedHeartbeats*time.Duration(ms)*time.Millisecond, f.patience())
@@ -236,6 +242,7 @@ func (f *follower) handle(ctx context.Context, event string, data []byte) error 
 		return nil
 	}
 	var change struct {
+		Root    string
 		Flags   map[string]*string
 		Ruleset *document
 	}
@@ -247,8 +254,9 @@ func (f *follower) handle(ctx context.Context, event string, data []byte) error 
 			f.store.noteDeleted(key)
 		}
 	}
+	f.position.announce(change.Root)
 	// Only a response shows whether a warning still applies.
-	if change.Ruleset == nil || f.warning != "" {
+	if change.Ruleset == nil || f.warning != "" || f.position.isBehind {
 		return f.load(ctx, false)
 	}
 	return f.store.take(change.Ruleset, nil)
@@ -256,7 +264,7 @@ func (f *follower) handle(ctx context.Context, event string, data []byte) error 
 
 // recheck reports whether the client leaves an isolated node. It stays if all others have failed.
 func (f *follower) recheck(ctx context.Context) bool {
-	if !(f.isIsolated || f.store.isAhead) || time.Now().Before(f.recheckAt) {
+	if !(f.isIsolated || f.store.isAhead || f.position.isBehind) || time.Now().Before(f.recheckAt) {
 		return false
 	}
 	f.recheckAt = time.Now().Add(recheckInterval/2 + rand.N(recheckInterval))

@@ -38,6 +38,12 @@ const onlyIf = (condition: object) => ({
   fallthrough: { variation: 'off' },
 })
 
+/** An event that changes no flag, but the root. */
+const smallChange = {
+  root: 'root-3',
+  ruleset: { format: 1, root: 'root-3', flags: [], removed: { flags: [], segments: [] } },
+}
+
 describe.for(installedLanguages)('the client for %s', (language) => {
   const start = (options: Parameters<typeof startService>[1]) => startService(language, options, onTestFinished)
 
@@ -137,6 +143,20 @@ describe.for(installedLanguages)('the client for %s', (language) => {
     expect(await service.evaluate('limit')).toMatchObject({ value: 2 })
     behind.state.headers = {}
     await expect.poll(() => service.evaluate('limit')).toMatchObject({ value: 'version' in state ? 1 : null })
+  })
+
+  test.for([
+    ['no event follows', ''],
+    ['a small change follows', `event: change\ndata: ${JSON.stringify(smallChange)}\n\n`],
+  ] as const)('gets a change that its stream has announced before other nodes had it, if %s', async ([, later]) => {
+    const node = await startStubNode({ version: 1, headers: { 'flags-peers': 'agree' } })
+    const service = await start({ urls: [node.url] })
+    await untilTrue('the client follows its node', () => node.streams.size === service.clients)
+    const loads = node.loads()
+    node.send(`event: resync\ndata: {"root":"root-2"}\n\n${later}`)
+    await untilTrue('the client has loaded the earlier flags', () => node.loads() >= loads + service.clients)
+    node.state.version = later ? 3 : 2
+    await expect.poll(() => service.evaluate('limit')).toMatchObject({ value: node.state.version })
   })
 
   test('leaves an isolated node', async () => {

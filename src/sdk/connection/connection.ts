@@ -179,11 +179,11 @@ export abstract class Connection {
       streamed: this.streamed,
       load: (api, node) => this.#load(api, node),
       isAhead: () => this.newer.isAhead,
-      apply: (change) => {
+      onChange: (change) => {
         for (const [key, version] of Object.entries(change.flags ?? {}))
           if (version === null) this.newer.noteDeleted(key, this.versionOf(key))
-        return this.apply(change)
       },
+      apply: (change) => this.apply(change),
       onAlive: (node, isIsolated) => this.#alive(node, isIsolated),
       onLost: (failure) => this.#lost(failure),
     })

@@ -4,13 +4,14 @@ import { type FlagsClientError, toClientError } from '../errors.ts'
 import { pause } from './idle-timeout.ts'
 import type { NodeApi, NodeRequest } from './node-api.ts'
 import type { Outcome, Plan, Step } from './plan.ts'
+import { StreamPosition } from './stream-position.ts'
 
 /** The header that names the nodes in other regions. */
 const distantNodes = 'flags-distant-nodes'
 
 /** Milliseconds to block a stream after an oversized event. */
 const tooLargeMs = 5 * 60_000
-/** Average milliseconds between checks while the node is isolated, or lacks versions that the client has. */
+/** Average milliseconds between checks while the node is isolated, or the client is ahead of it or behind it. */
 const recheckMs = 5_000
 /** Nodes that one check asks whether they are isolated. */
 const probedMax = 3
@@ -28,6 +29,8 @@ export interface FollowerDeps {
   readonly load: (api: NodeApi, node: string) => Promise<Headers>
   /** True while the client has versions that its node lacks. */
   readonly isAhead: () => boolean
+  /** Called for each change that the stream announces. */
+  readonly onChange: (change: Readonly<Record<string, unknown>>) => void
   /** Applies the changes that an event contains. Returns false if it does not contain them. */
   readonly apply: (change: Readonly<Record<string, unknown>>) => Promise<boolean>
   /** Called when a node responds and the client has its current ruleset. */
@@ -43,6 +46,9 @@ export class Follower {
   #node = ''
   #isIsolated = false
   #isRechecking = false
+  readonly #position = new StreamPosition()
+  /** The loads in progress. */
+  readonly #loads = new Set<Promise<Headers>>()
   /** Ends the open stream. undefined without one. */
   #endStream: (() => void) | undefined
 
@@ -94,8 +100,12 @@ export class Follower {
   }
 
   async #load(node: string, api = this.#deps.api): Promise<void> {
-    const { plan, load } = this.#deps
-    const headers = await load(api, node)
+    const { plan, load, root } = this.#deps
+    const loading = load(api, node)
+    this.#loads.add(loading)
+    const headers = await loading.finally(() => this.#loads.delete(loading))
+    // An evaluation with the status 304 can have another root than the last one.
+    this.#position.loaded(headers.get('flags-version') ?? root(), headers)
     plan.learn(api.nodesIn(headers), api.nodesIn(headers, distantNodes))
     // Behind a load balancer, the stream can come from another node than this response.
     this.#isIsolated = headers.has('flags-stale') || (this.#isIsolated && this.#endStream !== undefined)
@@ -109,14 +119,16 @@ export class Follower {
   }
 
   /**
-   * Looks for a node that is not isolated, and asks whether the node has caught up. The client follows its node in the
-   * meantime, because all others may have failed.
+   * Looks for a node that is not isolated, and loads again until the client and its node agree. The client follows its
+   * node in the meantime, because all others may have failed.
    */
   async #recheck(): Promise<void> {
     const { signal, isAhead } = this.#deps
+    const isDue = () => (this.#isIsolated || isAhead() || this.#position.isBehind) && !signal.aborted
     this.#isRechecking = true
-    for (let waitMs = recheckMs / 10; (this.#isIsolated || isAhead()) && !signal.aborted; waitMs = recheckMs) {
+    for (let waitMs = recheckMs / 10; isDue(); waitMs = recheckMs) {
       await pause(waitMs * (0.5 + Math.random()), signal)
+      if (!isDue()) break
       // The steps of the plan report failures.
       await (this.#isIsolated ? this.#leaveIsolated() : this.#load(this.#node)).catch(() => undefined)
     }
@@ -154,6 +166,7 @@ export class Follower {
       onRetry: (ms: number) => plan.setSpread(ms),
     }
     try {
+      this.#position.announce(root())
       const { events, headers, end } = await api.follow(node, root() ?? '', streamed, signs)
       plan.learn(api.nodesIn(headers), api.nodesIn(headers, distantNodes))
       this.#isIsolated = headers.has('flags-stale')
@@ -171,6 +184,7 @@ export class Follower {
         return this.#failed(failure)
     } finally {
       this.#endStream = undefined
+      this.#position.announce(undefined)
     }
     if (isHidden()) return { what: 'hidden' }
     this.#deps.onLost()
@@ -187,8 +201,13 @@ export class Follower {
       this.#alive(node)
     }
     if (event !== 'change' && event !== 'resync') return
-    const change: unknown = JSON.parse(data)
-    const isApplied = event === 'change' && isObject(change) && (await this.#deps.apply(change))
+    const parsed: unknown = JSON.parse(data)
+    const change = isObject(parsed) ? parsed : {}
+    // A response can be older than the event, and would undo it.
+    await Promise.allSettled(this.#loads)
+    this.#position.announce(change.root as string | undefined)
+    this.#deps.onChange(change)
+    const isApplied = event === 'change' && !this.#position.isBehind && (await this.#deps.apply(change))
     if (!isApplied) await this.#load(node)
   }
 }

@@ -2,7 +2,7 @@
  * Milliseconds for which nodes must agree with their peers before a client takes an older version. A node needs a few
  * seconds to notice a partition, or to fetch what it has missed.
  */
-const agreedMs = 10_000
+export const agreedMs = 10_000
 /** Maximum deleted flags that a client remembers. */
 const deletedMax = 100
 
@@ -73,6 +73,6 @@ export class NewerVersions {
   }
 }
 
-function lacksPeers(headers: Headers): boolean {
+export function lacksPeers(headers: Headers): boolean {
   return headers.has('flags-stale') || headers.get('flags-peers') === 'missing'
 }

@@ -7,6 +7,7 @@ from http.client import HTTPMessage
 from threading import Event
 from typing import Final
 
+from ._position import Position
 from ._settings import Settings, is_node_url
 from ._store import Store, log
 from ._transport import NodeError, Request, Transport
@@ -24,7 +25,7 @@ _SHORT_LIVED: Final = 2
 """A stream that ends earlier counts as a failure."""
 _DELAY_MAX: Final = 5
 _RECHECK: Final = 5
-"""Interval of checks while the node is isolated, or lacks versions that the client has."""
+"""Interval of checks while the node is isolated, or the client is ahead of it or behind it."""
 _STALE_AFTER: Final = 5
 _ROUND_MIN: Final = 3
 """Attempts in a round, also with one URL, because a load balancer selects another node for each."""
@@ -54,6 +55,7 @@ class Follower:
         self._fresh_until: float = earlier._fresh_until if earlier else -math.inf
         self._has_loaded: bool = earlier._has_loaded if earlier else False
         self._is_isolated = False
+        self._position = Position()
         self._recheck_at = 0.0
         self._saved, self._save_at = store.ruleset, 0.0
 
@@ -128,6 +130,10 @@ class Follower:
             self._store.take(document, received)
         if root and self._store.is_ahead and self._store.is_complete(received):
             return self._load(is_whole=True)
+        was_behind = self._position.is_behind
+        self._position.loaded(self._store.root, received)
+        if self._position.is_behind and not was_behind:
+            self._recheck_at = time.monotonic() + _RECHECK / 10
         warning = received.get("flags-warning")
         if warning and warning != self.warning:
             log.warning("the node warns: %s", warning)
@@ -145,6 +151,7 @@ class Follower:
         request = Request("/stream", timeout, None, {"definitions": "true"}, headers)
         with self._transport.stream(self.node, request) as stream:
             self._learn(stream.headers)
+            self._position = Position(self._store.root)
             heartbeat_ms = int(stream.headers.get("flags-heartbeat", 0))
             silence = max(_MISSED_HEARTBEATS * heartbeat_ms / 1000, self._patience) if heartbeat_ms else _SILENCE
             stream.socket.settimeout(silence)
@@ -177,15 +184,17 @@ class Follower:
             for key, version in change.get("flags", {}).items():
                 if version is None:
                     self._store.note_deleted(key)
+            self._position.announce(change.get("root"))
             # Only a response shows whether a warning still applies.
-            if "ruleset" in change and not self.warning:
+            if "ruleset" in change and not self.warning and not self._position.is_behind:
                 self._store.take(change["ruleset"])
             else:
                 self._load()
 
     def _recheck(self) -> bool:
         """Returns true if the client leaves an isolated node. It stays if all others have failed."""
-        if not (self._is_isolated or self._store.is_ahead) or time.monotonic() < self._recheck_at:
+        is_due = self._is_isolated or self._store.is_ahead or self._position.is_behind
+        if not is_due or time.monotonic() < self._recheck_at:
             return False
         self._recheck_at = time.monotonic() + _RECHECK * random.uniform(0.5, 1.5)
         if not self._is_isolated:

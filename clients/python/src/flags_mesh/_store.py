@@ -16,7 +16,7 @@ log: Final = logging.getLogger("flags_mesh")
 _FORMAT: Final = 1
 _STAMP_DIGITS: Final = 32
 _DELETIONS_MAX: Final = 100
-_AGREEMENT_SECONDS: Final = 10
+AGREEMENT_SECONDS: Final = 10
 """Time for which a node must agree with its peers. It needs a few seconds to notice a partition."""
 
 
@@ -65,11 +65,11 @@ class Store:
 
     def is_complete(self, headers: HTTPMessage) -> bool:
         """Returns whether no node of the mesh has a version that the sender of a response lacks."""
-        if _lacks_peers(headers):
+        if lacks_peers(headers):
             self._agreed_since = None
             return False
         self._agreed_since = self._agreed_since or time.monotonic()
-        return "flags-peers" not in headers or time.monotonic() - self._agreed_since >= _AGREEMENT_SECONDS
+        return "flags-peers" not in headers or time.monotonic() - self._agreed_since >= AGREEMENT_SECONDS
 
     def _changed(self, sent: Definitions, removed: dict[str, list[str]]) -> Definitions:
         definitions = dict(self.ruleset.definitions)
@@ -99,7 +99,7 @@ class Store:
             if name in merged:
                 is_newer = _version(own) > _version(merged[name])
             else:
-                is_newer = _lacks_peers(headers) and _version(own) > newest and not self._is_deleted(name, own)
+                is_newer = lacks_peers(headers) and _version(own) > newest and not self._is_deleted(name, own)
             if is_newer:
                 merged[name], is_ahead = own, True
         self.is_ahead = is_ahead
@@ -150,5 +150,5 @@ def _version(definition: dict[str, Any]) -> str:
     return str(definition.get("version", ""))
 
 
-def _lacks_peers(headers: HTTPMessage) -> bool:
+def lacks_peers(headers: HTTPMessage) -> bool:
     return "flags-stale" in headers or headers.get("flags-peers") == "missing"
