@@ -37,14 +37,14 @@ function change(damage: (bytes: Buffer) => void): void {
 }
 
 /**
- * Returns the positions of a register's rows. In a row, the stamp follows the key. When SQLite splits a page, it leaves
- * a copy behind that it does not read.
+ * Returns the positions of a register's rows. In a row, the stamp and the value follow the key. When SQLite splits a
+ * page, it leaves a copy behind that it does not read. Omits a copy if another row has overwritten its value.
  */
 function rowsOf(bytes: Buffer, registerKey: string): number[] {
   const rows: number[] = []
   for (let at = bytes.indexOf(registerKey); at >= 0; at = bytes.indexOf(registerKey, at + 1)) {
-    const stamp = bytes.toString('latin1', at + registerKey.length, at + registerKey.length + 32)
-    if (/^[0-9a-f]{32}/.test(stamp)) rows.push(at)
+    const columns = bytes.toString('latin1', at + registerKey.length, at + registerKey.length + 42)
+    if (/^[0-9a-f]{32}\{"schema":/.test(columns)) rows.push(at)
   }
   expect(rows).not.toEqual([])
   return rows
