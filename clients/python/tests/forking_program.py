@@ -1,6 +1,5 @@
 """Forks workers while a flag changes continuously. Prints the number of evaluations of another flag."""
 
-import ctypes
 import os
 import subprocess
 import sys
@@ -25,13 +24,13 @@ flags = FlagsClient.connect([url], cache=f"{folder}/flags.json", timeout=60, rep
 
 
 def fork_as_uwsgi() -> int:
-    """Forks in C. Hides the client from the hooks, which uWSGI does not call."""
-    interpreter = ctypes.pythonapi
+    """Hides the client from the hooks, which uWSGI does not call.
+
+    A fork through ctypes can hang: the child runs bytecode before it has reset the lock of the interpreter.
+    """
     clients = set(_open_clients)
     _open_clients.clear()
-    interpreter.PyOS_BeforeFork()
-    pid: int = ctypes.PyDLL(None).fork()
-    interpreter.PyOS_AfterFork_Parent() if pid else interpreter.PyOS_AfterFork_Child()
+    pid = os.fork()
     _open_clients.update(clients)
     return pid
 
