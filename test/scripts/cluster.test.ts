@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { afterAll, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, expect, test, vi } from 'vitest'
 import { firstTakenPort } from '../../scripts/cluster/free-ports.ts'
 import { ClusterDirectory } from '../../scripts/cluster/local-node.ts'
 
@@ -14,10 +14,8 @@ const directory = mkdtempSync(join(tmpdir(), 'flags-cluster-'))
 const home = new ClusterDirectory(join(directory, 'cluster'))
 const basePort = await freePorts(4)
 
-afterAll(async () => {
-  await home.stop(home.running())
-  rmSync(directory, { recursive: true, force: true })
-})
+afterEach(() => home.stop(home.started()))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 /** Returns the first of `count` consecutive free ports. */
 async function freePorts(count: number): Promise<number> {
@@ -46,21 +44,24 @@ async function run(...args: string[]): Promise<{ code: number | null; out: strin
   return { code, out, err }
 }
 
-/** Waits until all three nodes see each other. A node that is busy for half a second is missing for a moment. */
-async function untilComplete(): Promise<void> {
-  await expect.poll(async () => (await run('status')).out.match(/ready +sees 3 of 3/g)?.length).toBe(3)
+/** Waits until all nodes see each other. A node that is busy for half a second is missing for a moment. */
+async function untilComplete(nodes: number): Promise<void> {
+  const complete = new RegExp(`ready +sees ${nodes} of ${nodes}`, 'g')
+  await expect.poll(async () => (await run('status')).out.match(complete)?.length).toBe(nodes)
 }
 
 test('a detached mesh starts, is seen by status and logs, rejects a second one, and stops', async () => {
   const started = await run('3', '--detach')
-  expect(started).toMatchObject({ code: 0, err: 'starting 3 nodes ...\n' })
+  expect(started.code).toBe(0)
+  // A start that takes more than three seconds shows its progress.
+  expect(started.err).toMatch(/^starting 3 nodes \.\.\.\n([0-3] of 3 nodes are complete; .+\n)*$/)
   const lines = started.out.trimEnd().split('\n')
   expect(lines.slice(0, 3)).toEqual([0, 1, 2].map((i) => `node-${i} http://127.0.0.1:${basePort + i}`))
   expect(lines[3]).toMatch(/^mesh of 3 nodes ready in \d+\.\d s$/)
   expect(home.running().map(({ index }) => index)).toEqual([0, 1, 2])
   expect(existsSync(join(home.path, 'node-2/flags.db'))).toBe(true)
 
-  await untilComplete()
+  await untilComplete(3)
   const logged = (await run('logs', '1')).out
   expect(logged).toMatch(/^node-1 \| \{.*"listening"/m)
   expect(logged).not.toContain('node-0 |')
@@ -76,7 +77,7 @@ test('a detached mesh starts, is seen by status and logs, rejects a second one, 
   await expect.poll(() => home.running().length).toBe(2)
   expect((await run('status')).out).toMatch(/node-1 .* ended, last log entry \d{4}-\d\d-\d\d \d\d:\d\d:\d\d/)
   expect(await run('restart')).toEqual({ code: 0, out: 'restarted node-1\n', err: '' })
-  await untilComplete()
+  await untilComplete(3)
   expect(await run('restart')).toMatchObject({ code: 1, err: 'All nodes are running.\n' })
 
   expect(await run('stop')).toEqual({ code: 0, out: 'stopped 3 nodes\n', err: '' })
@@ -88,7 +89,7 @@ test('a node that restarts from another terminal keeps its admin key', async () 
   vi.stubEnv('FLAGS_ADMIN_KEY', 'cluster-test-admin-key')
   expect(await run('2', '--detach')).toMatchObject({ code: 0 })
   vi.unstubAllEnvs()
-  expect((await run('status')).out).toMatch(/node-0 .* sees 2 of 2/)
+  await untilComplete(2)
   expect(await run('restart', '1')).toMatchObject({ code: 0, out: 'restarted node-1\n' })
   expect((await fetch(`http://127.0.0.1:${basePort + 1}/flags`)).status).toBe(401)
   await run('stop')
