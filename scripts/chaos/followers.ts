@@ -22,6 +22,8 @@ export class Followers {
     const urls = this.#cluster.nodes.map((node) => `http://node-${node}`)
     const locate: typeof fetch = async (input, init) => fetch(this.#locate(String(input)), init)
     this.#clients = await Promise.all(urls.map(() => FlagsClient.connect({ urls, reportMs: 0, fetch: locate })))
+    // Lost connections are expected. Without a listener, the clients print them.
+    for (const client of this.#clients) client.on('error', () => undefined)
   }
 
   /**
