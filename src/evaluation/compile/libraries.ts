@@ -35,6 +35,7 @@ export interface Libraries {
   /** For imported flags. */
   readonly foreign: Operators<VendorOperator> & {
     readonly buckets: Readonly<Record<Exclude<RolloutAlgorithm, 'flags'>, CompileImportedBuckets>>
+    readonly parseLooseDate: (value: unknown) => number
   }
   readonly timeWindows: Pick<typeof import('./time/time-window.ts'), 'compileWindow' | 'windowChanges'>
   /** Only for private rulesets, which servers do not evaluate. */

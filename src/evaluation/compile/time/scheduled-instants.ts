@@ -1,7 +1,6 @@
 import { defaultEnvironment } from '../../model/effective-settings.ts'
 import type { Condition, FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../model/model.ts'
 import { unleashClockOperators } from '../../model/names.ts'
-import { parseLooseDate } from '../../model/values/loose-date.ts'
 import { conditionsOf } from '../../model/walk-conditions.ts'
 import { library } from '../libraries.ts'
 import { parseInstant } from './instant.ts'
@@ -94,7 +93,7 @@ function* inConditions(conditions: readonly Condition[]): Iterable<number> {
     if ('jsonLogic' in condition) yield* library('jsonLogic').instants(condition.jsonLogic)
     if (!('op' in condition) || !unleashClockOperators.has(condition.op)) continue
     const [value] = condition.values ?? []
-    const atMs = parseLooseDate(value)
+    const atMs = library('foreign').parseLooseDate(value)
     // "After" starts to match one millisecond later.
     yield condition.op === 'unleash:DATE_AFTER' ? atMs + 1 : atMs
   }

@@ -1,3 +1,4 @@
+import { parseLooseDate } from '../../model/values/loose-date.ts'
 import type { Libraries } from '../libraries.ts'
 import { flagdBuckets } from './flagd-buckets.ts'
 import { flagdConditionOperators } from './flagd-condition-operators.ts'
@@ -8,7 +9,7 @@ import { launchDarklyOperators } from './launchdarkly-operators.ts'
 import { unleashBuckets, unleashVariantBuckets } from './unleash-buckets.ts'
 import { unleashOperators } from './unleash-operators.ts'
 
-/** The operators and hash functions of other servers, which imported flags keep. */
+/** The operators, hash functions and dates of other servers, which imported flags keep. */
 export const vendorRules: Libraries['foreign'] = {
   operators: { ...flagdConditionOperators, ...unleashOperators, ...goffOperators, ...launchDarklyOperators },
   buckets: {
@@ -18,4 +19,5 @@ export const vendorRules: Libraries['foreign'] = {
     goff: goffBuckets,
     launchdarkly: launchDarklyBuckets,
   },
+  parseLooseDate,
 }
