@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import type { ClientOptions } from '../../src/sdk/index.ts'
+import type { ClientOptions, FlagsClient } from '../../src/sdk/index.ts'
 import { RemoteFlagsClient } from '../../src/sdk/remote.ts'
 import { connect, type ListeningTestbed, startTestbed, until } from './testbed.ts'
 
@@ -58,8 +58,17 @@ async function connectRemote({ bootstrap: _, ...options }: ClientOptions): Promi
   return client
 }
 
+type Step =
+  | { readonly put: string; readonly enabled: boolean; readonly isLarge: boolean }
+  | { readonly remove: string }
+  | 'lag'
+  | 'catchUp'
+  | 'hold'
+  | 'release'
+  | 'refresh'
+
 const key = fc.constantFrom('a', 'b', 'c')
-const step = fc.oneof(
+const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ put: key, enabled: fc.boolean(), isLarge: fc.boolean() }) },
   fc.record({ remove: key }),
   { weight: 4, arbitrary: fc.constantFrom('lag', 'catchUp', 'hold', 'release', 'refresh') },
@@ -69,7 +78,7 @@ describe.each([
   ['FlagsClient', connect],
   ['RemoteFlagsClient', connectRemote],
 ] as const)('%s', (_, start) => {
-  const valuesOf = (client: Awaited<ReturnType<typeof start>>) =>
+  const valuesOf = (client: FlagsClient | RemoteFlagsClient) =>
     Object.fromEntries(client.keys().map((one) => [one, client.isEnabled(one, context)]))
 
   test('gets a switch-off that its stream has announced before the other nodes had it', async () => {
@@ -86,7 +95,7 @@ describe.each([
 
   test('ends with the flags of its stream, whichever responses are late or come from a node that lags', async () => {
     const bed = await startTestbed()
-    async function run(steps: fc.ValueOf<typeof step>[], index: number): Promise<void> {
+    async function run(steps: readonly Step[], index: number): Promise<void> {
       const namespace = `run-${index}`
       const balancer = createBalancer(bed, namespace)
       const expected: Record<string, boolean> = { first: true }
