@@ -120,7 +120,7 @@ describe.each([
       await Promise.all(refreshes)
       await expect.poll(() => valuesOf(client), { message: JSON.stringify(steps) }).toEqual(expected)
     }
-    // All at once, because each can wait for seconds.
+    // The runs are concurrent, because each can wait for seconds.
     await Promise.all(fc.sample(fc.array(step, { minLength: 4, maxLength: 12 }), { numRuns: 20 }).map(run))
   })
 })
