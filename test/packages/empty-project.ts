@@ -6,8 +6,6 @@ import { dirname, join } from 'node:path'
 import { onTestFinished, type TestContext } from 'vitest'
 
 const dist = join(import.meta.dirname, '../../dist')
-/** The timeout of a command in milliseconds. Installing takes minutes on a busy machine. */
-const runMs = 8 * 60_000
 
 export interface Ended {
   readonly code: number | null
@@ -88,7 +86,7 @@ export function launch(folder: string, command: string, ...args: readonly string
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(FLAGS_|NODE_(ENV|OPTIONS|COMPILE_CACHE)$)/.test(name)),
   )
-  const child = spawn(command, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], timeout: runMs })
+  const child = spawn(command, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   return child
 }

@@ -9,6 +9,8 @@ const documented = 'npm install --global "$(npm pack --silent --allow-git=all gi
 
 test.for(npmVersions)(
   'with npm %s, the documented command installs a working program from git',
+  // CI runs it with the lowest priority, so it can wait for all other steps.
+  { timeout: 60 * 60_000 },
   async (version, context) => {
     const folder = emptyProject()
     const line = documented.replace('git+URL', `git+file://${root}`)
