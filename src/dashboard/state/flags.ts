@@ -16,6 +16,8 @@ const waitingMax = 500
 /** Milliseconds between requests for changed flags. Combines several changes of a flag. */
 const pauseMs = 100
 const pauseMsMax = 2_000
+/** Milliseconds for which the page asks again for a version that the stream has announced. */
+const lagMsMax = 10_000
 
 interface Page {
   readonly flags: readonly Flag[]
@@ -26,6 +28,7 @@ export function forgetFlags(): void {
   isLoaded.value = false
   flags.value = new Map()
   waiting.clear()
+  announced.clear()
   isListOld = false
 }
 
@@ -70,6 +73,8 @@ function loadUnused(): Promise<readonly string[]> {
 
 /** Keys of changed flags that are not loaded yet. */
 const waiting = new Set<string>()
+/** The versions of these flags in the stream. A load balancer can pass a request to a node that lacks them. */
+const announced = new Map<string, { readonly version: string; readonly atMs: number }>()
 /** True if the stream could not report all changes. */
 let isListOld = false
 /** Aborts with the current connection. */
@@ -85,6 +90,7 @@ export function onChange(
     if (version === null) gone.push(key)
     // The response to a request in progress can be older than this change.
     if (reading === signal || (version !== null && flags.peek().get(key)?.version !== version)) waiting.add(key)
+    if (waiting.has(key)) announced.set(key, { version: version ?? '', atMs: Date.now() })
   }
   if (gone.length > 0) take([], gone)
   if (waiting.size > 0) void readChanges(signal)
@@ -108,6 +114,7 @@ async function readChanges(signal: AbortSignal): Promise<void> {
     try {
       await (isMuch ? loadFlags(signal) : readFlags(keys, signal))
       noteLoad('flags')
+      repeatLagging(keys)
     } catch (error) {
       noteLoad('flags', error)
       // The request failed, so the flags are still to load.
@@ -120,6 +127,15 @@ async function readChanges(signal: AbortSignal): Promise<void> {
     wait = Math.min(pauseMsMax, wait * 1.5)
   }
   if (reading === signal) reading = undefined
+}
+
+/** Notes the flags for another request if their response was older than the stream. */
+function repeatLagging(keys: readonly string[]): void {
+  for (const key of keys) {
+    const { version = '', atMs = 0 } = announced.get(key) ?? {}
+    if (isOlder(flags.peek().get(key)?.version ?? '', version) && Date.now() - atMs < lagMsMax) waiting.add(key)
+    if (!waiting.has(key)) announced.delete(key)
+  }
 }
 
 async function readFlags(keys: readonly string[], signal: AbortSignal): Promise<void> {

@@ -56,6 +56,15 @@ test('a flag that others delete while the page reads it stays deleted', async ()
   expect(await gone.count()).toBe(0)
 })
 
+test('a change appears although the first node that the page asks does not have it yet', async () => {
+  const before = await mesh.call(0, 'POST', '/flags', { key: 'lagging' })
+  const page = await mesh.open(0)
+  await page.getByRole('link', { name: 'lagging', exact: true }).waitFor()
+  await page.route(/\/flags\?.*keys=/, (route) => route.fulfill({ json: { flags: [before] } }), { times: 1 })
+  await mesh.call(0, 'PATCH', '/flags/lagging', { owner: 'web' })
+  await expect.poll(() => page.getByRole('row', { name: /lagging.* web/ }).count()).toBe(1)
+})
+
 test('Ctrl S saves a correction that the node has not validated yet', async () => {
   await mesh.call(0, 'POST', '/flags', { key: 'corrected' })
   const page = await mesh.open(0, '/ui/flags/corrected/json')
