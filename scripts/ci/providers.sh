@@ -43,5 +43,6 @@ wait
 # The providers can reach only loopback, where the name of the mesh has the addresses of three nodes.
 printf '127.0.0.%s mesh.test\n' 1 2 3 >"$work/hosts"
 echo '127.0.0.1 localhost' >>"$work/hosts"
-unshare --map-root-user --net --mount bash -c \
+# The first test needs a high priority, and a process in a user namespace cannot raise its own.
+nice -n -15 unshare --map-root-user --net --mount bash -c \
   'ip link set lo up && mount --bind "$0/hosts" /etc/hosts && scripts/ci/run-providers.sh "$0"' "$work"

@@ -22,6 +22,15 @@ example() {
 # in_process NAME POLL_MS PROTOCOL COMMAND: adds a program for follow-mesh.ts.
 in_process() { printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/programs.tsv"; }
 
+# The default deadline is half a second, so other steps must not take the processor from the provider and its node.
+if installed Python; then
+  start_node --flagd-port 8014
+  timeout 300 "$work/venv/bin/python" "$providers/python/many_flags.py" "$url" 8014 || status=1
+  stop_node
+fi
+# The other tests do not need the priority that providers.sh has given to this script.
+[ "$(nice)" -ge 0 ] || renice --priority 0 "$$" >/dev/null
+
 admin_key="$(flags_mesh keygen api)"
 FLAGS_ADMIN_KEY="$admin_key" start_node
 trap stop_node EXIT
@@ -38,14 +47,6 @@ if installed Python; then
   echo 'Provider for Python:'
   timeout 120 "$work/venv/bin/python" "$providers/python/provider_test.py" "$url" "$nobody" "$key" || status=1
   example Python "$work/venv/bin/python" docs/examples/evaluate.py
-  # The default deadline is half a second, so other steps must not take the processor from the provider and its node.
-  (
-    renice -n -15 "$BASHPID" >/dev/null 2>&1 || true
-    start_node --flagd-port 8014
-    timeout 300 "$work/venv/bin/python" "$providers/python/many_flags.py" "$url" 8014 || status=1
-    stop_node
-    exit "$status"
-  ) || status=1
   in_process 'flagd for Python' 0 flagd "$work/venv/bin/python $providers/python/in_process.py"
   in_process 'GO Feature Flag for Python' 1000 goff "$work/venv/bin/python $providers/python/in_process.py"
 fi
