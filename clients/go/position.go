@@ -21,8 +21,8 @@ func (p *position) announce(root string) {
 	p.announcedAt = time.Now()
 }
 
-// loaded notes the root of a response. Another root can also be a later one. The client knows this only after the
-// nodes have had time to agree.
+// loaded notes the root of a response. If it differs from the announced one, it can be older or newer. It counts as
+// newer after the nodes have had time to agree.
 func (p *position) loaded(root string, header http.Header) {
 	p.isBehind = p.root != "" && root != p.root && (time.Since(p.announcedAt) < agreement || lacksPeers(header))
 }

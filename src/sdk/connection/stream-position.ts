@@ -18,7 +18,10 @@ export class StreamPosition {
     this.isBehind &&= root !== undefined
   }
 
-  /** Another root can also be a later one. The client knows this only after the nodes have had time to agree. */
+  /**
+   * Notes the root of a response. If it differs from the announced one, it can be older or newer. It counts as newer
+   * after the nodes have had time to agree.
+   */
   loaded(root: string | undefined, headers: Headers): void {
     this.isBehind = !!this.#root && root !== this.#root && (lacksPeers(headers) || Date.now() - this.#atMs < agreedMs)
   }

@@ -22,6 +22,10 @@ class Position:
         self._announced_at = time.monotonic()
 
     def loaded(self, root: str | None, headers: HTTPMessage) -> None:
-        """Another root can also be a later one. The client knows this only after the nodes have had time to agree."""
+        """Notes the root of a response.
+
+        If it differs from the announced one, it can be older or newer. It counts as newer after the nodes have had time
+        to agree.
+        """
         is_recent = time.monotonic() - self._announced_at < AGREEMENT_SECONDS
         self.is_behind = bool(self._root) and root != self._root and (is_recent or lacks_peers(headers))
