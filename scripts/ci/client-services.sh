@@ -1,4 +1,4 @@
-# A function for scripts that run test/clients/service. It needs toolchains.sh.
+# A function for scripts that run test/e2e/clients/service. It needs toolchains.sh.
 
 # install_client_services REQUIREMENTS: installs the services in $work, and exports this folder as CLIENT_SERVICES.
 # Prints which languages it skips. A Go service that does not compile is a failure.
@@ -11,7 +11,7 @@ install_client_services() {
     rm -rf "$work/venv"
   fi
   if have go; then
-    go -C test/clients/service build -buildvcs=false -o "$work/go-service" .
+    go -C test/e2e/clients/service build -buildvcs=false -o "$work/go-service" .
   else
     echo 'Skipped the client for Go: go is missing' >&2
   fi

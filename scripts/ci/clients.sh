@@ -45,10 +45,10 @@ install_as_documented() {
 }
 
 check_python() {
-  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/clients/service docs/examples/python bench/languages)
+  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/e2e/clients/service docs/examples/python bench/languages)
   check ruff format --no-cache --check --config clients/python/pyproject.toml "${sources[@]}"
   check ruff check --no-cache --config clients/python/pyproject.toml "${sources[@]}"
-  check within clients/python mypy --cache-dir "$work/mypy" src tests "$root"/{test/clients/service,docs/examples/python}/*.py
+  check within clients/python mypy --cache-dir "$work/mypy" src tests "$root"/{test/e2e/clients/service,docs/examples/python}/*.py
   check within clients/python with_vectors pytest -q -p no:cacheprovider
   check install_as_documented '^pip install .*clients/python.tar'
   check within docs/examples/python pytest -q -p no:cacheprovider
@@ -57,8 +57,8 @@ check_python() {
 
 check_go() {
   local module
-  check test -z "$(gofmt -l clients/go test/clients docs/examples/go bench/languages | tee /dev/stderr)"
-  for module in clients/go clients/go/openfeature test/clients/service; do check go -C "$module" vet ./...; done
+  check test -z "$(gofmt -l clients/go test/e2e/clients docs/examples/go bench/languages | tee /dev/stderr)"
+  for module in clients/go clients/go/openfeature test/e2e/clients/service; do check go -C "$module" vet ./...; done
   check go -C clients/go test -race ./...
   check with_vectors go -C clients/go test -count=1 ./...
   check go -C clients/go/openfeature test ./...
@@ -72,5 +72,5 @@ check_go() {
 
 [ ! -d "$work/venv" ] || check_python
 ! have go || check_go
-check node_modules/.bin/node node_modules/vitest/vitest.mjs run --project clients
+check node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e test/e2e/clients/
 exit "$status"

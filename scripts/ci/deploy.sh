@@ -19,15 +19,15 @@ debian() {
 if ! debian promtool prometheus; then
   skipped 'the alerts' 'promtool is missing, and cannot be installed'
 else
-  promtool test rules test/deploy/prometheus-rules.test.yaml || status=1
+  promtool test rules test/e2e/deploy/prometheus-rules.test.yaml || status=1
 fi
 
 if ! have python3; then
   skipped 'the chart and the dashboard' 'python3 is missing'
-elif ! python_with test/deploy/requirements.txt; then
+elif ! python_with test/e2e/deploy/requirements.txt; then
   skipped 'the chart and the dashboard' "$(lastly)"
 else
-  "$work/venv/bin/python" -m unittest discover --start-directory test/deploy --pattern '*_test.py' || status=1
+  "$work/venv/bin/python" -m unittest discover --start-directory test/e2e/deploy --pattern '*_test.py' || status=1
 fi
 
 exit "$status"

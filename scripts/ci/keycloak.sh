@@ -27,4 +27,4 @@ for _ in $(seq 300); do
   kill -0 "$server" 2>/dev/null || { tail -n 20 "$work/log" >&2; exit 1; }
   sleep 1
 done
-KEYCLOAK_URL="http://127.0.0.1:$port" node_modules/.bin/node node_modules/vitest/vitest.mjs run --project keycloak
+KEYCLOAK_URL="http://127.0.0.1:$port" node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e test/e2e/keycloak/

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks all states of the models (test/model) with Spin, and that each rejects two wrong rules. Prints the
+# Checks all states of the models (test/simulator/model) with Spin, and that each rejects two wrong rules. Prints the
 # shortest trace of each failure. Skips the check without Spin or a C compiler.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -9,7 +9,7 @@ for program in spin gcc; do
 done
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
-cp test/model/*.pml "$work"
+cp test/simulator/model/*.pml "$work"
 cd "$work"
 
 # check TITLE ERRORS OPTION…: fails if Spin finds another number of errors.

@@ -17,12 +17,12 @@ work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 . scripts/ci/toolchains.sh
 . scripts/ci/client-services.sh
-install_client_services test/clients/requirements.txt
+install_client_services test/e2e/clients/requirements.txt
 
 for proxy; do
   if [ "$proxy" = traefik ] && ! command -v traefik >/dev/null; then
     micromamba create --yes --quiet --prefix "$work/traefik" --channel conda-forge traefik=3.7
     PATH="$PATH:$work/traefik/bin"
   fi
-  REHEARSAL_PROXY="$proxy" node_modules/.bin/node node_modules/vitest/vitest.mjs run --project rehearsal --reporter=verbose
+  REHEARSAL_PROXY="$proxy" node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e test/e2e/rehearsal/ --reporter=verbose
 done

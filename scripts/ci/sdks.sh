@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/ci/toolchains.sh
 
-npx vitest run --project sdks
+npx vitest run --project e2e test/e2e/sdks/
 
 sdks="$PWD/test/conformance/sdks"
 work="$(mktemp -d)"

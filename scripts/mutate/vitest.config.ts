@@ -7,7 +7,7 @@ export default defineConfig({
       'test/{crdt,replica,evaluation,http/access}/**/*.test.ts',
       'test/mesh/transport/{seal,replay-window}.test.ts',
     ],
-    setupFiles: ['test/random-seed.ts'],
+    setupFiles: ['test/support/random-seed.ts'],
     env: { FUZZ_SEED: '1' },
     testTimeout: 600_000,
   },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import flagd from '../data/otel-demo.flagd.json' with { type: 'json' }
-import demo from '../data/otel-demo.flags.json' with { type: 'json' }
+import flagd from '../support/data/otel-demo.flagd.json' with { type: 'json' }
+import demo from '../support/data/otel-demo.flags.json' with { type: 'json' }
 import { rulesetOf } from './testbed.ts'
 
 test('the sixteen flags of the OpenTelemetry demo answer what flagd answers by default', () => {

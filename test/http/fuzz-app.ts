@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { type DocumentedOperation, type OpenApi, readOpenApi } from '../../scripts/fuzz-http/openapi-document.ts'
 import { fuzzRequests } from '../../scripts/fuzz-http/requests.ts'
 import { seededRandom } from '../../src/base/random.ts'
-import { randomSeed } from '../random-seed.ts'
+import { randomSeed } from '../support/random-seed.ts'
 import type { Testbed } from './testbed.ts'
 
 export interface AppFuzz {

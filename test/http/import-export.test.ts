@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { importBytesMax } from '../../src/base/limits.ts'
 import { createTestbed } from './testbed.ts'
 
-const demo = JSON.parse(readFileSync(new URL('../data/otel-demo.flags.json', import.meta.url), 'utf8')) as {
+const demo = JSON.parse(readFileSync(new URL('../support/data/otel-demo.flags.json', import.meta.url), 'utf8')) as {
   flags: { key: string }[]
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import demo from '../data/otel-demo.flagd.json' with { type: 'json' }
+import demo from '../support/data/otel-demo.flagd.json' with { type: 'json' }
 import { createTestbed } from './testbed.ts'
 
 const unleash = {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { createProgram } from '../../src/cli/commands.ts'
 import { recordingTerminal } from '../cli/recording-terminal.ts'
-import { commandLines } from '../generators/command-lines.ts'
-import { requests } from '../generators/requests.ts'
 import { createTestbed } from '../http/testbed.ts'
+import { commandLines } from '../support/generators/command-lines.ts'
+import { requests } from '../support/generators/requests.ts'
 
 /** Operations with a body that store no flags, keys or settings: they evaluate, count, preview or sign in. */
 const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream|login|sign-in|mesh\/bulk)\b/

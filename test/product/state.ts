@@ -1,6 +1,6 @@
 import type { Evaluation, Flag } from '../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
-import { contexts, environments, namespaces } from '../generators/names.ts'
+import { contexts, environments, namespaces } from '../support/generators/names.ts'
 
 /** A flag in an environment. */
 export interface Place {

@@ -1,5 +1,5 @@
-import type { Outcome } from '../generators/driver.ts'
-import type { Step } from '../generators/steps.ts'
+import type { Outcome } from '../support/generators/driver.ts'
+import type { Step } from '../support/generators/steps.ts'
 import type { Previews } from './checks/previews.ts'
 import type { Difference, State } from './state.ts'
 import type { World } from './world.ts'

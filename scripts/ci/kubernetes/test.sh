@@ -67,7 +67,7 @@ evaluate() {
 
 hide_machine
 chart="$root/scripts/deploy/helm/flags-mesh"
-last="$(grep --with-filename openedAt "$root"/test/promises/releases/*/made.json | sort -t '"' -k 4 | tail -n 1)"
+last="$(grep --with-filename openedAt "$root"/test/compatibility/releases/*/made.json | sort -t '"' -k 4 | tail -n 1)"
 last="${last%/made.json:*}"
 cd "$work"
 create_network

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import murmur from 'murmurhash3js-revisited'
 import { expect, test } from 'vitest'
 import { HashedSuffixes, murmur32, murmur32Bytes, murmur32Joined } from '../../../src/base/hashing/hash.ts'
-import vectors from '../../vectors/murmur3-x86-32.json' with { type: 'json' }
+import vectors from '../../support/vectors/murmur3-x86-32.json' with { type: 'json' }
 import { anyCharacter } from '../any-character.ts'
 
 const encoder = new TextEncoder()

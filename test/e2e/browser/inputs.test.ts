@@ -141,7 +141,9 @@ test('the Playground asks for the value of an attribute, and a tag needs more th
 
 test('a file in an old encoding is rejected with the cause', async () => {
   const page = await mesh.open(0, '/ui/import')
-  await page.locator('input[type=file]').setInputFiles(join(import.meta.dirname, '../../data/inputs/windows-1252.json'))
+  await page
+    .locator('input[type=file]')
+    .setInputFiles(join(import.meta.dirname, '../../support/data/inputs/windows-1252.json'))
   await page.getByText('windows-1252.json is not UTF-8').waitFor()
   expect(await page.getByText('kasse').count()).toBe(0)
 })

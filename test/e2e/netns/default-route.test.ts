@@ -11,7 +11,7 @@ beforeEach(() => {
 
 afterEach(() => mesh.stop())
 
-test('64: hosts with a bridge of containers before their outward interface advertise the address of the default route, and meet', async () => {
+test('hosts with a bridge of containers before their outward interface advertise the address of the default route, and meet', async () => {
   for (const { name } of mesh.hosts) {
     const inside = (...command: string[]) => execFileSync('ip', ['-n', name, ...command])
     inside('link', 'add', 'docker0', 'index', '20', 'type', 'bridge')

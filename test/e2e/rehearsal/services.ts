@@ -2,7 +2,7 @@ import { init } from '@launchdarkly/node-server-sdk'
 import { InMemStorageProvider, Unleash } from 'unleash-client'
 import { ignoreLateErrors } from '../../../scripts/unleash/sdk.ts'
 import { FlagsClient } from '../../../src/sdk/index.ts'
-import type { ClientService } from '../../clients/client-service.ts'
+import type { ClientService } from '../clients/client-service.ts'
 
 /** A program of the company, which evaluates in process. */
 export interface Service {

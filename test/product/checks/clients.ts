@@ -1,7 +1,7 @@
 import { settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
 import { FlagsClient } from '../../../src/sdk/index.ts'
 import { RemoteFlagsClient } from '../../../src/sdk/remote.ts'
-import { contexts } from '../../generators/names.ts'
+import { contexts } from '../../support/generators/names.ts'
 import type { Served } from '../state.ts'
 import type { Transition } from '../transition.ts'
 import { type Context, compare, type Subject } from './compare.ts'

@@ -1,4 +1,4 @@
-import { contexts } from '../../generators/names.ts'
+import { contexts } from '../../support/generators/names.ts'
 import { placeOf, type Served } from '../state.ts'
 import type { Transition } from '../transition.ts'
 import type { World } from '../world.ts'

@@ -1,7 +1,7 @@
 import { defaultEnvironment, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings } from '../../../src/evaluation/model/model.ts'
 import { flagReferences } from '../../../src/evaluation/model/references.ts'
-import type { Effect } from '../../generators/steps.ts'
+import type { Effect } from '../../support/generators/steps.ts'
 import { type Difference, isOff, placeOf, type Served, type State, writtenBetween } from '../state.ts'
 import type { Transition } from '../transition.ts'
 

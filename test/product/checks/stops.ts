@@ -1,5 +1,5 @@
 import { defaultEnvironment } from '../../../src/evaluation/model/effective-settings.ts'
-import type { Effect } from '../../generators/steps.ts'
+import type { Effect } from '../../support/generators/steps.ts'
 import { isOff, type Place, placeOf } from '../state.ts'
 import type { Transition } from '../transition.ts'
 import { targetsOf } from './effect.ts'

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Tests: test/deploy/prometheus-rules.test.yaml
+# Alerts for Prometheus. Tests: test/e2e/deploy/prometheus-rules.test.yaml
 groups:
   - name: flags-mesh
     rules:

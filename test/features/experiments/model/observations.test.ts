@@ -8,7 +8,7 @@ import {
   type SubjectKey,
   subjectHash,
 } from '../../../../src/features/experiments/model/subject-hash.ts'
-import vectors from '../../../vectors/stats.json' with { type: 'json' }
+import vectors from '../../../support/vectors/stats.json' with { type: 'json' }
 
 interface Counts {
   readonly level: number

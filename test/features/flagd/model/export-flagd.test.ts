@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { exportFlagd } from '../../../../src/features/flagd/model/export-flagd.ts'
-import demo from '../../../data/otel-demo.flagd.json' with { type: 'json' }
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
+import demo from '../../../support/data/otel-demo.flagd.json' with { type: 'json' }
 import { flagds, importFlagd, ours } from './flagd-twin.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)

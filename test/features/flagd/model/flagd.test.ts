@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { murmur32Bytes } from '../../../../src/base/hashing/hash.ts'
-import demo from '../../../data/otel-demo.flagd.json' with { type: 'json' }
+import demo from '../../../support/data/otel-demo.flagd.json' with { type: 'json' }
 import { expressions, flagdContext, variants } from './flagd-arbitraries.ts'
 import { flagds, importFlagd, type Outcome, ours } from './flagd-twin.ts'
 

@@ -10,7 +10,7 @@ import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 25)
-const vectors = JSON.parse(readFileSync(new URL('../../../data/goff-vectors.json', import.meta.url), 'utf8'))
+const vectors = JSON.parse(readFileSync(new URL('../../../support/data/goff-vectors.json', import.meta.url), 'utf8'))
 
 type Ruleset = ReturnType<typeof rulesetOf>
 

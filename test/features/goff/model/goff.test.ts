@@ -19,7 +19,9 @@ interface Vectors {
   readonly progressiveAnswers: Results
 }
 
-const vectors: Vectors = JSON.parse(readFileSync(new URL('../../../data/goff-vectors.json', import.meta.url), 'utf8'))
+const vectors: Vectors = JSON.parse(
+  readFileSync(new URL('../../../support/data/goff-vectors.json', import.meta.url), 'utf8'),
+)
 
 /** Returns the contexts for which imported GO Feature Flag flags differ from the original evaluation. */
 function differences(document: Readonly<Record<string, object>>, results: Results, contexts: readonly Context[]) {

@@ -21,7 +21,7 @@ import {
 import { levelAlpha } from '../../../../../src/features/experiments/model/statistics/level-alpha.ts'
 import { sampleRatio } from '../../../../../src/features/experiments/model/statistics/sample-ratio.ts'
 import { probabilityBest, thompsonWeights } from '../../../../../src/features/experiments/model/statistics/thompson.ts'
-import vectors from '../../../../vectors/stats.json' with { type: 'json' }
+import vectors from '../../../../support/vectors/stats.json' with { type: 'json' }
 
 interface Input extends Arms<Outcomes & Totals>, GuardTest {
   readonly tallies: readonly Arms<Outcomes>[]

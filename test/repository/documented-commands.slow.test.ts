@@ -1,0 +1,204 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { buffer, text } from 'node:stream/consumers'
+import { expect, onTestFinished, test } from 'vitest'
+import { freeTcpPort, freeUdpPort } from '../../scripts/cluster/free-ports.ts'
+import { runCli } from '../../src/cli/cli.ts'
+import { temporaryFolder } from '../cli/temporary-folder.ts'
+import { startTestbed } from '../sdk/testbed.ts'
+import { ask, type MeshMember } from '../support/cluster/api.ts'
+import { whenReady } from '../support/cluster/launch.ts'
+import { spawnForTest, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+import { startIdentityProvider } from '../support/identity-provider.ts'
+
+const root = join(import.meta.dirname, '../..')
+
+/** The pages that a newcomer reads, in this order. Their commands continue with the flags of the pages before. */
+const pages = [
+  'README.md',
+  'docs/concepts.md',
+  'docs/evaluation.md',
+  'docs/command-line.md',
+  'docs/agents.md',
+  'docs/experiments.md',
+]
+
+/** Commands for other machines, for packages, or for a state that the pages describe in words. */
+const elsewhere = /^(?:tar|npm|docker|git|kill|\.\/flags-mesh|sudo|claude|codex|code|flags-mesh login) /
+
+/** A command with the output that the page shows. */
+interface Step {
+  readonly page: string
+  readonly command: string
+  readonly shown?: string
+}
+
+function stepsOf(page: string): Step[] {
+  const markdown = readFileSync(join(root, page), 'utf8')
+  return [...markdown.matchAll(/^```(sh|console)\n(.*?)^```/gms)].flatMap(([, kind, block = '']) =>
+    kind === 'sh'
+      ? [
+          {
+            page,
+            command: block
+              .split('\n')
+              .filter((line) => !elsewhere.test(line))
+              .join('\n'),
+          },
+        ]
+      : block.split(/^\$ /m).flatMap((step) => {
+          const [command = '', ...output] = step.split('\n')
+          return command === '' || elsewhere.test(command) ? [] : [{ page, command, shown: output.join('\n') }]
+        }),
+  )
+}
+
+/** Replaces what differs between two runs. `…` stands for any text in a line. */
+function comparable(output: string): string {
+  return output
+    .replaceAll(/\b[0-9a-f]{32}\b/g, '…')
+    .replaceAll(/\d[\d.]* (?:ms|s|min) ago/g, '… ago')
+    .replaceAll(/[ \t]+/g, ' ')
+    .trim()
+}
+
+/**
+ * Runs commands in one shell. Its `flags-mesh` sends the arguments and the variables to this process, because starting
+ * Node.js takes most of the time of a command.
+ */
+async function openShell(url: string, home: string) {
+  writeFileSync(join(home, 'easy_cluster.sh'), '#!/bin/sh\n', { mode: 0o755 })
+  for (const name of ['flags', 'src']) mkdirSync(join(home, name), { recursive: true })
+  writeFileSync(join(home, 'users.json'), '[{"targetingKey": "ann"}]')
+  writeFileSync(join(home, 'beta.csv'), 'ann\nbob\n')
+  const server = createServer(async (request, response) => {
+    const [variables = '', ...argv] = String(await buffer(request)).split('\0--\0')
+    const env = Object.fromEntries(variables.split('\0').map((pair) => pair.split(/=(.*)/s).slice(0, 2)))
+    // A terminal shows both streams in the order of their lines. A file receives only standard output.
+    let output = ''
+    const write = (text: string) => {
+      output += text
+    }
+    const terminal = { out: write, err: env.WRITES_FILE ? () => {} : write, watched: false }
+    const given = (argv[0] ?? '').split('\0').slice(0, -1)
+    const args = given.map((arg) => (/^[\w-]+(?:\/[\w.-]*|\.\w+)$/.test(arg) ? join(home, arg) : arg))
+    const code = await runCli(args, env, async () => undefined, terminal)
+    response.statusCode = code === 0 ? 200 : 400
+    response.end(output.replaceAll(`${home}/`, ''))
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  onTestFinished(() => void server.close())
+  const own = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const preamble = `
+    flags-mesh() {
+      if [ -f /dev/stdout ]; then local -x WRITES_FILE=1; fi
+      { env -0; printf -- '--\\0'; printf '%s\\0' "$@"; } | curl -s --fail-with-body --data-binary @- ${own}
+    }
+    alias() { :; }
+    failed=0
+    trap 'failed=1' ERR
+    export FLAGS_URL=${url} XDG_CONFIG_HOME=${home}
+  `
+  return async (steps: readonly Step[]): Promise<readonly { readonly output: string; readonly code: number }[]> => {
+    const mark = '\u0001'
+    const script = steps.map(
+      ({ command }) =>
+        `${command.replaceAll(/(?:localhost|127\.0\.0\.1):80\d\d/g, url.slice('http://'.length))}\nprintf '${mark}%s${mark}' "$failed"; failed=0`,
+    )
+    const bash = spawn('bash', [], { cwd: home, env: { PATH: process.env.PATH }, stdio: 'pipe' })
+    bash.stdin.end(`exec 2>&1\n${preamble}\n${script.join('\n')}\n`)
+    const parts = (await text(bash.stdout)).split(mark)
+    return steps.map((_, index) => ({ output: parts[2 * index] ?? '', code: Number(parts[2 * index + 1]) }))
+  }
+}
+
+/** Runs the steps, and describes those that fail or print something else than their page shows. */
+async function faultsOf(url: string, steps: readonly Step[], home = temporaryFolder()): Promise<string> {
+  const results = await (await openShell(url, home))(steps)
+  const faults = steps.flatMap(({ page, command, shown }, index) => {
+    const { output = '', code = 1 } = results[index] ?? {}
+    const [is, expected] = [comparable(output), comparable(shown ?? '')]
+    const pattern = new RegExp(`^${expected.split('…').map(RegExp.escape).join('.*')}$`)
+    const isRight = shown === undefined ? code === 0 : pattern.test(is)
+    return isRight ? [] : [`${page}: ${command}\n${is}${shown === undefined ? '' : `\ninstead of\n${expected}`}`]
+  })
+  return faults.join('\n\n')
+}
+
+test('the commands of the pages run in their order, with the output that the pages show', async () => {
+  const { url } = await startTestbed()
+  // The node of the test does not restart with the admin key of the page.
+  const withoutKeys: Step = { page: '', command: 'unset FLAGS_API_KEY FLAGS_ADMIN_KEY' }
+  const steps = pages.flatMap((page) => [...stepsOf(page), withoutKeys])
+  expect(steps.length).toBeGreaterThan(25)
+  expect(await faultsOf(url, steps)).toBe('')
+})
+
+test('a real node takes a flag through the steps of "Release a feature"', async () => {
+  const { url } = await startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
+  const steps = stepsOf('docs/release-a-feature.md')
+  expect(steps.length).toBeGreaterThan(7)
+  expect(await faultsOf(url, steps)).toBe('')
+})
+
+/** Returns the variables in the `ini` blocks of a text. */
+function settingsIn(markdown: string): Record<string, string> {
+  const blocks = [...markdown.matchAll(/^```ini\n(.*?)^```/gms)].map(([, block]) => block).join('')
+  return Object.fromEntries([...blocks.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]))
+}
+
+test('three nodes with the settings and commands of "Go to production" survive the loss of a node', async () => {
+  const page = 'docs/go-to-production.md'
+  const home = temporaryFolder()
+  const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
+  const provider = await startIdentityProvider({ accounts: [] })
+  onTestFinished(() => provider.stop())
+  const places: { readonly port: number; readonly meshPort: number }[] = []
+  for (let i = 0; i < 3; i++) places.push({ port: await freeTcpPort(), meshPort: await freeUdpPort() })
+  // The first node stands in for the load balancer, which the project `rehearsal` covers.
+  const url = `http://127.0.0.1:${places[0]?.port}`
+  const onLoopback = (documented: string) =>
+    documented
+      .replaceAll('https://flags.example.com', url)
+      .replaceAll('https://id.example.com', provider.issuer)
+      .replaceAll(/10\.0\.1\.(\d):7946/g, (_, number) => `127.0.0.1:${places[number - 1]?.meshPort}`)
+      .replaceAll(/\b(?:10\.0\.0\.5|0\.0\.0\.0)\b/g, '127.0.0.1')
+  const settings = settingsIn(onLoopback(readFileSync(join(root, page), 'utf8')))
+  const steps = stepsOf(page).map((step) => ({ ...step, command: onLoopback(step.command) }))
+  expect(JSON.stringify([settings, steps]), 'all addresses are on loopback').not.toMatch(/\.example|\b10\.\d+\./)
+
+  const firstRequest = steps.findIndex(({ command }) => command.includes('export FLAGS_URL'))
+  expect(steps.length - firstRequest).toBeGreaterThan(10)
+  expect(await faultsOf(url, steps.slice(0, firstRequest), home)).toBe('')
+
+  // As in the systemd unit of the Debian package.
+  const env = {
+    ...settings,
+    FLAGS_MESH_KEY_FILE: join(home, 'mesh-key'),
+    FLAGS_ADMIN_KEY_FILE: join(home, 'admin-key'),
+  }
+  const nodes = places.map(({ port }) => ({ url: `http://127.0.0.1:${port}` }))
+  const [first] = await Promise.all(
+    places.map(({ port, meshPort }) => {
+      const args = ['--port', `${port}`, '--mesh-port', `${meshPort}`, '--data-dir', join(home, `data-${port}`)]
+      return whenReady(spawnForTest(args, { env }))
+    }),
+  )
+  const states = async () => {
+    const response = await ask({ url }, 'GET', '/mesh', undefined, secret('admin-key'))
+    return (response?.body.members as MeshMember[] | undefined)?.map(({ state }) => state)
+  }
+  await expect.poll(states).toEqual(['alive', 'alive', 'alive'])
+  expect(await faultsOf(url, steps.slice(firstRequest), home)).toBe('')
+
+  const evaluate = async (node: { readonly url: string }) =>
+    (await ask(node, 'GET', '/flags/new-checkout/evaluate?user_id=user-4', undefined, secret('orders-api.key')))?.body
+  const result = { reason: 'DISABLED' }
+  await expect.poll(() => Promise.all(nodes.map(evaluate))).toMatchObject([result, result, result])
+  await first?.end('SIGKILL')
+  expect(await Promise.all(nodes.slice(1).map(evaluate))).toMatchObject([result, result])
+})
