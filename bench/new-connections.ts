@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { checkOut } from '../test/support/check-out.ts'
 import { startNode } from './support/node-alone.ts'
 import { questions } from './support/questions.ts'
 import { keep, machine, spread } from './support/report.ts'
-import { checkOut } from './support/revision.ts'
 import { generator, load } from './support/wrk.ts'
 
 /**

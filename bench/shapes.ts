@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util'
+import { checkOut } from '../test/support/check-out.ts'
 import { prepareProfiles, profile } from './shapes/profile.ts'
 import { isBare, type Running, startServer } from './shapes/servers.ts'
 import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
@@ -7,7 +8,6 @@ import { users } from './support/company.ts'
 import type { CompanyNode } from './support/company-node.ts'
 import { cpuUsOf, threadUsOf } from './support/process-stats.ts'
 import { keep, machine, medians, percentile, tenth } from './support/report.ts'
-import { checkOut } from './support/revision.ts'
 import { RequestSender } from './support/send-requests.ts'
 
 /**

@@ -41,6 +41,11 @@ micromamba create --yes --quiet --prefix "$work/kubernetes" --channel conda-forg
 
 node_modules/.bin/node scripts/build.mjs page
 node_modules/.bin/node scripts/pack/server.ts
+last="$(node_modules/.bin/node --input-type=module --eval "
+  import { lastRelease } from './test/compatibility/recordings.ts'
+  import { checkOut } from './test/support/check-out.ts'
+  console.log(checkOut(lastRelease))")"
+node_modules/.bin/node "$last/scripts/pack/server.ts"
 SECONDS=0
-unshare --net --mount --pid --fork --kill-child --mount-proc scripts/ci/kubernetes/test.sh "$work" "$name"
+unshare --net --mount --pid --fork --kill-child --mount-proc scripts/ci/kubernetes/test.sh "$work" "$name" "$last"
 echo "The chart passed in a cluster in $SECONDS s."

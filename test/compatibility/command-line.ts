@@ -2,17 +2,10 @@ import { usage as clusterUsage } from '../../scripts/cluster/arguments.ts'
 import { runCli } from '../../src/cli/cli.ts'
 import { recordingTerminal } from '../cli/recording-terminal.ts'
 
-/** Help pages by command, such as `keys create`. */
-export type HelpPages = ReadonlyMap<string, string>
+/** Returns the help page of a command such as `keys create`. */
+type ReadHelp = (command: string) => Promise<string>
 
-/** The pages as help.txt keeps them: each after a line with `=== ` and the command. */
-export function parseHelpPages(text: string): HelpPages {
-  const pages = text.split(/^=== /m).slice(1)
-  return new Map(pages.map((page) => [page.slice(0, page.indexOf('\n')), page.slice(page.indexOf('\n') + 1)]))
-}
-
-/** Returns the current page of a command, or the text of an error if there is no such command. */
-export async function helpOf(command: string): Promise<string> {
+async function readCurrentHelp(command: string): Promise<string> {
   if (command === 'easy_cluster.sh') return clusterUsage
   const { terminal, output } = recordingTerminal()
   const words = command === 'help' ? ['help'] : [...command.split(' '), '--help']
@@ -20,11 +13,18 @@ export async function helpOf(command: string): Promise<string> {
   return output.out + output.err
 }
 
-/** Returns the options, variables, defaults and subcommands that a page no longer has. */
-export function helpBreaks(command: string, earlier: string, later: string): string[] {
-  const current = new Set([...settingsIn(later), ...subcommandsIn(later)])
-  const recorded = [...settingsIn(earlier), ...subcommandsIn(earlier)]
-  return recorded.filter((name) => !current.has(name)).map((name) => `${command}: ${name} is gone`)
+/** Returns sorted lines such as `keys create: --role`, one for each subcommand, option, variable and default. */
+export async function listCommandLine(readHelp: ReadHelp = readCurrentHelp): Promise<string[]> {
+  const lines = new Set<string>()
+  const commands = new Set(['help', 'serve', 'easy_cluster.sh'])
+  for (const command of commands) {
+    const page = await readHelp(command)
+    const subcommands = subcommandsIn(page)
+    for (const name of [...settingsIn(page), ...subcommands]) lines.add(`${command}: ${name}`)
+    if (/ |^(serve|easy_cluster\.sh)$/.test(command)) continue
+    for (const name of subcommands) if (name !== 'help') commands.add(command === 'help' ? name : `${command} ${name}`)
+  }
+  return [...lines].sort()
 }
 
 function settingsIn(page: string): string[] {
@@ -34,16 +34,6 @@ function settingsIn(page: string): string[] {
 }
 
 function subcommandsIn(page: string): string[] {
-  const groups = page.split('\n\n').filter((part) => /^(?!Options|Arguments|Settings)[A-Z][\w ]+:\n/.test(part))
-  return [...groups.join('\n').matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name)
-}
-
-/** Returns every command in the order of the help pages. */
-export async function commandsOf(): Promise<string[]> {
-  const commands = ['help', 'serve']
-  for (const command of subcommandsIn(await helpOf('help'))) {
-    if (commands.includes(command)) continue
-    commands.push(command, ...subcommandsIn(await helpOf(command)).map((name) => `${command} ${name}`))
-  }
-  return [...commands.filter((command) => !command.endsWith(' help')), 'easy_cluster.sh']
+  const groups = page.split('\n\n').filter((part) => /^(?!Options|Arguments|Settings|Example)[A-Z][\w ]+:\n/.test(part))
+  return [...groups.join('\n').matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name = '']) => name)
 }

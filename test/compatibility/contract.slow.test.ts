@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { createTestbed } from '../http/testbed.ts'
-import { helpBreaks, helpOf, parseHelpPages } from './command-line.ts'
+import { listCommandLine } from './command-line.ts'
 import { openApiBreaks } from './openapi-breaks.ts'
 import { readRecorded, releases } from './recordings.ts'
 
@@ -31,23 +31,20 @@ test.each(releases)('the API has every route, parameter, field and value that it
   expect(breaks.filter((change) => !intended[release]?.includes(change))).toEqual([])
 })
 
-test.each(releases)(
-  'the command line has every command, option, variable and default that it had in %s',
-  async (release) => {
-    const pages = parseHelpPages(readRecorded(release, 'help.txt'))
-    expect(pages.size).toBeGreaterThan(5)
-    const breaks: string[] = []
-    for (const [command, page] of pages) {
-      const now = await helpOf(command)
-      // `flags-mesh segments --json` runs the default subcommand, which has these options.
-      // The list of commands leaves the settings of a node to `serve --help`.
-      const other = page.startsWith('Usage: flags-mesh [options] [command]')
-        ? 'serve'
-        : /^ {2}list\b/m.test(now)
-          ? `${command} list`
-          : undefined
-      breaks.push(...helpBreaks(command, page, other ? `${now}\n${await helpOf(other)}` : now))
-    }
-    expect(breaks).toEqual([])
-  },
-)
+const commandLine = new Set(await listCommandLine())
+
+function isStillOffered(line: string): boolean {
+  // `flags-mesh segments --json` runs the default subcommand, and `flags-mesh --port 80` the default command.
+  const forms = [line, line.replace(': ', ' list: '), line.replace(/^help: /, 'serve: ')]
+  return forms.some((form) => commandLine.has(form))
+}
+
+test.each(releases)('the command line has every command, option, variable and default that it had in %s', (release) => {
+  const recorded = readRecorded(release, 'commands.txt').trim().split('\n')
+  expect(recorded.length).toBeGreaterThan(100)
+  expect(recorded.filter((line) => !isStillOffered(line))).toEqual([])
+})
+
+test('the comparison includes commands with a hyphen', () => {
+  expect(commandLine).toContain('key-pattern: --namespace')
+})

@@ -5,7 +5,7 @@ import { brokenInputs, responseInputs } from './inputs.ts'
 import { readRecorded, releases, signIn } from './recordings.ts'
 
 const promise =
-  'Programs, scripts and files that worked with an earlier release keep working. Accept this input with its earlier result, and warn of a probable mistake.'
+  'Programs, scripts and files that worked with an earlier release keep working. Accept this input with its earlier result.'
 
 test('input of earlier releases is accepted with the same result', async () => {
   // The recorded nodes let people sign in, without which no environment can be protected.

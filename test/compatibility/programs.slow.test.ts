@@ -1,33 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
-import { createMeshToAsk } from '../cli/mesh-to-ask.ts'
+import { expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { temporaryFolder } from '../cli/temporary-folder.ts'
-import { until } from '../sdk/testbed.ts'
-import { recordedClients, unpack } from './releases.ts'
+import { runClientProgram } from './client-program.ts'
+import { unpack } from './open-data.ts'
+import { releasesWith } from './recordings.ts'
+import { startNode } from './start-node.ts'
 
 /*
  * Programs that users of earlier releases could have written from the documentation of their release. Never adapt them
  * to a later one.
  */
-
-const user = { targetingKey: 'user-4', country: 'DE' }
-
-async function startNode() {
-  const { run, env, urls } = await createMeshToAsk()
-  const url = urls[0] as string
-  const apiKey = env.FLAGS_API_KEY as string
-  async function call(method: string, path: string, body?: unknown, headers: Record<string, string> = {}) {
-    const response = await fetch(url + path, {
-      method,
-      headers: { 'x-api-key': apiKey, 'content-type': 'application/json', ...headers },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
-    })
-    const text = await response.text()
-    return { status: response.status, headers: response.headers, json: text === '' ? undefined : JSON.parse(text) }
-  }
-  return { run, url, apiKey, call }
-}
 
 test('a program of 2e21b59 creates, changes and rolls back a flag over HTTP', async () => {
   const { call } = await startNode()
@@ -79,55 +63,19 @@ test('a program of 2e21b59 evaluates a flag in each way that the API offers', as
   expect((await call('GET', '/whoami')).json.role).toBe('admin')
 })
 
-const clients = [
-  { client: 'this release', path: join(import.meta.dirname, '../../src/sdk/node.ts') },
-  ...recordedClients.map((release) => {
-    const folder = unpack(release, 'client.tar.gz', 'node_modules/flags-mesh-client')
-    return { client: release, path: join(folder, 'lib/node.js') }
-  }),
-]
+test('a program of 2e21b59 uses the current client', () => runClientProgram(join(import.meta.dirname, '../..')))
 
-test.each(clients)('a program of 2e21b59 uses the client of $client', async ({ path }) => {
-  const { FlagsClient, FlagsClientError, diskCache }: typeof import('../../src/sdk/node.ts') = await import(path)
-  const { call, url, apiKey } = await startNode()
-  await call('POST', '/flags', { key: 'new-checkout', rolloutPercentage: 25 })
-  const file = join(temporaryFolder(), 'flags.json')
-  const options = { urls: [url], apiKey, namespace: 'default', environment: 'default', cache: diskCache(file) }
-  const flags = await FlagsClient.connect({ ...options, timeoutMs: 20_000, pollMs: 1_000, staleAfterMs: 3_000 })
-  onTestFinished(() => flags.close())
-  const changed: string[] = []
-  const stop = flags.on('change', (keys) => changed.push(...keys))
-
-  expect(flags.status).toMatchObject({ state: 'ready' })
-  expect(flags.keys()).toEqual(['new-checkout'])
-  const remote = (await call('GET', '/flags/new-checkout/evaluate?user_id=user-4&country=DE')).json
-  const { value, variation, reason } = flags.evaluate('new-checkout', user)
-  expect({ value, variation, reason }).toMatchObject({
-    value: remote.value,
-    variation: remote.variation,
-    reason: remote.reason,
-  })
-  expect([flags.isEnabled('new-checkout', user), flags.getVariation('new-checkout', user)]).toEqual([value, variation])
-  expect([flags.getValue('none', user, 10), flags.evaluate('none').errorCode]).toEqual([10, 'FLAG_NOT_FOUND'])
-
-  const next = { enabled: true, metadata: { team: 'a' }, fallthrough: { variation: 'on' } }
-  await call('PUT', '/flags/new-checkout', next)
-  await until(() => changed.includes('new-checkout') && flags.isEnabled('new-checkout', user))
-  expect(flags.getMetadata('new-checkout')).toMatchObject({ team: 'a' })
-  const snapshot = JSON.parse(JSON.stringify(flags.snapshot(user)))
-  expect(FlagsClient.fromSnapshot(snapshot).isEnabled('new-checkout')).toBe(true)
-  flags.track('purchase', user, 9.5)
-  stop()
-  await flags.close()
-  expect(readFileSync(file, 'utf8')).toContain('new-checkout')
-
-  const bootstrap = (await call('GET', '/export')).json
-  const offline = await FlagsClient.connect({ bootstrap })
-  expect(offline.isEnabled('new-checkout', user)).toBe(true)
-  await offline.close()
-  expect(new FlagsClientError('TIMEOUT', 'x').code).toBe('TIMEOUT')
-  await expect(FlagsClient.connect({})).rejects.toThrow(TypeError)
-})
+test.each(releasesWith('files.tar.gz'))(
+  'the command line reads the export and the audit log of %s',
+  async (release) => {
+    const { run } = await startNode()
+    const folder = unpack(release, 'files.tar.gz')
+    const { flags } = parse(readFileSync(join(folder, 'export.yaml'), 'utf8'))
+    const imported = await run('import', join(folder, 'export.yaml'), '--yes', '--json')
+    expect(JSON.parse(imported.out)).toMatchObject({ flags: { created: flags.length } })
+    expect(await run('audit', 'verify', join(folder, 'audit.jsonl'))).toMatchObject({ code: 0 })
+  },
+)
 
 test('a script of 2e21b59 manages flags on the command line', async () => {
   const { run } = await startNode()

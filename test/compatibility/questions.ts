@@ -77,6 +77,7 @@ export async function askAll(url: string, recording: Recording): Promise<Respons
   }
   await questioner.askDefaultAlgorithms()
   await questioner.askEmergency()
+  await questioner.askReleases()
   return questioner.answers
 }
 
@@ -268,6 +269,31 @@ class Questioner {
     const flags = [{ key: 'held', enabled: true, environments: { production: { enabled: true } } }]
     await this.#write('an import over a stop', { method: 'POST', path: '/import?namespace=stopped', body: { flags } })
     for (const environment of ['production', 'pr-1']) await this.#evaluateIn('stopped', environment, ['held'])
+  }
+
+  /** Checks what releases, stops, former keys and a default hash serve, before and after further writes. */
+  async askReleases(): Promise<void> {
+    // Data before a274a80 has no such flag.
+    if ((await this.#get('/flags/harmful?namespace=released')).status !== 200) return
+    const keysByNamespace = {
+      stopped: ['plain', 'held', 'ended', 'in-default', 'back', 'deleted'],
+      released: ['running', 'harmful', 'paused'],
+      former: ['first', 'second', 'third', 'was-held', 'is-held'],
+      hashed: ['before', 'after', 'newest'],
+    }
+    for (const namespace of ['released', 'previews', 'former'])
+      for (const route of ['export', 'environments', 'stops']) await this.#get(`/${route}?namespace=${namespace}`)
+    await this.#get('/flags/running/guards?namespace=released&environment=production')
+    await this.#get('/flags/harmful/history?namespace=released')
+    for (const environment of ['pr-1', 'pr-2', 'pr-3']) await this.#evaluateIn('previews', environment, ['shown'])
+    const environments = { production: { enabled: true, rolloutPercentage: 90 } }
+    for (const [namespace, keys] of Object.entries(keysByNamespace)) {
+      await this.#evaluateIn(namespace, 'production', keys, ' before an import')
+      const imported = namespace === 'former' ? ['is-held'] : keys
+      const body = { flags: imported.map((key) => ({ key, enabled: true, environments })) }
+      await this.#write(`an import in ${namespace}`, { method: 'POST', path: `/import?namespace=${namespace}`, body })
+      await this.#evaluateIn(namespace, 'production', keys, ' after an import')
+    }
   }
 
   /** Requests created environments, freezes, key patterns, alerts and renamed flags. */

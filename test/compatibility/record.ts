@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { runCli } from '../../src/cli/cli.ts'
-import { commandsOf, helpOf } from './command-line.ts'
+import { listCommandLine } from './command-line.ts'
 import { fill } from './fill.ts'
 import { responseInputs } from './inputs.ts'
 import { askAll, type Recording } from './questions.ts'
@@ -12,7 +12,7 @@ import { releasesFolder, withNode } from './recordings.ts'
 
 /*
  * `npm run promises`: records the current commit as a release in `releases/`, so that later ones are compared with it.
- * Run it in a clean checkout that has the version of the release.
+ * Run it in a clean checkout, and only for a commit that users have received or will receive.
  */
 
 const root = join(import.meta.dirname, '../..')
@@ -54,23 +54,7 @@ const inputs = { dataDir: join(work, 'inputs'), admin }
 await withNode(inputs, async ({ url }) =>
   write('inputs.json.gz', JSON.stringify(await responseInputs({ runCli, url, admin, home: work }))),
 )
-const pages: string[] = []
-for (const command of await commandsOf()) pages.push(`=== ${command}\n${(await helpOf(command)).trimEnd()}\n`)
-write('help.txt', pages.join('\n'))
-
-console.log('Packing the client and the server ...')
-execFileSync('npm', ['run', '--silent', 'pack'], { cwd: root, stdio: ['ignore', 'ignore', 'inherit'] })
-const packed = (name: string) => {
-  const folder = join(work, name)
-  cpSync(join(root, 'dist', name), folder, { recursive: true, filter: (path) => !path.endsWith('.map') })
-  return folder
-}
-archive('client.tar.gz', packed('flags-mesh-client'))
-const server = packed('flags-mesh')
-// Removes the dashboard and the browsable API document, which other nodes do not need.
-for (const name of ['dist', 'node_modules']) rmSync(join(server, name), { recursive: true, force: true })
-archive('node.tar.gz', server)
-archive('chart.tar.gz', join(root, 'scripts/deploy/helm/flags-mesh'))
+write('commands.txt', `${(await listCommandLine()).join('\n')}\n`)
 rmSync(work, { recursive: true })
 console.log(`Recorded ${out}. Run the tests, and commit the folder.`)
 

@@ -2,14 +2,22 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { gunzipSync } from 'node:zlib'
-import { buildServer } from '../../scripts/runtime.ts'
 import { type NodeProcess, spawnMain, whenReady } from '../support/cluster/launch.ts'
 import type { Recording, Responses } from './questions.ts'
 
 export const releasesFolder = join(import.meta.dirname, 'releases')
 
-/** Names of the recorded releases, which are their commits. */
-export const releases: readonly string[] = readdirSync(releasesFolder)
+/** Names of the recorded releases, which are their commits. The oldest comes first. */
+export const releases: readonly string[] = readdirSync(releasesFolder).sort((one, other) =>
+  recordingOf(one).at.localeCompare(recordingOf(other).at),
+)
+
+export const lastRelease = releases.at(-1) as string
+
+/** Returns the releases that have recorded a file. */
+export function releasesWith(file: string): readonly string[] {
+  return releases.filter((release) => existsSync(join(releasesFolder, release, file)))
+}
 
 /** Returns a file that a release has recorded. */
 export function readRecorded(release: string, file: string): string {
@@ -60,10 +68,9 @@ interface Place {
 /** Runs the current program on a data directory during `ask`. For scripts. Tests use `openData`. */
 export async function withNode<T>(place: Place, ask: (node: NodeProcess) => Promise<T>): Promise<T> {
   const alone = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--multicast', 'off']
-  const program = buildServer(join(import.meta.dirname, '../..'))
   const env = settingsAt(place.atMs ?? Date.now(), place.admin)
   const args = [...alone, '--data-dir', place.dataDir, '--cluster', 'promises']
-  const node = await whenReady(spawnMain(args, { program, env }))
+  const node = await whenReady(spawnMain(args, { env }))
   try {
     return await ask(node)
   } finally {

@@ -1,8 +1,8 @@
-import { expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { changedResponses } from './compare.ts'
+import { openData } from './open-data.ts'
 import { askAll, askStored } from './questions.ts'
 import { readRecorded, recordingOf, releases, responsesOf } from './recordings.ts'
-import { openData } from './releases.ts'
 
 const yearMs = 365 * 86_400_000
 
@@ -10,7 +10,8 @@ const yearMs = 365 * 86_400_000
 const nodes = releases.map((release) => {
   const recording = recordingOf(release)
   const recordedMs = Date.parse(recording.openedAt)
-  const [then, later] = [openData(release, recordedMs), openData(release, recordedMs + 5 * yearMs)]
+  const then = openData(release, recordedMs, afterAll)
+  const later = openData(release, recordedMs + 5 * yearMs, afterAll)
   return { release, recording, then, later }
 })
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { checkOut } from '../../bench/support/revision.ts'
+import { checkOut } from '../support/check-out.ts'
 import { runOverload } from './overload.ts'
 
 const overloadMs = 30_000

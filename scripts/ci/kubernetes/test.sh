@@ -27,7 +27,7 @@ write_images() {
     while read -r file; do install -D "$file" "base$file"; done
   chown 1000:1000 base/data
   cp -r "$root/dist/flags-mesh/." current/app
-  tar -xzf "$last/node.tar.gz" -C last/app
+  cp -r "$last/dist/flags-mesh/." last/app
   for file in base current last; do tar -cf "$file.tar" -C "$file" .; done
   "$node" "$root/scripts/ci/kubernetes/write-images.mjs" .
   tar -cf images.tar ./*.json {base,current,last}.tar
@@ -67,8 +67,7 @@ evaluate() {
 
 hide_machine
 chart="$root/scripts/deploy/helm/flags-mesh"
-last="$(grep --with-filename openedAt "$root"/test/compatibility/releases/*/made.json | sort -t '"' -k 4 | tail -n 1)"
-last="${last%/made.json:*}"
+last="$3"
 cd "$work"
 create_network
 write_keys
@@ -92,9 +91,7 @@ for namespace in shop older; do
     --from-literal=mesh-key="$(openssl rand -base64 32)" --from-literal=admin-key="$(openssl rand -hex 24)"
 done >/dev/null
 
-mkdir last-chart
-tar -xzf "$last/chart.tar.gz" -C last-chart
-helm --namespace older install flags last-chart --set image.tag=last,replicas=2 >/dev/null
+helm --namespace older install flags "$last/scripts/deploy/helm/flags-mesh" --set image.tag=last,replicas=2 >/dev/null
 helm --namespace shop install flags "$chart" --set image.tag=current >/dev/null
 for namespace in older shop; do
   rolled_out "$namespace"

@@ -1,29 +1,22 @@
 import { expect, test } from 'vitest'
-import { recordingOf, releases } from '../../compatibility/recordings.ts'
-import { unpack } from '../../compatibility/releases.ts'
 import { builtServer } from '../../support/cluster/built-server.ts'
 import { comparePrograms } from './comparison/compare-programs.ts'
 import { comparableTasks, isCorrected } from './comparison/corrections.ts'
 import { drawTasks, generators } from './comparison/tasks.ts'
+import { buildRelease, recentReleases } from './earlier-programs.ts'
 
 const seed = Number(process.env.FUZZ_SEED ?? 1)
-const programOf = (release: string) => `${unpack(release, 'node.tar.gz')}/lib/main.js`
-
-const [lastRelease = ''] = releases.toSorted((one, other) => recordingOf(other).at.localeCompare(recordingOf(one).at))
-/** The last release can itself differ from the last build of 0.3.0, whose scripts must work too. */
-const compared = ['8042f97', lastRelease]
-const programs = new Map([...compared, '1b8a737'].map((one) => [one, programOf(one)]))
 
 const advice =
-  'Restore the earlier result, and warn. If that result was wrong, add it to test/e2e/upgrades/comparison/corrections.ts.'
+  'Restore the earlier result. If that result was wrong, add it to test/e2e/upgrades/comparison/corrections.ts.'
 
-test.each(compared)(
+test.each(recentReleases)(
   'generated commands and requests have the same results as with %s',
   { timeout: 30 * 60_000 },
   async (release) => {
     const { company, tasks } = drawTasks(generators, seed)
     const { differences, done } = await comparePrograms(
-      [programs.get(release) as string, builtServer],
+      [buildRelease(release), builtServer],
       company,
       comparableTasks(release, tasks),
     )
@@ -51,7 +44,7 @@ test('the comparison finds the commands of 1b8a737 that 8042f97 has broken', asy
     },
     1,
   )
-  const pair = [programs.get('1b8a737') as string, programs.get('8042f97') as string] as const
+  const pair = [buildRelease('1b8a737'), buildRelease('8042f97')] as const
   const { differences } = await comparePrograms(pair, company, tasks)
   const found = differences.map(({ step, change }) => `${step}: ${change}`)
   for (const broken of [

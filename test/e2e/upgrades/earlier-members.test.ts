@@ -1,18 +1,17 @@
 import { randomBytes } from 'node:crypto'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import manifest from '../../../package.json' with { type: 'json' }
 import { runCli } from '../../../src/cli/cli.ts'
 import { recordingTerminal } from '../../cli/recording-terminal.ts'
-import { unpack } from '../../compatibility/releases.ts'
 import { convergence } from '../../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
+import { buildRelease } from './earlier-programs.ts'
 
 /** Starts a node of this checkout and one of a release. Both have the flag `a`, which is on. */
 async function startMixedMesh(release: string) {
   const cluster = uniqueCluster()
   const env = { FLAGS_MESH_KEY: randomBytes(32).toString('base64') }
-  const program = join(unpack(release, 'node.tar.gz'), 'lib/main.js')
+  const program = buildRelease(release)
   const [old, current] = await Promise.all([
     startNode({ dataDir: makeDirectory(), cluster, env: { ...env, FLAGS_NAME: 'old' }, program }),
     startNode({ dataDir: makeDirectory(), cluster, env }),

@@ -3,11 +3,13 @@ import { expect, test } from 'vitest'
 import { signIn } from '../../compatibility/recordings.ts'
 import { ask, convergence } from '../../support/cluster/api.ts'
 import { type NodeProcess, uniqueCluster } from '../../support/cluster/node-process.ts'
-import { programs, startMachine } from './machine.ts'
+import { buildRelease, testedReleases } from './earlier-programs.ts'
+import { startMachine } from './machine.ts'
 
 const key = 'an-admin-key-for-tests'
 
-test.each(programs)('a node of $release keeps rights and proposals, and passes them on', async ({ earlier }) => {
+test.each(testedReleases)('a node of %s keeps rights and proposals, and passes them on', async (release) => {
+  const earlier = buildRelease(release)
   const cluster = uniqueCluster()
   const env = { FLAGS_MESH_KEY: randomBytes(32).toString('base64'), FLAGS_ADMIN_KEY: key, ...signIn }
   const [old, first] = await Promise.all([startMachine(cluster, env, earlier), startMachine(cluster, env)])

@@ -1,15 +1,6 @@
-import { join } from 'node:path'
 import { freeTcpPort, freeUdpPort } from '../../../scripts/cluster/free-ports.ts'
-import { releases } from '../../compatibility/recordings.ts'
-import { unpack } from '../../compatibility/releases.ts'
 import { type EvaluationLoad, startEvaluations } from '../../support/cluster/evaluation-load.ts'
 import { makeDirectory, type NodeProcess, startNode } from '../../support/cluster/node-process.ts'
-
-/** The earlier releases with the paths of their programs. */
-export const programs = releases.map((release) => ({
-  release,
-  earlier: join(unpack(release, 'node.tar.gz'), 'lib/main.js'),
-}))
 
 /** One machine of the mesh. Its directory and its ports outlive its nodes. */
 interface Machine {

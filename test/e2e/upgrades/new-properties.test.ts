@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { unpack } from '../../compatibility/releases.ts'
 import { ask, convergence } from '../../support/cluster/api.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
+import { buildRelease } from './earlier-programs.ts'
 
 const plain = { enabled: true, variations: { on: true, off: false }, offVariation: 'off' }
 const shares = [
@@ -26,7 +25,7 @@ const newer: Readonly<Record<string, object>> = {
 test.each(older)('a node of %s reports flags with newer properties, or serves them as before', async (release) => {
   const cluster = uniqueCluster()
   const env = { FLAGS_MESH_KEY: randomBytes(32).toString('base64') }
-  const program = join(unpack(release, 'node.tar.gz'), 'lib/main.js')
+  const program = buildRelease(release)
   const [old, current] = await Promise.all([
     startNode({ dataDir: makeDirectory(), cluster, env, program }),
     startNode({ dataDir: makeDirectory(), cluster, env }),

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { buildServer } from '../../../scripts/runtime.ts'
+import { programOf } from './launch.ts'
 
 /** The bundled server, as in the npm package and in easy_cluster.sh. It starts in half the time. */
-export const builtServer = buildServer(join(import.meta.dirname, '../../..'))
+export const builtServer = programOf(join(import.meta.dirname, '../../..'))

@@ -1,13 +1,14 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { buildServer, nodeEnv, nodeOptions } from '../../../scripts/runtime.ts'
+import { nodeEnv, nodeOptions } from '../../../scripts/runtime.ts'
 
 /** The root of this checkout. */
 const ownRoot = join(import.meta.dirname, '../../..')
 const startDeadlineMs = 100_000
-let ownProgram: string | undefined
+const programs = new Map<string, string>()
 
 export interface NodeProcess {
   readonly url: string
@@ -26,7 +27,7 @@ export interface LaunchOptions {
   readonly runtime?: readonly string[]
   /** The root of another checkout, whose node to start. */
   readonly root?: string
-  /** The program to run. Default: the bundle of this checkout, or `src/main.ts` of another. */
+  /** The program to run. Default: the bundle of the checkout. */
   readonly program?: string
 }
 
@@ -48,10 +49,15 @@ export function spawnMain(
   })
 }
 
-function programOf(root: string): string {
-  if (root !== ownRoot) return join(root, 'src/main.ts')
-  ownProgram ??= buildServer(ownRoot)
-  return ownProgram
+/** Bundles the server of a checkout, and returns its path. Throws if the build fails. */
+export function programOf(root: string): string {
+  return programs.getOrInsertComputed(root, () => {
+    const build = join(root, 'scripts/build.mjs')
+    // The first release has no bundle.
+    if (!existsSync(build)) return join(root, 'src/main.ts')
+    execFileSync(process.execPath, [build, 'server'])
+    return join(root, 'dist/server/main.js')
+  })
 }
 
 /** Removes the settings of the developer's shell from the environment. */
