@@ -2,12 +2,14 @@ import { randomInt } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
+import { resultsReporter } from './scripts/ci/results-reporter.ts'
 import { nodeEnv } from './scripts/runtime.ts'
 
 /* The path of a file decides which project runs it. test/README.md describes the folders. */
 
 const root = import.meta.dirname
 const minute = 60_000
+const netnsTests = 'test/e2e/netns/*.test.ts'
 const slowTests = 'test/**/*.slow.test.ts'
 
 /** The tests whose number of inputs or duration a variable sets. */
@@ -38,6 +40,7 @@ function project(name: string, timeoutMs: number, options: Options): TestProject
 
 export default defineConfig({
   test: {
+    ...(process.env.CI_RESULTS && { reporters: ['default', resultsReporter(process.env.CI_RESULTS)] }),
     pool: 'forks',
     // With the durations of the last run, Vitest starts all tests that wait together, and the cores are idle.
     cache: false,
@@ -46,7 +49,9 @@ export default defineConfig({
       project('unit', 10 * minute, { include: ['test/**/*.test.ts'], exclude: [slowTests, 'test/e2e/**'] }),
       project('nodes', 10 * minute, { include: [slowTests, 'test/e2e/*.test.ts'] }),
       // Each folder has a step of `.ci/run`, which installs the programs that it needs.
-      project('e2e', 20 * minute, { include: ['test/e2e/*/**/*.test.ts'], maxWorkers: 2 }),
+      project('e2e', 20 * minute, { include: ['test/e2e/*/**/*.test.ts'], exclude: [netnsTests], maxWorkers: 2 }),
+      // These tests mostly wait until nodes detect a fault.
+      project('netns', 10 * minute, { include: [netnsTests], maxWorkers: 4 }),
       project('sim', 30 * minute, { include: ['test/simulator/*.sim.ts'], maxWorkers: 2 }),
       project('fuzz', 24 * 60 * minute, {
         include: generatedTests,

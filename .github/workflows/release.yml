@@ -21,7 +21,7 @@ jobs:
   test:
     needs: version
     uses: ./.github/workflows/ci.yml
-    permissions: { contents: read, actions: read }
+    permissions: { contents: read }
     with: { all: true }
 
   image:
@@ -33,7 +33,7 @@ jobs:
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
         with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ secrets.GITHUB_TOKEN }}' }
-      - uses: sigstore/cosign-installer@v3
+      - uses: sigstore/cosign-installer@v4.0.0
       # The Dockerfile needs a separate build for each platform. The last command combines both. The chart expects
       # the tag without the `v`.
       - name: Build and publish
@@ -61,7 +61,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
-      - run: npm ci --ignore-scripts
+      - run: node scripts/ensure-installed.mjs
       # npm accepts the provenance only if the package names this repository.
       - run: npm pkg set repository.type=git "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git" "homepage=https://github.com/$GITHUB_REPOSITORY#readme"
       - run: npm run pack
@@ -79,9 +79,9 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
-      - uses: sigstore/cosign-installer@v3
+      - uses: sigstore/cosign-installer@v4.0.0
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends binutils-aarch64-linux-gnu
-      - run: npm ci --ignore-scripts
+      - run: node scripts/ensure-installed.mjs
       - run: npm run pack
       - name: Build the Debian packages and the executables with Node.js from its makers
         run: |

@@ -16,12 +16,12 @@ jobs:
         with: { node-version: 20 }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 21 }
-      - run: npm ci --ignore-scripts
+      - run: node scripts/ensure-installed.mjs
       - run: scripts/ci/keycloak.sh
 
   everything:
     uses: ./.github/workflows/ci.yml
-    permissions: { contents: read, actions: read }
+    permissions: { contents: read }
     with: { all: true }
 
   # Users of the npm package bring their own Node.js, and the transport uses undocumented parts of it.
@@ -35,7 +35,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: '${{ matrix.node }}', check-latest: true }
-      - run: npm ci --ignore-scripts
+      - run: node scripts/ensure-installed.mjs
       # npm scripts prefer this link to the Node.js on the PATH.
       - run: ln -sf "$(command -v node)" node_modules/.bin/node && node_modules/.bin/node --version
       - run: npm test
@@ -54,7 +54,7 @@ jobs:
         with: { node-version: 20 }
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nginx haproxy caddy
-      - run: npm ci --ignore-scripts
+      - run: node scripts/ensure-installed.mjs
       - run: scripts/ci/rehearsal.sh ${{ matrix.proxy }}
 
   container:

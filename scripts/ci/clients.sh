@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
 # Checks the clients for Python and Go: linters, types, unit tests, 1,000,000 new test vectors, services against real
-# nodes, and the installation from a node as docs/clients.md describes it. Prints which languages it skips.
+# nodes, and the installation from a node as docs/clients.md describes it.
 # FUZZ_SEED repeats the vectors of an earlier run.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 . scripts/ci/toolchains.sh
 . scripts/ci/client-services.sh
 . scripts/ci/node-for-tests.sh
@@ -70,7 +69,7 @@ check_go() {
   check serves_checkout "$work/shop/shop"
 }
 
-[ ! -d "$work/venv" ] || check_python
-! have go || check_go
-check node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e test/e2e/clients/
+check_python
+check_go
+check test_folder clients
 exit "$status"

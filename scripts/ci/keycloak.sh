@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # Tests the sign-in of people against Keycloak. Needs Java 17, Maven and unzip. KEYCLOAK_ZIP names a downloaded release.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
 version=26.7.3
 port=8180
@@ -27,4 +26,4 @@ for _ in $(seq 300); do
   kill -0 "$server" 2>/dev/null || { tail -n 20 "$work/log" >&2; exit 1; }
   sleep 1
 done
-KEYCLOAK_URL="http://127.0.0.1:$port" node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e test/e2e/keycloak/
+KEYCLOAK_URL="http://127.0.0.1:$port" test_folder keycloak

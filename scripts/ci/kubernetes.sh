@@ -1,17 +1,11 @@
 #!/usr/bin/env bash
 # Tests the Helm chart in a Kubernetes cluster of one machine, in namespaces of its own. Needs root, micromamba and the
-# Debian packages below. Skips the test if one of them is missing.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# Debian packages below.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
-skip() {
-  echo "Skipped the test in a Kubernetes cluster: $*" >&2
-  exit 0
-}
-[ "$(uname -s)" = Linux ] || skip 'it needs Linux'
-[ "$(id -u)" -eq 0 ] || skip 'it needs root'
-command -v micromamba >/dev/null || skip 'micromamba is missing'
-unshare --net --mount --pid --fork true 2>/dev/null || skip 'cannot create namespaces'
+need_namespaces
+need_history
+need_programs micromamba
 
 work="$(mktemp -d)"
 name="flags-${work##*.}"
@@ -26,18 +20,11 @@ finish() {
 }
 trap finish EXIT
 
-missing=()
-need() { [ -x "$1" ] || command -v "$1" >/dev/null || missing+=("$2"); }
-need /usr/lib/cni/bridge containernetworking-plugins
-need ip iproute2
-need nft nftables
-for command in containerd runc openssl curl; do need "$command" "$command"; done
-if [ "${#missing[@]}" -gt 0 ]; then
-  { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}"; } >"$work/install.log" 2>&1 || skip "cannot install ${missing[*]}"
-fi
+install_packages containernetworking-plugins iproute2 nftables openssl curl
+# The packages of Docker contain both programs, and conflict with those of Debian.
+for program in containerd runc; do have "$program" || install_packages "$program"; done
 programs=(kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd coredns)
-micromamba create --yes --quiet --prefix "$work/kubernetes" --channel conda-forge "${programs[@]}" >"$work/install.log" 2>&1 ||
-  skip "cannot install ${programs[*]}: $(tail -n 1 "$work/install.log")"
+micromamba create --yes --quiet --prefix "$work/kubernetes" --channel conda-forge "${programs[@]}"
 
 node_modules/.bin/node scripts/build.mjs page
 node_modules/.bin/node scripts/pack/server.ts

@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
 # Checks all states of the models (test/simulator/model) with Spin, and that each rejects two wrong rules. Prints the
-# shortest trace of each failure. Skips the check without Spin or a C compiler.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shortest trace of each failure.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
-for program in spin gcc; do
-  command -v "$program" >/dev/null || { echo "Skipped the models: $program is missing" >&2 && exit 0; }
-done
+install_packages spin gcc libc6-dev
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 cp test/simulator/model/*.pml "$work"

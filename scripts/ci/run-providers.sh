@@ -8,7 +8,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 work="$1"
 providers="$PWD/test/conformance/providers"
 status=0
-installed() { [ -e "$work/$1.installed" ]; }
 
 # example LANGUAGE COMMAND…: runs an example of docs/examples/ and checks its output.
 example() {
@@ -22,14 +21,9 @@ example() {
 # in_process NAME POLL_MS PROTOCOL COMMAND: adds a program for follow-mesh.ts.
 in_process() { printf '%s\t%s\t%s\t%s\n' "$@" >>"$work/programs.tsv"; }
 
-# The default deadline is half a second, so other steps must not take the processor from the provider and its node.
-if installed Python; then
-  start_node --flagd-port 8014
-  timeout 300 "$work/venv/bin/python" "$providers/python/many_flags.py" "$url" 8014 || status=1
-  stop_node
-fi
-# The other tests do not need the priority that providers.sh has given to this script.
-[ "$(nice)" -ge 0 ] || renice --priority 0 "$$" >/dev/null
+start_node --flagd-port 8014
+timeout 300 "$work/venv/bin/python" "$providers/python/many_flags.py" "$url" 8014 || status=1
+stop_node
 
 admin_key="$(flags_mesh keygen api)"
 FLAGS_ADMIN_KEY="$admin_key" start_node
@@ -43,34 +37,26 @@ nobody=http://127.0.0.1:1
 example curl docs/examples/evaluate.sh
 in_process 'flagd for Node.js' 0 flagd "node_modules/.bin/node $providers/in-process.ts"
 
-if installed Python; then
-  echo 'Provider for Python:'
-  timeout 120 "$work/venv/bin/python" "$providers/python/provider_test.py" "$url" "$nobody" "$key" || status=1
-  example Python "$work/venv/bin/python" docs/examples/evaluate.py
-  in_process 'flagd for Python' 0 flagd "$work/venv/bin/python $providers/python/in_process.py"
-  in_process 'GO Feature Flag for Python' 1000 goff "$work/venv/bin/python $providers/python/in_process.py"
-fi
+echo 'Provider for Python:'
+timeout 120 "$work/venv/bin/python" "$providers/python/provider_test.py" "$url" "$nobody" "$key" || status=1
+example Python "$work/venv/bin/python" docs/examples/evaluate.py
+in_process 'flagd for Python' 0 flagd "$work/venv/bin/python $providers/python/in_process.py"
+in_process 'GO Feature Flag for Python' 1000 goff "$work/venv/bin/python $providers/python/in_process.py"
 
-if installed JavaScript; then
-  echo 'Provider for JavaScript:'
-  (cd "$work/javascript" && FLAGS_NODE="$url" FLAGS_NOBODY="$nobody" FLAGS_KEY="$key" timeout 120 "$OLDPWD/node_modules/.bin/node" --test) || status=1
-fi
+echo 'Provider for JavaScript:'
+(cd "$work/javascript" && FLAGS_NODE="$url" FLAGS_NOBODY="$nobody" FLAGS_KEY="$key" timeout 120 "$OLDPWD/node_modules/.bin/node" --test) || status=1
 
-if installed Java; then
-  classpath="$(cat "$work/classpath")"
-  echo 'Provider for Java:'
-  timeout 120 java -cp "$classpath" "$providers/java/ProviderTest.java" "$url" "$nobody" "$key" || status=1
-  example Java java -cp "$classpath" docs/examples/Evaluate.java
-  in_process 'flagd for Java' 0 flagd "java -cp $classpath $providers/java/InProcess.java"
-fi
+classpath="$(cat "$work/classpath")"
+echo 'Provider for Java:'
+timeout 120 java -cp "$classpath" "$providers/java/ProviderTest.java" "$url" "$nobody" "$key" || status=1
+example Java java -cp "$classpath" docs/examples/Evaluate.java
+in_process 'flagd for Java' 0 flagd "java -cp $classpath $providers/java/InProcess.java"
 
-if installed Go; then
-  echo 'Provider for Go:'
-  FLAGS_NODE="$url" FLAGS_NOBODY="$nobody" FLAGS_KEY="$key" timeout 120 "$work/programs/test" || status=1
-  example Go "$work/programs/example"
-  in_process 'flagd for Go' 0 flagd "$work/programs/inprocess"
-  in_process 'GO Feature Flag for Go' 100 goff "$work/programs/inprocess"
-fi
+echo 'Provider for Go:'
+FLAGS_NODE="$url" FLAGS_NOBODY="$nobody" FLAGS_KEY="$key" timeout 120 "$work/programs/test" || status=1
+example Go "$work/programs/example"
+in_process 'flagd for Go' 0 flagd "$work/programs/inprocess"
+in_process 'GO Feature Flag for Go' 100 goff "$work/programs/inprocess"
 
 echo 'Providers that evaluate in process:'
 timeout 300 node_modules/.bin/node "$providers/follow-mesh.ts" mesh.test "$work/programs.tsv" || status=1

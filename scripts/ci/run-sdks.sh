@@ -21,9 +21,8 @@ cases_hold() {
 for server in Unleash LaunchDarkly; do
   name="${server,,}"
   node_modules/.bin/node "$sdks/serve-$name.ts" "$url" "$admin_key" >"$work/$server.json"
-  [ ! -d "$work/venv" ] || cases_hold "$server" Python "$work/venv/bin/python" "$sdks/python/${name}_test.py"
-  [ ! -d "$work/go" ] || cases_hold "$server" Go "$work/go/$name"
-  [ ! -f "$work/classpath" ] ||
-    cases_hold "$server" Java java -Dslf4j.internal.verbosity=ERROR -cp "$(cat "$work/classpath")" "$sdks/java/${server}Test.java"
+  cases_hold "$server" Python "$work/venv/bin/python" "$sdks/python/${name}_test.py"
+  cases_hold "$server" Go "$work/go/$name"
+  cases_hold "$server" Java java -Dslf4j.internal.verbosity=ERROR -cp "$(cat "$work/classpath")" "$sdks/java/${server}Test.java"
 done
 exit "$status"

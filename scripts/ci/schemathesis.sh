@@ -1,23 +1,17 @@
 #!/usr/bin/env bash
 # Tests /openapi.json with Schemathesis against an open node and a node with API keys. Both runs take
-# FLAGS_SCHEMATHESIS_SECONDS, 90 by default. FLAGS_SCHEMATHESIS_SEED replaces the fixed seed. Skips the test if Python
-# or Schemathesis is not available.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# FLAGS_SCHEMATHESIS_SECONDS, 90 by default. FLAGS_SCHEMATHESIS_SEED replaces the fixed seed.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 . scripts/ci/node-for-tests.sh
 . scripts/ci/toolchains.sh
 
 seconds="${FLAGS_SCHEMATHESIS_SECONDS:-90}"
 here=test/conformance/schemathesis
-skip() {
-  echo "Skipped schemathesis: $1" >&2
-  exit 0
-}
 
-have python3 || skip 'python3 is missing'
+need_programs python3
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
-python_with "$here/requirements.txt" || skip "cannot install it: $(lastly)"
+python_with "$here/requirements.txt"
 
 admin_key="$(flags_mesh keygen api)"
 

@@ -1,23 +1,16 @@
 #!/usr/bin/env bash
 # Tests the Debian package with systemd. Boots the root file system of this machine in systemd-nspawn, with an overlay
-# that receives all writes. Skips the test without root, systemd-container or overlayfs.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# that receives all writes.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
-skip() {
-  echo "Skipped the test with systemd: $*" >&2
-  exit 0
-}
-[ "$(id -u)" -eq 0 ] || skip 'it needs root'
-command -v dpkg-deb >/dev/null || skip 'dpkg-deb is missing'
-command -v systemd-nspawn >/dev/null || { apt-get update -qq && apt-get install -y -qq --no-install-recommends systemd-container; } >/dev/null 2>&1 ||
-  skip 'cannot install systemd-nspawn'
+need_namespaces
+install_packages systemd-container
 
 # The container mounts its own /tmp, so the folder must be elsewhere.
 work="$(mktemp -d /var/tmp/flags-systemd-XXXXXX)"
 trap 'umount "$work/root" 2>/dev/null; rm -rf "$work"' EXIT
 mkdir "$work"/{changes,work,root}
-mount -t overlay overlay -o "lowerdir=/,upperdir=$work/changes,workdir=$work/work" "$work/root" 2>/dev/null || skip 'overlayfs is not available'
+mount -t overlay overlay -o "lowerdir=/,upperdir=$work/changes,workdir=$work/work" "$work/root" 2>/dev/null || skip overlayfs
 
 scripts/deploy/build-deb.sh >/dev/null
 cp dist/flags-mesh_*_"$(dpkg --print-architecture)".deb "$work/root/root/flags-mesh.deb"
@@ -36,7 +29,7 @@ UNIT
 [ "$(stat --file-system --format %T /sys/fs/cgroup)" = cgroup2fs ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
 timeout 300 systemd-nspawn --quiet --directory="$work/root" --boot --register=no --keep-unit --private-network systemd.unit=flags-test.service \
   >"$work/console" 2>&1 </dev/null || true
-[ -e "$work/root/root/log" ] || skip "systemd does not start in a container: $(tail -n 1 "$work/console")"
+[ -e "$work/root/root/log" ] || { cat "$work/console" >&2 && exit 1; }
 status="$(cat "$work/root/root/status" 2>/dev/null || echo 1)"
 if [ "$status" -eq 0 ]; then tail -n 1 "$work/root/root/log"; else cat "$work/root/root/log" >&2; fi
 exit "$status"

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { adminKey } from '../http/access-keys.ts'
+import { testWith } from '../support/test-with.ts'
 import { startFakeNode, startFakeServer } from './fake-node.ts'
 import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
 import { temporaryFolder } from './temporary-folder.ts'
@@ -290,7 +291,7 @@ test('a shell completes keys of flags and environments', async () => {
   expect(await completed('create', 'new-')).toEqual([':4'])
 })
 
-test.skipIf(!existsSync('/bin/bash'))('bash completes without the package bash-completion', async () => {
+testWith('bash', existsSync('/bin/bash'))('bash completes without the package bash-completion', async () => {
   const { run } = await createMeshToAsk()
   const printed = vi.spyOn(console, 'log').mockImplementation(() => undefined)
   await run('completion', 'bash')

@@ -8,6 +8,7 @@ import { describeConfig, readConfig } from '../../src/config/config.ts'
 import { unquoteTelemetry } from '../../src/config/environment.ts'
 import { unreachableFamily } from '../../src/config/listen-host.ts'
 import { UsageError } from '../../src/config/option-parser.ts'
+import { testWith } from '../support/test-with.ts'
 
 const meshKey = randomBytes(32).toString('base64')
 const adminKey = 'an-admin-key-of-some-length'
@@ -334,7 +335,7 @@ test('unknown variables are ignored with a warning, also those that end in _FILE
   )
 })
 
-test.runIf(process.platform === 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'workers are counted, or one a core; whoever wants to hear of every request has one',
   () => {
     expect(readConfig(['--workers', '3'], {}).workers).toBe(3)

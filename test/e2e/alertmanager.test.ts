@@ -4,11 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { freeTcpPort } from '../../scripts/cluster/free-ports.ts'
 import { receive } from '../features/webhooks/receiver.ts'
 import { adminKey, startGuardedTestbed } from '../http/access-keys.ts'
 import { makeDirectory } from '../support/cluster/node-process.ts'
+import { testWith } from '../support/test-with.ts'
 
 /** The names of the programs in Debian. */
 const isInstalled = ['prometheus', 'prometheus-alertmanager', 'amtool'].every(
@@ -41,52 +42,58 @@ async function startService(errorRate: () => number): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-test.skipIf(!isInstalled)('Prometheus turns a flag off with the documented files, and only for its alert', async () => {
-  const node = await startGuardedTestbed()
-  await node.as(adminKey, 'POST', '/flags', { key: 'fast-checkout', enabled: true })
-  const wanted = { name: 'prometheus', role: 'alert', alert: { flag: 'fast-checkout' }, environments: ['production'] }
-  const { secret } = (await node.as(adminKey, 'POST', '/keys', wanted)).json as { readonly secret: string }
-  const flag = async () => (await node.as(adminKey, 'GET', '/flags/fast-checkout?environment=production')).json
-  const team = await receive(() => [200])
-  const teamGot = (name: string) => team.received.some(({ body }) => JSON.parse(body).groupLabels.alertname === name)
-  let errorRate = 0
-  const service = await startService(() => errorRate)
+testWith('Prometheus and Alertmanager', isInstalled)(
+  'Prometheus turns a flag off with the documented files, and only for its alert',
+  async () => {
+    const node = await startGuardedTestbed()
+    await node.as(adminKey, 'POST', '/flags', { key: 'fast-checkout', enabled: true })
+    const wanted = { name: 'prometheus', role: 'alert', alert: { flag: 'fast-checkout' }, environments: ['production'] }
+    const { secret } = (await node.as(adminKey, 'POST', '/keys', wanted)).json as { readonly secret: string }
+    const flag = async () => (await node.as(adminKey, 'GET', '/flags/fast-checkout?environment=production')).json
+    const team = await receive(() => [200])
+    const teamGot = (name: string) => team.received.some(({ body }) => JSON.parse(body).groupLabels.alertname === name)
+    let errorRate = 0
+    const service = await startService(() => errorRate)
 
-  const folder = makeDirectory()
-  const write = (name: string, text: string) => {
-    writeFileSync(join(folder, name), text)
-    return join(folder, name)
-  }
-  const routes = documented('alertmanager.yml')
-    .replace('https://flags.shop.example/alerts/flags_…', `${node.url}/alerts/${secret}`)
-    .replace('https://chat.shop.example/alerts', team.url)
-  const config = write('alertmanager.yml', routes.replace('\nroute:\n', '\nroute:\n  group_wait: 1s\n'))
-  execFileSync('amtool', ['check-config', write('documented.yml', routes)])
-  const alertmanager = `127.0.0.1:${await freeTcpPort()}`
-  const storage = `--storage.path=${join(folder, 'alerts')}`
-  const listen = [`--web.listen-address=${alertmanager}`, '--cluster.listen-address=']
-  start('prometheus-alertmanager', `--config.file=${config}`, storage, ...listen)
-  const other = 'groups: [{name: other, rules: [{alert: DiskFull, expr: vector(1)}]}]'
-  const settings = {
-    global: { scrape_interval: '2s', evaluation_interval: '2s' },
-    rule_files: [write('rules.yml', documented('rules.yml').replace('for: 2m', 'for: 0s')), write('other.yml', other)],
-    scrape_configs: [{ job_name: 'checkout', static_configs: [{ targets: [service] }] }],
-    alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
-  }
-  start(
-    'prometheus',
-    `--config.file=${write('prometheus.yml', JSON.stringify(settings))}`,
-    `--storage.tsdb.path=${join(folder, 'series')}`,
-    `--web.listen-address=127.0.0.1:${await freeTcpPort()}`,
-    '--rules.alert.resend-delay=2s',
-  )
+    const folder = makeDirectory()
+    const write = (name: string, text: string) => {
+      writeFileSync(join(folder, name), text)
+      return join(folder, name)
+    }
+    const routes = documented('alertmanager.yml')
+      .replace('https://flags.shop.example/alerts/flags_…', `${node.url}/alerts/${secret}`)
+      .replace('https://chat.shop.example/alerts', team.url)
+    const config = write('alertmanager.yml', routes.replace('\nroute:\n', '\nroute:\n  group_wait: 1s\n'))
+    execFileSync('amtool', ['check-config', write('documented.yml', routes)])
+    const alertmanager = `127.0.0.1:${await freeTcpPort()}`
+    const storage = `--storage.path=${join(folder, 'alerts')}`
+    const listen = [`--web.listen-address=${alertmanager}`, '--cluster.listen-address=']
+    start('prometheus-alertmanager', `--config.file=${config}`, storage, ...listen)
+    const other = 'groups: [{name: other, rules: [{alert: DiskFull, expr: vector(1)}]}]'
+    const settings = {
+      global: { scrape_interval: '2s', evaluation_interval: '2s' },
+      rule_files: [
+        write('rules.yml', documented('rules.yml').replace('for: 2m', 'for: 0s')),
+        write('other.yml', other),
+      ],
+      scrape_configs: [{ job_name: 'checkout', static_configs: [{ targets: [service] }] }],
+      alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
+    }
+    start(
+      'prometheus',
+      `--config.file=${write('prometheus.yml', JSON.stringify(settings))}`,
+      `--storage.tsdb.path=${join(folder, 'series')}`,
+      `--web.listen-address=127.0.0.1:${await freeTcpPort()}`,
+      '--rules.alert.resend-delay=2s',
+    )
 
-  const patiently = { timeout: 240_000, interval: 250 }
-  await expect.poll(() => teamGot('DiskFull'), patiently).toBe(true)
-  expect(node.log.filter(({ msg }) => String(msg).startsWith('alert'))).toEqual([])
-  expect(await flag()).toMatchObject({ enabled: true })
-  errorRate = 0.5
-  await expect.poll(flag, patiently).toMatchObject({ enabled: false })
-  await expect.poll(() => teamGot('CheckoutErrors'), patiently).toBe(true)
-  expect(node.log).toContainEqual(expect.objectContaining({ msg: 'alert changed a flag', title: 'CheckoutErrors' }))
-})
+    const patiently = { timeout: 240_000, interval: 250 }
+    await expect.poll(() => teamGot('DiskFull'), patiently).toBe(true)
+    expect(node.log.filter(({ msg }) => String(msg).startsWith('alert'))).toEqual([])
+    expect(await flag()).toMatchObject({ enabled: true })
+    errorRate = 0.5
+    await expect.poll(flag, patiently).toMatchObject({ enabled: false })
+    await expect.poll(() => teamGot('CheckoutErrors'), patiently).toBe(true)
+    expect(node.log).toContainEqual(expect.objectContaining({ msg: 'alert changed a flag', title: 'CheckoutErrors' }))
+  },
+)

@@ -14,6 +14,7 @@ import {
   uniqueCluster,
 } from '../support/cluster/node-process.ts'
 import { until } from '../support/cluster/until.ts'
+import { testWith } from '../support/test-with.ts'
 
 /** About a kilobyte per flag, so that the database has many pages. */
 const description = 'Some words that tell one page of the database from another. '.repeat(15)
@@ -150,10 +151,9 @@ test('a node whose disk does not respond at the start logs it, and ends on a sec
 })
 
 const isRoot = process.getuid?.() === 0 && process.platform === 'linux'
-const diskName = isRoot ? '' : ' (skipped: a small disk can be made by root on Linux only)'
 
-test.runIf(isRoot)(
-  `a full disk refuses writes with 503 while evaluation and gossip go on; with room again it writes, and nothing acknowledged is lost${diskName}`,
+testWith('root on Linux', isRoot)(
+  'a full disk refuses writes with 503 while evaluation and gossip go on; with room again it writes, and nothing acknowledged is lost',
   async () => {
     const cluster = uniqueCluster()
     const dataDir = makeDirectory()

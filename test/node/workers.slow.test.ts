@@ -1,9 +1,10 @@
 import type { Worker } from 'node:worker_threads'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import { readConfig } from '../../src/config/config.ts'
 import { startNode } from '../../src/node/node.ts'
 import { uniqueCluster } from '../support/cluster/node-process.ts'
 import { untilTrue } from '../support/cluster/until.ts'
+import { testWith } from '../support/test-with.ts'
 
 async function startWithWorkers() {
   /** The workers that have started to listen, in that order. */
@@ -30,7 +31,7 @@ async function startWithWorkers() {
   return { workers, post, evaluate, read }
 }
 
-test.runIf(process.platform === 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'a worker that dies is replaced, and no request to the others fails',
   async () => {
     const { workers, post, evaluate } = await startWithWorkers()
@@ -45,7 +46,7 @@ test.runIf(process.platform === 'linux')(
   },
 )
 
-test.runIf(process.platform === 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'what was imported is there for whoever asks next, whichever worker answers',
   async () => {
     const { post, evaluate } = await startWithWorkers()
@@ -57,7 +58,7 @@ test.runIf(process.platform === 'linux')(
   },
 )
 
-test.runIf(process.platform === 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'a worker that has not received the last write returns its result',
   async () => {
     const { workers, post, evaluate } = await startWithWorkers()
@@ -70,7 +71,7 @@ test.runIf(process.platform === 'linux')(
   },
 )
 
-test.runIf(process.platform === 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'workers answer experiments, polls, missing flags and unknown environments, and the main thread records them',
   async () => {
     const { post, read } = await startWithWorkers()

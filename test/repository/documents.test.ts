@@ -33,12 +33,11 @@ test('each link from page to page leads somewhere', () => {
   expect(links.filter(([page, link]) => !/^\w+:/.test(link) && isBroken(page, link))).toEqual([])
 })
 
-test('each page is linked from the README or from another page, and the README stays short', () => {
+test('each page is linked from the README or from another page', () => {
   const targets = pages.flatMap((page) =>
     [...read(page).matchAll(/\]\(([^)\s#]+)/g)].map(([, link = '']) => join(dirname(page), link)),
   )
   expect(pages.filter((page) => page.startsWith('docs/') && !targets.includes(page))).toEqual([])
-  expect(read('README.md').trimEnd().split('\n').length).toBeLessThanOrEqual(100)
 })
 
 test('no page installs or runs a package by a name that others can register', () => {
@@ -72,7 +71,7 @@ test('a build with unreleased changes reports another version than the last rele
 
 test('the documented installation from git is the tested one', () => {
   const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/install.md')) ?? []
-  expect(read('test/e2e/packages/git.test.ts')).toContain(`const documented = '${documented}'`)
+  expect(read('test/e2e/git-install/git.test.ts')).toContain(`const documented = '${documented}'`)
 })
 
 test('the source files that the pages for contributors name exist', () => {

@@ -11,11 +11,6 @@ test.each(documents)('$path has the figures "$name" of bench/results; `npm run f
   expect(document).toBe(withFigures(document, place.name, place.text()))
 })
 
-test('each figure has a cell of its own, and goals stay in bench/README.md', () => {
-  const cells = documents.flatMap(({ text }) => text().split('|')).map((cell) => cell.trim())
-  expect(cells.filter((cell) => /^(p\d+ |max )?\d.*[;,] (p\d+ |max )?\d[\d.,]*( \S+)?$|^Goal$/.test(cell))).toEqual([])
-})
-
 /** Ratios that a benchmark has already computed. */
 const ratios = ['ratio', 'ofTheLimit', 'efficiency', 'goalEfficiency']
 

@@ -1,11 +1,12 @@
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { findMallocTrim } from '../../src/storage/freed-memory.ts'
 import { collectGarbage } from '../support/collect-garbage.ts'
+import { testWith } from '../support/test-with.ts'
 
 const megabyte = 1024 * 1024
 const { header } = process.report.getReport() as { header: { glibcVersionRuntime?: string } }
 
-test.runIf(header.glibcVersionRuntime)('gaps between blocks in use return to the operating system', async () => {
+testWith('glibc', header.glibcVersionRuntime)('gaps between blocks in use return to the operating system', async () => {
   const trim = findMallocTrim()
   // Blocks of 32 KB come from the heap of glibc. Those that remain in use keep it from shrinking at its end.
   let blocks = Array.from({ length: 4_000 }, () => new Uint8Array(32 * 1024).fill(1))

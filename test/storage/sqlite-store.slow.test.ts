@@ -14,6 +14,7 @@ import { packRecords } from '../../src/storage/record-page.ts'
 import { SqliteStore } from '../../src/storage/sqlite-store.ts'
 import { StorageThread } from '../../src/storage/storage-thread.ts'
 import { collectGarbage } from '../support/collect-garbage.ts'
+import { testWith } from '../support/test-with.ts'
 import { notesAt, plain, recordOf } from './records.ts'
 import { acceptRegisterStore } from './register-store.acceptance.ts'
 import { sharedThread } from './shared-thread.ts'
@@ -167,7 +168,7 @@ test('a directory in use is rejected with the pid of its owner, and free once th
 
 const hasPrlimit = existsSync('/usr/bin/prlimit')
 
-test.skipIf(!hasPrlimit)('a full disk rejects appends and says why, and room again clears it', async () => {
+testWith('prlimit', hasPrlimit)('a full disk rejects appends and says why, and room again clears it', async () => {
   const directory = makeDirectory()
   // A limit on the file size simulates the full disk. It requires no privileges and can be removed from outside.
   const { child, lines } = appendForever(directory, ['/usr/bin/prlimit', '--fsize=1000000:unlimited'])
@@ -198,7 +199,7 @@ test.skipIf(!hasPrlimit)('a full disk rejects appends and says why, and room aga
 
 const isRoot = process.getuid?.() === 0 && process.platform === 'linux'
 
-test.runIf(isRoot)('a disk counts as full, and as writable again, also without writes', async () => {
+testWith('root on Linux', isRoot)('a disk counts as full, and as writable again, also without writes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'flags-store-'))
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'flags-test', directory])
   onTestFinished(() => {

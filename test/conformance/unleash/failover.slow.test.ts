@@ -2,10 +2,11 @@ import { spawn, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { ask, convergence, metric } from '../../support/cluster/api.ts'
 import { withHosts } from '../../support/cluster/hosts-file.ts'
 import { makeDirectory, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
+import { testWith } from '../../support/test-with.ts'
 
 /** True if a process can get its own hosts file. A fake name server would need a port that only root can open. */
 const canHaveHosts = run([...withHosts, '/etc/hosts', 'true'])
@@ -14,7 +15,7 @@ function run([command = '', ...args]: readonly string[]): boolean {
   return spawnSync(command, args).status === 0
 }
 
-test.skipIf(!canHaveHosts)(
+testWith('mount namespaces', canHaveHosts)(
   'SDKs that know the nodes by one name go on with another node when theirs is killed, by polling, delta and streaming',
   async () => {
     const cluster = uniqueCluster()

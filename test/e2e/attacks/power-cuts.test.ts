@@ -1,16 +1,16 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { seededRandom } from '../../../src/base/random.ts'
 import { ask, convergence } from '../../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 import { until } from '../../support/cluster/until.ts'
+import { testWith } from '../../support/test-with.ts'
 
 /** Changes the system clock of a process. Debian: `apt-get install libfaketime`. */
 const library = ['x86_64', 'aarch64']
   .map((processor) => `/usr/lib/${processor}-linux-gnu/faketime/libfaketimeMT.so.1`)
   .find((path) => existsSync(path))
-if (!library) console.warn('Skipped the tests of power cuts: libfaketime is not installed.')
 const adminKey = 'admin-key-for-power-cuts'
 const random = seededRandom(31)
 
@@ -37,23 +37,26 @@ function startBehind(folder: string, offset: number, cluster: string): Promise<N
   })
 }
 
-test.runIf(library)('the audit log is in the order of the writes after a restart two hours behind', async () => {
-  const [folder, cluster] = [makeDirectory(), uniqueCluster()]
-  const before = await startBehind(folder, 0, cluster)
-  expect((await ask(before, 'POST', '/flags', { key: 'a' }, adminKey))?.status).toBe(201)
-  await before.end('SIGKILL')
-  const after = await startBehind(folder, -7_200, cluster)
-  const changed = await ask(after, 'PATCH', '/flags/a', { enabled: true }, adminKey)
-  expect(changed?.status).toBe(200)
-  const log = await ask(after, 'GET', '/audit', undefined, adminKey)
-  const { entries = [] } = (log?.body ?? {}) as { entries?: { change: string; at: string }[] }
-  expect(entries.map(({ change }) => change)).toEqual(['updated', 'created'])
-  const [updatedMs = 0, createdMs = 0] = entries.map(({ at }) => Date.parse(at))
-  expect(updatedMs).toBeGreaterThanOrEqual(createdMs)
-  expect(Math.abs(updatedMs - Date.parse(String(changed?.body.updatedAt)))).toBeLessThan(1_000)
-})
+testWith('libfaketime', library)(
+  'the audit log is in the order of the writes after a restart two hours behind',
+  async () => {
+    const [folder, cluster] = [makeDirectory(), uniqueCluster()]
+    const before = await startBehind(folder, 0, cluster)
+    expect((await ask(before, 'POST', '/flags', { key: 'a' }, adminKey))?.status).toBe(201)
+    await before.end('SIGKILL')
+    const after = await startBehind(folder, -7_200, cluster)
+    const changed = await ask(after, 'PATCH', '/flags/a', { enabled: true }, adminKey)
+    expect(changed?.status).toBe(200)
+    const log = await ask(after, 'GET', '/audit', undefined, adminKey)
+    const { entries = [] } = (log?.body ?? {}) as { entries?: { change: string; at: string }[] }
+    expect(entries.map(({ change }) => change)).toEqual(['updated', 'created'])
+    const [updatedMs = 0, createdMs = 0] = entries.map(({ at }) => Date.parse(at))
+    expect(updatedMs).toBeGreaterThanOrEqual(createdMs)
+    expect(Math.abs(updatedMs - Date.parse(String(changed?.body.updatedAt)))).toBeLessThan(1_000)
+  },
+)
 
-test.runIf(library)(
+testWith('libfaketime', library)(
   'a key that expired before the last write of a peer stays expired at a node that restarts alone',
   async () => {
     const [own, other, cluster] = [makeDirectory(), makeDirectory(), uniqueCluster()]
@@ -75,7 +78,7 @@ test.runIf(library)(
   },
 )
 
-test.runIf(library)(
+testWith('libfaketime', library)(
   'a site whose clocks are behind after each of ten power cuts loses no write and no expiry',
   async () => {
     const cluster = uniqueCluster()

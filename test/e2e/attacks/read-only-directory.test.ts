@@ -1,12 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { ask, convergence, flagKeysOf, meshOf, metric } from '../../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 import { until } from '../../support/cluster/until.ts'
+import { testWith } from '../../support/test-with.ts'
 
 const isRoot = process.getuid?.() === 0 && process.platform === 'linux'
-const skipped = isRoot ? '' : ' (skipped: a disk that turns read-only can be made by root on Linux only)'
 
 /** Returns a directory on its own file system. */
 function makeDisk(): string {
@@ -28,8 +28,8 @@ async function expectRejecting(node: NodeProcess): Promise<void> {
   expect((await ask(node, 'GET', '/health/ready'))?.status).toBe(200)
 }
 
-test.runIf(isRoot)(
-  `a node on a disk that has become read-only starts, evaluates the last stored flags, and rejects writes; when the disk is writable again, it stores them${skipped}`,
+testWith('root on Linux', isRoot)(
+  'a node on a disk that has become read-only starts, evaluates the last stored flags, and rejects writes; when the disk is writable again, it stores them',
   async () => {
     const [cluster, dataDir] = [uniqueCluster(), makeDisk()]
     const node = await startNode({ dataDir, cluster })
@@ -67,8 +67,8 @@ test.runIf(isRoot)(
   },
 )
 
-test.runIf(isRoot)(
-  `an empty read-only directory stops no node either: its peers are its memory${skipped}`,
+testWith('root on Linux', isRoot)(
+  'an empty read-only directory stops no node either: its peers are its memory',
   async () => {
     const [cluster, dataDir] = [uniqueCluster(), makeDisk()]
     remount(dataDir, 'ro')
@@ -104,8 +104,8 @@ function makeFailingDisk(): { readonly directory: string; fail(): void } | null 
   }
 }
 
-test.runIf(isRoot)(
-  `a disk that turns read-only under a running node stops writes and nothing else${skipped}`,
+testWith('root on Linux', isRoot)(
+  'a disk that turns read-only under a running node stops writes and nothing else',
   async (context) => {
     const disk = makeFailingDisk()
     if (disk === null) return context.skip('this machine makes no file system in a file')

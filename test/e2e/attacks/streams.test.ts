@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ask, metric } from '../../support/cluster/api.ts'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 import { until } from '../../support/cluster/until.ts'
+import { testWith } from '../../support/test-with.ts'
 import { heldBy, memoryReturns, startSmallNode, watchNode } from './watch-node.ts'
 
 /** Opens streams without reading their responses. */
@@ -49,7 +50,7 @@ test('1,500 unread streams take little memory while thousands of flags change', 
 })
 
 // Other systems have no 127.0.0.2.
-test.skipIf(process.platform !== 'linux')(
+testWith('Linux', process.platform === 'linux')(
   'one key takes no more than half of the streams, and the next still gets its own',
   async () => {
     const adminKey = 'an-admin-key-for-attacks'

@@ -1,9 +1,8 @@
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { freeTcpPort } from '../../../scripts/cluster/free-ports.ts'
 import { type IdentityProvider, startIdentityProvider } from '../../support/identity-provider.ts'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { PageMesh, type phone, type Tab } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 const adminKey = 'an-admin-key-for-tests'
 const accounts = ['ada', 'bob'].map((sub) => ({ sub, email: `${sub}@example.org`, email_verified: true }))
@@ -12,7 +11,6 @@ let provider: IdentityProvider
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   const port = await freeTcpPort()
   provider = await startIdentityProvider({ accounts, url: `http://127.0.0.1:${port}` })
   const { issuer, client, secret, url, scope } = provider.signIn

@@ -1,11 +1,10 @@
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { PageMesh } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (hasBrowser) mesh = await PageMesh.start(3)
+  mesh = await PageMesh.start(3)
 })
 afterEach(() => mesh?.closeTabs())
 afterAll(() => mesh?.stop())

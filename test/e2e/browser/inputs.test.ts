@@ -1,13 +1,12 @@
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { PageMesh } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (hasBrowser) mesh = await PageMesh.start(1)
+  mesh = await PageMesh.start(1)
 })
 afterEach(() => mesh?.closeTabs())
 afterAll(() => mesh?.stop())

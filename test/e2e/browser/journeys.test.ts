@@ -1,13 +1,12 @@
 import type { Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { desktop, PageMesh, phone } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (hasBrowser) mesh = await PageMesh.start(3)
+  mesh = await PageMesh.start(3)
 })
 beforeEach(() => mesh?.importShop())
 afterEach(() => mesh?.closeTabs())

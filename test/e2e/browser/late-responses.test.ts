@@ -1,14 +1,13 @@
 import type { Route } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { startWriters } from '../../support/cluster/api.ts'
 import { PageMesh, type Tab } from '../../support/page/page-mesh.ts'
 import { manyFlags } from '../../support/page/shop.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (hasBrowser) mesh = await PageMesh.start(1)
+  mesh = await PageMesh.start(1)
 })
 afterEach(() => mesh?.closeTabs())
 afterAll(() => mesh?.stop())

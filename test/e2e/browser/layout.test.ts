@@ -1,14 +1,12 @@
 import type { Locator, Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { desktop, PageMesh, phone } from '../../support/page/page-mesh.ts'
 import { startReleases } from '../../support/page/releases.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   mesh = await PageMesh.start(1)
   await mesh.importShop()
   await mesh.call(0, 'PATCH', '/flags/dark-mode', {

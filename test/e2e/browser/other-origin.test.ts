@@ -4,11 +4,10 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { build, type Rolldown } from 'vite'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type NodeProcess, spawnMain, whenReady } from '../../support/cluster/launch.ts'
 import { until } from '../../support/cluster/until.ts'
 import { startBrowser } from '../../support/page/browser.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const adminKey = 'an-admin-key-for-tests'
@@ -23,7 +22,6 @@ let place = ''
 const children: ChildProcess[] = []
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   const cluster = `pages-${process.pid}`
   const options = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--cluster', cluster]
   for (const _ of [0, 1])

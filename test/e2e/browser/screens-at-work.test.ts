@@ -1,12 +1,10 @@
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { Experiment } from '../../../src/evaluation/model/model.ts'
 import { PageMesh } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   mesh = await PageMesh.start(1)
   await mesh.importShop()
 })

@@ -1,16 +1,14 @@
 import type { Page, Request } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { untilTrue } from '../../support/cluster/until.ts'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { PageMesh, phone } from '../../support/page/page-mesh.ts'
 import { manyFlags } from '../../support/page/shop.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 const adminKey = 'an-admin-key-for-the-tests'
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   mesh = await PageMesh.start(1)
   await mesh.importShop()
 })

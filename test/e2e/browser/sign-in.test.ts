@@ -1,10 +1,9 @@
 import type { Route } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { freeTcpPort } from '../../../scripts/cluster/free-ports.ts'
 import { type IdentityProvider, startIdentityProvider } from '../../support/identity-provider.ts'
 import { accessibilityFaults } from '../../support/page/browser.ts'
 import { PageMesh } from '../../support/page/page-mesh.ts'
-import { hasBrowser, test } from './in-browser.ts'
 
 const adminKey = 'an-admin-key-for-tests'
 const ada = { sub: 'ada', email: 'ada@example.org', email_verified: true, groups: ['platform'] }
@@ -13,7 +12,6 @@ let provider: IdentityProvider
 let mesh: PageMesh
 
 beforeAll(async () => {
-  if (!hasBrowser) return
   const port = await freeTcpPort()
   provider = await startIdentityProvider({ accounts: [ada], url: `http://127.0.0.1:${port}` })
   const { issuer, client, secret, url, scope } = provider.signIn

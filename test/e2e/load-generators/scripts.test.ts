@@ -1,4 +1,4 @@
-import { execFile, spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
@@ -17,8 +17,7 @@ const tools = [
 ] as const
 
 for (const [tool, failure] of tools) {
-  const isThere = spawnSync('which', [tool], { env }).status === 0
-  test.skipIf(!isThere)(`the script for ${tool} evaluates at a node, where the machine has ${tool}`, async () => {
+  test(`the script for ${tool} evaluates at a node`, async () => {
     const { app, send } = await createTestbed()
     await send('POST', '/flags', { key: 'new-checkout', enabled: true })
     const url = await app.listen({ host: '127.0.0.1', port: 0 })

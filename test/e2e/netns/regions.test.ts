@@ -1,16 +1,17 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { ask, convergence, flagKeysOf, meshOf, startWriters } from '../../support/cluster/api.ts'
 import { startEvaluations } from '../../support/cluster/evaluation-load.ts'
 import { canDelay } from '../../support/cluster/long-link.ts'
 import { until } from '../../support/cluster/until.ts'
 import { declaredDeadBy, untilSeen, WireMesh, type WireNode } from '../../support/cluster/wire-mesh.ts'
+import { testWith } from '../../support/test-with.ts'
 
 /** The latency between two regions in one direction. */
 const apartMs = 140
 /** A node on a busy machine slows its membership down, and measures distances only afterwards. */
 const deadlineMs = 240_000
 
-test.skipIf(!canDelay())(
+testWith('vde-switch and vde-wirefilter', canDelay())(
   'three regions of three nodes lose no write and fail no evaluation while one is cut off',
   async () => {
     const mesh = new WireMesh(9)

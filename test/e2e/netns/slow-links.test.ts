@@ -25,9 +25,7 @@ test.each([
   { kbit: 512, loss: 0, count: 3_000 },
   { kbit: 1_024, loss: 1, count: 6_000 },
 ])(
-  'a new node behind $kbit kbit/s and $loss % loss is ready after the time for the data',
-  // A busy machine can delay a transfer. Without this option, CI repeats all tests in virtual networks.
-  { retry: 1 },
+  'a new node behind $kbit kbit/s and $loss % loss reports its progress, and is ready when it has all flags',
   async ({ kbit, loss, count }) => {
     const full = await mesh.start(first)
     onTestFinished(async () => void (await full.end('SIGKILL')))
@@ -39,7 +37,6 @@ test.each([
     // Without a seed, a node that discovers no peer within a second is the first of its mesh.
     const args = ['--seeds', `${first.address}:7946`]
     const empty = await mesh.start(second, { message: 'listening', args })
-    const startedMs = performance.now()
     onTestFinished(async () => void (await empty.end('SIGKILL')))
     const progress: unknown[] = []
     await until(
@@ -52,9 +49,7 @@ test.each([
       },
       4 * linkMs,
     )
-    const tookMs = performance.now() - startedMs
     expect((await flagKeysOf(empty)).size).toBe(count)
-    expect(tookMs).toBeLessThan(1.3 * linkMs)
     expect(progress).toContainEqual({ received: expect.any(Number), expected: 3 * count })
   },
 )

@@ -28,9 +28,9 @@ for (const transport of [
 }
 `
 
-test('the clients of most agents, which have the previous package of the protocol, use the tools', async (context) => {
+test('the clients of most agents, which have the previous package of the protocol, use the tools', async () => {
   const folder = emptyProject()
-  await install(context, folder, '@modelcontextprotocol/sdk@1.32.3')
+  await install(folder, '@modelcontextprotocol/sdk@1.32.3')
   writeFileSync(join(folder, 'agent.js'), client(await startNodeWithFlags()))
   const { code, out, err } = await run(folder, process.execPath, 'agent.js')
   expect([code, out, err]).toEqual([0, '9 undefined\n9 Off\n', ''])

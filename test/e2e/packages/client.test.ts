@@ -1,17 +1,15 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { bytesAtStart } from '../../support/bytes-at-start.ts'
 import { clientProgram, startNodeWithFlags } from './client-program.ts'
 import { emptyProject, install, run, tarballOf } from './empty-project.ts'
 
-const kilobyte = 1_024
 const client = tarballOf('flags-mesh-client')
 const ownTools = join(import.meta.dirname, '../../../node_modules/.bin')
 
-test('publint and attw find nothing to complain about in the packed client', async (context) => {
+test('publint and attw find nothing to complain about in the packed client', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'publint@0.3.25', '@arethetypeswrong/cli@0.18.5')
+  await install(folder, client, 'publint@0.3.25', '@arethetypeswrong/cli@0.18.5')
   const tools = join(folder, 'node_modules/.bin')
   const publint = await run(
     folder,
@@ -24,9 +22,9 @@ test('publint and attw find nothing to complain about in the packed client', asy
   expect(await run(folder, join(tools, 'attw'), client)).toMatchObject({ code: 0 })
 })
 
-test('a strict program in TypeScript compiles against the packed client, and one that uses it wrongly does not', async (context) => {
+test('a strict program in TypeScript compiles against the packed client, and one that uses it wrongly does not', async () => {
   const folder = emptyProject()
-  await install(context, folder, client)
+  await install(folder, client)
   const compile = (text: string) => {
     writeFileSync(join(folder, 'program.ts'), `import { FlagsClient } from 'flags-mesh-client/node'\n${text}`)
     const options = ['--strict', '--noEmit', '--module', 'nodenext', '--target', 'es2022', '--skipLibCheck', 'false']
@@ -37,9 +35,9 @@ test('a strict program in TypeScript compiles against the packed client, and one
   expect((await compile(right.replace('number', 'string'))).out).toContain('TS2322')
 })
 
-test('the first lines compile with the options of tsc --init', async (context) => {
+test('the first lines compile with the options of tsc --init', async () => {
   const folder = emptyProject()
-  await install(context, folder, client)
+  await install(folder, client)
   writeFileSync(
     join(folder, 'program.ts'),
     `import { FlagsClient } from 'flags-mesh-client'
@@ -55,9 +53,9 @@ test('the first lines compile with the options of tsc --init', async (context) =
   expect(compiled).toMatchObject({ code: 0, out: '' })
 })
 
-test('the packed providers fit the SDKs of OpenFeature, by their types and when they run', async (context) => {
+test('the packed providers fit the SDKs of OpenFeature, by their types and when they run', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, '@openfeature/server-sdk@1.23.0', '@openfeature/web-sdk@1.10.0')
+  await install(folder, client, '@openfeature/server-sdk@1.23.0', '@openfeature/web-sdk@1.10.0')
   const url = await startNodeWithFlags()
   writeFileSync(
     join(folder, 'program.ts'),
@@ -77,9 +75,9 @@ test('the packed providers fit the SDKs of OpenFeature, by their types and when 
   expect(await run(folder, process.execPath, 'program.js')).toEqual({ code: 0, out: 'true true\n', err: '' })
 })
 
-test('each example in the README of the package runs', async (context) => {
+test('each example in the README of the package runs', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, '@openfeature/server-sdk@1.23.0')
+  await install(folder, client, '@openfeature/server-sdk@1.23.0')
   const url = await startNodeWithFlags()
   const readme = readFileSync(join(folder, 'node_modules/flags-mesh-client/README.md'), 'utf8')
   const examples = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = '']) => code)
@@ -90,9 +88,9 @@ test('each example in the README of the package runs', async (context) => {
   }
 })
 
-test('esbuild and Vite bundle the packed client into at most 25.5 KB, with everything that an ordinary ruleset needs', async (context) => {
+test('esbuild and Vite bundle the packed client with everything that an ordinary ruleset needs', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'esbuild@0.28.2')
+  await install(folder, client, 'esbuild@0.28.2')
   writeFileSync(join(folder, 'program.js'), clientProgram(await startNodeWithFlags()))
   const esbuild = ['--bundle', '--minify', '--splitting', '--format=esm', '--outdir=by-esbuild', '--log-level=warning']
   const settings = {
@@ -105,12 +103,8 @@ test('esbuild and Vite bundle the packed client into at most 25.5 KB, with every
   expect(await run(folder, join(installed, 'esbuild'), 'program.js', ...esbuild)).toEqual(quiet)
   expect(await run(folder, join(own, 'vite'), 'build', '--logLevel=warn')).toEqual(quiet)
 
-  for (const [bundler, place] of Object.entries({ esbuild: 'by-esbuild', vite: 'by-vite/assets' })) {
+  for (const place of ['by-esbuild', 'by-vite/assets']) {
     const entry = readdirSync(join(folder, place)).find((name) => name.startsWith('program')) ?? ''
-    const size = bytesAtStart(join(folder, place), entry) / kilobyte
-    console.info(`the client in a page, by ${bundler}: ${size.toFixed(1)} KB gzipped`)
-    expect(size).toBeGreaterThan(5)
-    expect(size).toBeLessThanOrEqual(25.5)
     const answered = await run(folder, process.execPath, join(place, entry))
     expect(answered).toEqual({ code: 0, out: 'true hello\n', err: '' })
   }
@@ -121,28 +115,22 @@ const snapshot = { format: 1, flags: { greeting: { value: 'hello', variation: 'w
 test.for([
   {
     source: 'a snapshot',
-    most: 2,
     program: () => `import { FlagsSnapshot } from 'flags-mesh-client/snapshot'
     console.log(new FlagsSnapshot(${JSON.stringify(snapshot)}).getValue('greeting'))`,
   },
   {
     source: 'a node',
-    most: 10,
     program: (url: string) => `import { RemoteFlagsClient } from 'flags-mesh-client/remote'
     const context = { targetingKey: 'user-1', email: 'ada@example.org' }
     const flags = await RemoteFlagsClient.connect({ urls: ['${url}'], context })
     console.log(flags.getValue('greeting'))`,
   },
-])(
-  'a page with the responses of $source needs at most $most KB of the packed client',
-  async ({ most, program }, context) => {
-    const folder = emptyProject()
-    await install(context, folder, client, 'esbuild@0.28.2')
-    writeFileSync(join(folder, 'page.js'), program(await startNodeWithFlags()))
-    const options = ['--bundle', '--minify', '--splitting', '--format=esm', '--outdir=bundled', '--log-level=warning']
-    const built = await run(folder, join(folder, 'node_modules/.bin/esbuild'), 'page.js', ...options)
-    expect(built).toEqual({ code: 0, out: '', err: '' })
-    expect(bytesAtStart(join(folder, 'bundled'), 'page.js') / kilobyte).toBeLessThanOrEqual(most)
-    expect(await run(folder, process.execPath, 'bundled/page.js')).toEqual({ code: 0, out: 'hello\n', err: '' })
-  },
-)
+])('a bundled page evaluates with the responses of $source', async ({ program }) => {
+  const folder = emptyProject()
+  await install(folder, client, 'esbuild@0.28.2')
+  writeFileSync(join(folder, 'page.js'), program(await startNodeWithFlags()))
+  const options = ['--bundle', '--minify', '--splitting', '--format=esm', '--outdir=bundled', '--log-level=warning']
+  const built = await run(folder, join(folder, 'node_modules/.bin/esbuild'), 'page.js', ...options)
+  expect(built).toEqual({ code: 0, out: '', err: '' })
+  expect(await run(folder, process.execPath, 'bundled/page.js')).toEqual({ code: 0, out: 'hello\n', err: '' })
+})

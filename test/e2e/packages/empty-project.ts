@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { onTestFinished, type TestContext } from 'vitest'
+import { onTestFinished } from 'vitest'
 
 const dist = join(import.meta.dirname, '../../../dist')
 
@@ -28,13 +28,13 @@ export function tarballOf(name: 'flags-mesh' | 'flags-mesh-client'): string {
   return join(dist, file)
 }
 
-export async function install(context: TestContext, folder: string, ...specifiers: readonly string[]): Promise<void> {
-  await npm(context, folder, 'install', ...specifiers)
+export async function install(folder: string, ...specifiers: readonly string[]): Promise<void> {
+  await npm(folder, 'install', ...specifiers)
 }
 
 /** Downloads the newest Node.js of a major version and unpacks only its binary. Returns the path. */
-export async function fetchNode(context: TestContext, folder: string, major: string): Promise<string> {
-  const tarball = await npm(context, folder, 'pack', `node-${process.platform}-${process.arch}@${major}`)
+export async function fetchNode(folder: string, major: string): Promise<string> {
+  const tarball = await npm(folder, 'pack', `node-${process.platform}-${process.arch}@${major}`)
   const place = join(folder, `node-${major}`)
   mkdirSync(place)
   const unpacked = await run(folder, 'tar', '-xzf', tarball.trim(), '-C', place, 'package/bin/node')
@@ -46,29 +46,23 @@ export async function fetchNode(context: TestContext, folder: string, major: str
 export const npmVersions = ['10.9.11', '11.21.3', '12.2.3'] as const
 
 /** Installs a version of npm. Returns the beginning of a command that has it, and this Node.js, on its PATH. */
-export async function withNpm(context: TestContext, version: string): Promise<readonly [string, ...string[]]> {
+export async function withNpm(version: string): Promise<readonly [string, ...string[]]> {
   const folder = emptyProject()
-  await install(context, folder, `npm@${version}`)
+  await install(folder, `npm@${version}`)
   return ['env', `PATH=${join(folder, 'node_modules/.bin')}:${dirname(process.execPath)}:${process.env.PATH}`]
 }
 
-async function npm(context: TestContext, folder: string, ...args: readonly string[]): Promise<string> {
-  const quiet = ['--prefer-offline', '--no-audit', '--no-fund', '--fetch-retries=1', '--loglevel=error']
-  return withRegistry(context, folder, 'npm', ...args, ...quiet)
+async function npm(folder: string, ...args: readonly string[]): Promise<string> {
+  const quiet = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error']
+  return runOrThrow(folder, 'npm', ...args, ...quiet)
 }
 
-/** Runs a command that uses npm and returns its output. Skips the test with a reason if the registry is unavailable. */
-export async function withRegistry(
-  context: TestContext,
-  folder: string,
-  ...command: readonly string[]
-): Promise<string> {
+/** Runs a command and returns its output. Throws if it fails. */
+export async function runOrThrow(folder: string, ...command: readonly string[]): Promise<string> {
   const [program = '', ...args] = command
   const { code, out, err } = await run(folder, program, ...args)
-  if (code === 0) return out
-  if (!/\b(ENOTFOUND|ECONNREFUSED|ETIMEDOUT|EAI_AGAIN|E40[34]|ETARGET|ENOTCACHED)\b/.test(err)) throw new Error(err)
-  console.warn(`Skipped a test of the packages: ${command.join(' ')} failed: ${err.split('\n')[1]}`)
-  return context.skip()
+  if (code !== 0) throw new Error(`${command.join(' ')} failed: ${err}`)
+  return out
 }
 
 /** Runs a command until it exits. */

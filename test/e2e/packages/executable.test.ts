@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { whenReady } from '../../support/cluster/launch.ts'
 import { until } from '../../support/cluster/until.ts'
+import { testWith } from '../../support/test-with.ts'
 import { emptyProject, launch, run } from './empty-project.ts'
 
 const executable = join(import.meta.dirname, `../../../dist/flags-mesh-linux-${process.arch}`)
@@ -25,27 +26,30 @@ function emptyMachine(): string {
   return root
 }
 
-test.skipIf(process.getuid?.() !== 0)('three nodes form a mesh on a machine with one file and no Node.js', async () => {
-  const root = emptyMachine()
-  const start = (name: string, ...args: string[]) =>
-    whenReady(launch(root, 'chroot', root, '/flags-mesh', 'serve', ...quiet, '--data-dir', `/data/${name}`, ...args))
-  const began = performance.now()
-  const first = await start('a')
-  const { self } = (await (await fetch(`${first.url}/mesh`)).json()) as { self: { address: string } }
-  const others = await Promise.all(['b', 'c'].map((name) => start(name, '--seeds', self.address)))
+testWith('root', process.getuid?.() === 0)(
+  'three nodes form a mesh on a machine with one file and no Node.js',
+  async () => {
+    const root = emptyMachine()
+    const start = (name: string, ...args: string[]) =>
+      whenReady(launch(root, 'chroot', root, '/flags-mesh', 'serve', ...quiet, '--data-dir', `/data/${name}`, ...args))
+    const began = performance.now()
+    const first = await start('a')
+    const { self } = (await (await fetch(`${first.url}/mesh`)).json()) as { self: { address: string } }
+    const others = await Promise.all(['b', 'c'].map((name) => start(name, '--seeds', self.address)))
 
-  const created = await run(root, 'chroot', root, '/flags-mesh', 'create', 'new-checkout', '--on', '--url', first.url)
-  expect(created.code, created.err).toBe(0)
-  for (const { url } of others) {
-    const response = await until('the flag is at all nodes', async () => {
-      const response = await fetch(`${url}/flags/new-checkout/evaluate?user_id=user-1`)
-      return response.ok ? response.json() : null
-    })
-    expect(response).toMatchObject({ enabled: true, variation: 'on' })
-  }
-  expect(performance.now() - began).toBeLessThan(30_000)
-  for (const node of [first, ...others]) expect(await node.end('SIGTERM')).toBe(0)
-})
+    const created = await run(root, 'chroot', root, '/flags-mesh', 'create', 'new-checkout', '--on', '--url', first.url)
+    expect(created.code, created.err).toBe(0)
+    for (const { url } of others) {
+      const response = await until('the flag is at all nodes', async () => {
+        const response = await fetch(`${url}/flags/new-checkout/evaluate?user_id=user-1`)
+        return response.ok ? response.json() : null
+      })
+      expect(response).toMatchObject({ enabled: true, variation: 'on' })
+    }
+    expect(performance.now() - began).toBeLessThan(30_000)
+    for (const node of [first, ...others]) expect(await node.end('SIGTERM')).toBe(0)
+  },
+)
 
 test('the executable unpacks again what was deleted from its cache', async () => {
   const home = emptyProject()

@@ -7,9 +7,9 @@ import { emptyProject, fetchNode, install, run, tarballOf } from './empty-projec
 const serverNeeds =
   /^flags-mesh needs Node\.js 26 or newer, and this is v2[024]\.[\d.]+: get it from https:\/\/nodejs\.org\.\n$/
 
-test('under Node 20 to 26 the packed client answers; below 26 the packed server says in one sentence what it needs', async (context) => {
+test('under Node 20 to 26 the packed client answers; below 26 the packed server says in one sentence what it needs', async () => {
   const folder = emptyProject()
-  await install(context, folder, tarballOf('flags-mesh-client'))
+  await install(folder, tarballOf('flags-mesh-client'))
   const installed = readdirSync(join(folder, 'node_modules')).filter((name) => !name.startsWith('.'))
   expect(installed).toEqual(['flags-mesh-client'])
 
@@ -17,7 +17,7 @@ test('under Node 20 to 26 the packed client answers; below 26 the packed server 
   expect(await run(folder, 'tar', '-xzf', tarballOf('flags-mesh'))).toMatchObject({ code: 0 })
   writeFileSync(join(folder, 'program.js'), clientProgram(await startNodeWithFlags()))
   for (const major of ['20', '22', '24', '26']) {
-    const node = major === '26' ? process.execPath : await fetchNode(context, folder, major)
+    const node = major === '26' ? process.execPath : await fetchNode(folder, major)
     expect((await run(folder, node, '--version')).out).toMatch(`v${major}.`)
     expect(await run(folder, node, 'program.js')).toEqual({ code: 0, out: 'true hello\n', err: '' })
     const required = "console.log(typeof require('flags-mesh-client').FlagsClient)"

@@ -6,9 +6,9 @@ import { emptyProject, install, launch, run, tarballOf } from './empty-project.t
 
 const client = tarballOf('flags-mesh-client')
 
-test('Jest loads the packed client in a CommonJS project', async (context) => {
+test('Jest loads the packed client in a CommonJS project', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'jest@30.2.0')
+  await install(folder, client, 'jest@30.2.0')
   writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }')
   writeFileSync(
     join(folder, 'flags.test.js'),
@@ -23,10 +23,10 @@ test('Jest loads the packed client in a CommonJS project', async (context) => {
   expect([ran.code, ran.err]).toEqual([0, expect.stringContaining('1 passed')])
 })
 
-test('TypeScript finds the types with every module resolution', async (context) => {
+test('TypeScript finds the types with every module resolution', async () => {
   const folder = emptyProject()
   // The last version that supports node10.
-  await install(context, folder, client, 'typescript@5.9.3')
+  await install(folder, client, 'typescript@5.9.3')
   for (const { type, ...options } of [
     { module: 'commonjs', moduleResolution: 'node10', type: 'commonjs' },
     { module: 'node16', moduleResolution: 'node16', type: 'commonjs' },
@@ -53,9 +53,9 @@ test('TypeScript finds the types with every module resolution', async (context) 
   }
 })
 
-test('a client with node-fetch follows its node', async (context) => {
+test('a client with node-fetch follows its node', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'node-fetch@3.3.2')
+  await install(folder, client, 'node-fetch@3.3.2')
   writeFileSync(
     join(folder, 'program.mjs'),
     `import fetch from 'node-fetch'
@@ -67,9 +67,9 @@ test('a client with node-fetch follows its node', async (context) => {
   expect(await run(folder, process.execPath, 'program.mjs')).toEqual({ code: 0, out: 'ready true\n', err: '' })
 })
 
-test('the newest SDK of OpenFeature tells once that a provider is ready', async (context) => {
+test('the newest SDK of OpenFeature tells once that a provider is ready', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, '@openfeature/server-sdk@latest')
+  await install(folder, client, '@openfeature/server-sdk@latest')
   const url = await startNodeWithFlags()
   writeFileSync(
     join(folder, 'program.mjs'),
@@ -91,9 +91,9 @@ test('the newest SDK of OpenFeature tells once that a provider is ready', async 
   expect(await run(folder, process.execPath, 'program.mjs')).toEqual({ code: 0, out: '1\n', err: '' })
 })
 
-test('Next.js renders server and client components with the same results', async (context) => {
+test('Next.js renders server and client components with the same results', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'next@16.5.2', 'react@19.3.1', 'react-dom@19.3.1')
+  await install(folder, client, 'next@16.5.2', 'react@19.3.1', 'react-dom@19.3.1')
   mkdirSync(join(folder, 'app'))
   writeFileSync(
     join(folder, 'app/layout.js'),
@@ -127,9 +127,9 @@ test('Next.js renders server and client components with the same results', async
   expect(await (await fetch(url)).text()).toContain('<p>server true, <!-- -->client true</p>')
 })
 
-test('a program that Metro bundles for React Native receives changes, although its fetch cannot read streams', async (context) => {
+test('a program that Metro bundles for React Native receives changes, although its fetch cannot read streams', async () => {
   const folder = emptyProject()
-  await install(context, folder, client, 'metro@0.88.2', '@react-native/metro-babel-transformer@0.89.1')
+  await install(folder, client, 'metro@0.88.2', '@react-native/metro-babel-transformer@0.89.1')
   writeFileSync(
     join(folder, 'metro.config.cjs'),
     `const babelTransformerPath = require.resolve('@react-native/metro-babel-transformer')

@@ -5,9 +5,9 @@ import { emptyProject, install, launch, run, tarballOf } from './empty-project.t
 
 const quiet = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--multicast', 'off']
 
-test('the packed server starts in an empty project, keeps flags on its disk, and answers', async (context) => {
+test('the packed server starts in an empty project, keeps flags on its disk, and answers', async () => {
   const folder = emptyProject()
-  await install(context, folder, tarballOf('flags-mesh'))
+  await install(folder, tarballOf('flags-mesh'))
   // No dependency is missing or has a conflicting version.
   expect(await run(folder, 'npm', 'ls', '--all')).toMatchObject({ code: 0, err: '' })
 
@@ -45,7 +45,7 @@ test('the packed server starts in an empty project, keeps flags on its disk, and
   }
 
   const program = emptyProject()
-  await install(context, program, `${node.url}/client.tgz`)
+  await install(program, `${node.url}/client.tgz`)
   const use = `import { FlagsClient } from 'flags-mesh-client'
     const flags = await FlagsClient.connect({ urls: ['${node.url}'] })
     console.log(flags.isEnabled('new-checkout', { targetingKey: 'user-1' }))

@@ -1,67 +1,51 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, globSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { temporaryFolder } from '../../cli/temporary-folder.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 
-/** Returns a function that runs `.ci/run` in one repository with the given shell scripts. All others succeed. */
-function createCi() {
-  const root = mkdtempSync(join(tmpdir(), 'flags-ci-'))
-  onTestFinished(() => rmSync(root, { recursive: true }))
+/** Runs `.ci/run` in a folder without history, with these steps. All others succeed, and apt-get fails. */
+function runCi(steps: Readonly<Record<string, string>>, ...options: string[]) {
+  const root = temporaryFolder()
   const write = (path: string, text: string) => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
-    writeFileSync(join(root, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
+    writeFileSync(join(root, path), `#!/usr/bin/env bash\n${text}\n`, { mode: 0o755 })
   }
   for (const path of globSync('scripts/ci/*.sh', { cwd: checkout })) write(path, '')
-  cpSync(join(checkout, '.ci/run'), join(root, '.ci/run'))
-  // The files of a step never change.
-  write('scripts/ci/passed.sh', 'if [ "$1" = state ]; then echo "same $2"; else grep -qsx "same $2" .ci/passed; fi')
-  for (const path of ['node_modules/.bin/node', 'programs/npm', 'programs/apt-get']) write(path, '')
+  for (const path of ['.ci/run', 'scripts/ci/step.sh']) cpSync(join(checkout, path), join(root, path))
+  for (const [name, text] of Object.entries(steps)) write(`scripts/ci/${name}.sh`, `. scripts/ci/step.sh\n${text}`)
+  const programs = { node: '', npm: 'echo "npm $*"', id: 'echo 0', 'apt-get': 'exit 100' }
+  for (const [name, text] of Object.entries(programs)) write(`programs/${name}`, text)
   const env = { ...process.env, PATH: `${join(root, 'programs')}:${process.env.PATH}` }
-  return (steps: Readonly<Record<string, string>>, ...options: string[]) => {
-    for (const [path, text] of Object.entries(steps)) write(path, text)
-    return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
-  }
+  return spawnSync('bash', [join(root, '.ci/run'), ...options], { env, encoding: 'utf8' })
 }
 
-const assertionResults = Array.from({ length: 21 }, (_, i) => ({ title: `test ${i}`, duration: 1_000 * i }))
-const report = { numPassedTests: 21, numFailedTests: 0, testResults: [{ name: 'a.test.ts', assertionResults }] }
-
-/** Writes the report of the unit tests, and fails in the tests of the page. */
-const npm = `for last; do :; done
-case "$*" in
-  'run test -- '*--outputFile.json=*) echo '${JSON.stringify(report)}' >"\${last#*=}" ;;
-  *test:browser*) echo 'the page is empty'; exit 1 ;;
-esac`
-
-test('CI lists failed steps with their output, what was skipped with the reason, and the slowest tests', () => {
-  const steps = { 'programs/npm': npm, 'scripts/ci/model.sh': 'echo "Skipped the model of writes: spin is missing"' }
-  const { status, stdout } = createCi()(steps)
+test('a failed step runs once and fails CI, and the later steps still run', () => {
+  const { status, stdout } = runCi({ browser: 'echo "the page is empty"; exit 1' })
   expect(status).toBe(1)
-  expect(stdout).toMatch(/failed step "npm run test:browser":\nthe page is empty\n/)
-  expect(stdout).toMatch(/^passed +\d+ s {2}npm run test$/m)
-  expect(stdout).toMatch(/^FAILED +\d+ s {2}npm run test:browser$/m)
-  expect(stdout).toMatch(/^Skipped the model of writes: spin is missing$/m)
-  const slow = stdout.match(/^slow .*/gm) ?? []
-  expect([slow.length, slow[0]]).toEqual([20, 'slow      20 s  a.test.ts: test 20'])
-  expect(stdout).toMatch(/\n21 passed, 1 failed\n$/)
+  expect(stdout).toContain('\nnpm test\n')
+  expect(stdout.match(/the page is empty/g)).toHaveLength(1)
+  expect(stdout).toMatch(/^FAILED +\d+ s {2}browser\npassed +\d+ s {2}clients$/m)
 })
 
-test('CI compares existing paths to find out which steps to skip', () => {
-  const steps = /^ *(?:step_if_changed|has_changed) (?:.*\\\n)*.*$/gm
-  const text = readFileSync(join(checkout, '.ci/run'), 'utf8').match(steps) ?? []
-  expect(text.length).toBeGreaterThan(4)
-  const listing = `has_changed() { ls -d "$@" >/dev/null; }; step_if_changed() { has_changed "$@"; }\n${text.join('\n')}`
-  expect(spawnSync('bash', ['-c', listing], { cwd: checkout, encoding: 'utf8' }).stderr).toBe('')
+test.each(['install_packages no-such-package', 'exit 77'])('"%s" is a failure and not a skip', (deploy) => {
+  expect(runCi({ deploy }, 'deploy')).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('1 failed, 0 skipped'),
+  })
 })
 
-test('CI runs a step until it passes without skipping a part, and again after it has failed with --all', () => {
-  const runCi = createCi()
-  const runs = (script: string, ...options: string[]) =>
-    /^\w+ +\d+ s {2}scripts\/ci\/deploy.sh$/m.test(runCi({ 'scripts/ci/deploy.sh': script }, ...options).stdout)
-  const scripts = ['exit 1', 'echo "Skipped the chart: helm is missing"', 'exit 0', 'exit 0']
-  expect(scripts.map((script) => runs(script))).toEqual([true, true, true, false])
-  expect([runs('exit 1', '--all'), runs('exit 1')]).toEqual([true, true])
+test('the summary names a missing ability, which --all does not accept', () => {
+  const stdout = expect.stringContaining('skipped upgrades: needs the git history')
+  expect(runCi({ upgrades: 'need_history' })).toMatchObject({ status: 0, stdout })
+  expect(runCi({ upgrades: 'need_history' }, '--all')).toMatchObject({ status: 1, stdout })
+})
+
+test('a slow step runs with --all or by its name, and an unknown name is an error', () => {
+  expect(runCi({}).stdout).not.toContain('=== image')
+  expect(runCi({}, '--all')).toMatchObject({ status: 0, stdout: expect.stringContaining('=== image') })
+  expect(runCi({}, 'image').stdout.match(/^=== .*/gm)).toEqual(['=== image'])
+  expect(runCi({}, 'imgae').status).toBe(2)
 })

@@ -1,8 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
 import { makeDirectory } from '../../support/cluster/node-process.ts'
+import { testWith } from '../../support/test-with.ts'
 
 const hasTools = ['gpg', 'gpgv', 'xz'].every((command) => spawnSync(command, ['--version']).status === 0)
 
@@ -36,7 +37,7 @@ function mirror() {
   return { root, served, sign, download }
 }
 
-test.skipIf(!hasTools)('a release contains only a Node.js that its makers have signed', () => {
+testWith('gpg and xz', hasTools)('a release contains only a Node.js that its makers have signed', () => {
   const { root, served, sign, download } = mirror()
   const { status, stdout, stderr } = download()
   expect(status, stderr).toBe(0)

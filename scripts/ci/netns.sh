@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# Tests real nodes in virtual networks.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
+
+need_namespaces
+install_packages iproute2 nftables vde-switch vde-wirefilter
+npm run test:netns

@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# Runs the slow tests and those with real processes. A test whose program is missing names it in the summary.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
+
+if can_install; then install_packages prometheus prometheus-alertmanager gnupg gpgv xz-utils; fi
+npm run test:nodes

@@ -1,0 +1,41 @@
+# The beginning of each step of `.ci/run`. A step fails at its first failed command, which includes installations and
+# builds. It is skipped only if the machine lacks an ability.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+PATH="$PATH:/usr/sbin"
+node scripts/ensure-installed.mjs
+
+# skip ABILITY: ends the step, and names what the machine lacks.
+skip() {
+  echo "skipped $(basename "$0" .sh): needs $1" | tee -a "${CI_RESULTS:-/dev/null}" >&2
+  exit 77
+}
+
+have() { command -v "$1" >/dev/null; }
+can_install() { [ "$(id -u)" -eq 0 ] && have apt-get; }
+
+need_programs() {
+  local program
+  for program; do have "$program" || skip "$program"; done
+}
+
+need_namespaces() { unshare --net --mount --pid --fork true 2>/dev/null || skip 'root and the namespaces of Linux'; }
+
+need_history() {
+  [ -e .git ] && [ "$(git rev-parse --is-shallow-repository)" = false ] || skip 'the git history (git fetch --unshallow)'
+}
+
+# install_packages PACKAGE...: installs the Debian packages that are missing.
+install_packages() {
+  local package missing=()
+  for package; do
+    [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ "${#missing[@]}" -gt 0 ] || return 0
+  can_install || skip "root and apt-get to install ${missing[*]}"
+  apt-get update -qq -o Acquire::Retries=3
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o Acquire::Retries=3 --no-install-recommends "${missing[@]}" >/dev/null
+}
+
+# test_folder NAME [OPTION...]: runs the tests of a folder of test/e2e.
+test_folder() { node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e "test/e2e/$1/" "${@:2}"; }

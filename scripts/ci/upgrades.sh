@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# Tests the servers and clients of earlier releases, which come from git, together with the current ones.
+. "$(dirname "${BASH_SOURCE[0]}")/step.sh"
+. scripts/ci/toolchains.sh
+
+need_history
+need_programs python3 go
+work="$(mktemp -d)"
+trap 'rm -rf "$work"' EXIT
+python_with clients/python/requirements.txt
+PATH="$work/venv/bin:$PATH" test_folder upgrades "$@"
