@@ -98,15 +98,17 @@ async function drive({ nodes, requests, headers, connections, rate, seconds, cou
     for (let i = 0; i < each * nodes.length; i++) send(i % nodes.length, startMs)
   } else {
     const timer = setInterval(() => {
-      const due = Math.min(wanted, Math.ceil(((performance.now() - startMs) / 1_000) * rate))
+      const nowMs = performance.now()
+      const due = Math.min(wanted, Math.ceil(((nowMs - startMs) / 1_000) * rate))
       while (sent < due) send(sent % nodes.length, startMs + (sent / rate) * 1_000)
-      if (performance.now() < endMs) return
+      if (nowMs < endMs) return
       clearInterval(timer)
       if (isOver()) resolve()
     }, tickMs)
   }
-  setTimeout(resolve, seconds * 1_000 + graceMs).unref()
+  const deadline = setTimeout(resolve, seconds * 1_000 + graceMs)
   await promise
+  clearTimeout(deadline)
   ended = true
   for (const [node, count] of pending.entries()) {
     if (count === 0) continue

@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { extname } from 'node:path'
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -44,15 +43,15 @@ export async function runFlood(plan: FloodPlan, onSecond: (second: Second) => vo
     const share = { rate: rate === null ? null : rate / threads, connections: Math.ceil(connections / threads) }
     return new Worker(file, { workerData: { ...plan, ...share, counts } satisfies DriverTask })
   })
-  const histograms = await Promise.all(workers.map(heard<DriverHistograms>))
+  const histograms = await Promise.all(workers.map(nextMessage<DriverHistograms>))
   // Registered before the threads start, because one can finish before another starts.
-  const ended = Promise.all(workers.map(heard<Causes>))
+  const ended = Promise.all(workers.map(nextMessage<Causes>))
   for (const worker of workers) worker.postMessage('begin')
   const startMs = performance.now()
   const timeline: Second[] = []
   let before = totals(counts)
   for (let i = 1; i <= seconds; i++) {
-    await delay(Math.max(0, startMs + i * 1_000 - performance.now()))
+    await Promise.race([ended, delay(Math.max(0, startMs + i * 1_000 - performance.now()))])
     const now = totals(counts)
     const recent = merged(histograms.map(({ recent }) => recent))
     for (const { recent } of histograms) recent.reset()
@@ -83,10 +82,12 @@ export async function runFlood(plan: FloodPlan, onSecond: (second: Second) => vo
   }
 }
 
-/** Resolves with the next message of a thread. Rejects if the thread fails. */
-async function heard<T>(worker: Worker): Promise<T> {
-  const [message] = await once(worker, 'message')
-  return message as T
+/** Resolves with the next message of a thread. Rejects if the thread fails or exits before it. */
+function nextMessage<T>(worker: Worker): Promise<T> {
+  return new Promise((resolve, reject) => {
+    worker.once('message', resolve).once('error', reject)
+    worker.once('exit', (code) => reject(new Error(`A thread of the load test exited with ${code} and no result.`)))
+  })
 }
 
 function summed(parts: readonly Causes[]): Record<string, number> {
