@@ -37,5 +37,10 @@ install_packages() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq -o Acquire::Retries=3 --no-install-recommends "${missing[@]}" >/dev/null
 }
 
+install_browser() {
+  # Ubuntu has no such package, but the runners of GitHub have Chromium.
+  if ! have chromium || grep -qsx ID=debian /etc/os-release; then install_packages chromium-headless-shell; fi
+}
+
 # test_folder NAME [OPTION...]: runs the tests of a folder of test/e2e.
 test_folder() { node_modules/.bin/node node_modules/vitest/vitest.mjs run --project e2e "test/e2e/$1/" "${@:2}"; }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, hostname, tmpdir } from 'node:os'
-import { dirname, join, relative, resolve } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { describeConfig, readConfig } from '../../src/config/config.ts'
@@ -202,11 +202,12 @@ test('a directory with the quotes or the comment of an env file in its name is n
   expect(inDirectory(commented)).toContain(`an earlier release stored its data. Rename '${commented}'`)
 
   // A path that begins with a quote is relative.
-  const quoted = `"${relative('.', directory)}/data"`
+  const checkout = process.cwd()
+  process.chdir(directory)
+  onTestFinished(() => process.chdir(checkout))
+  const quoted = '"flags/data"'
   const read = () => readConfig([], { FLAGS_DATA_DIR: quoted })
   expect(read().mistakes).toEqual([])
-  for (const created of [dirname(resolve(quoted)), quoted.split('/')[0] as string])
-    onTestFinished(() => rmSync(created, { recursive: true, force: true }))
   mkdirSync(quoted, { recursive: true })
   expect(read().mistakes).toEqual([expect.stringContaining('because it kept the quotes')])
 })

@@ -3,21 +3,21 @@ import { expect, test } from 'vitest'
 import { importBytesMax } from '../../src/base/limits.ts'
 import { createTestbed } from './testbed.ts'
 
-const demo = JSON.parse(readFileSync(new URL('../support/data/otel-demo.flags.json', import.meta.url), 'utf8')) as {
+const shop = JSON.parse(readFileSync(new URL('../support/data/shop.flags.json', import.meta.url), 'utf8')) as {
   flags: { key: string }[]
 }
 
 test('what is exported from one node can be imported into another, and answers the same', async () => {
   const first = await createTestbed()
-  const imported = await first.send('POST', '/api/v1/import', demo)
+  const imported = await first.send('POST', '/api/v1/import', shop)
   expect(imported.status).toBe(200)
-  expect(imported.json).toMatchObject({ flags: { created: demo.flags.length, updated: 0, unchanged: 0, deleted: 0 } })
+  expect(imported.json).toMatchObject({ flags: { created: shop.flags.length, updated: 0, unchanged: 0, deleted: 0 } })
   await first.send('POST', '/segments?namespace=other', { key: 's', included: ['u'] })
   const document = (await first.send('GET', '/export')).json
   const second = await createTestbed()
   expect((await second.send('POST', '/import', document)).status).toBe(200)
   expect((await second.send('GET', '/export')).json).toEqual(document)
-  for (const { key } of demo.flags) {
+  for (const { key } of shop.flags) {
     const body = { flagKey: key, context: { targetingKey: 'u' } }
     const [one, other] = [await first.send('POST', '/evaluate', body), await second.send('POST', '/evaluate', body)]
     expect({ ...(other.json as object), version: '' }).toEqual({ ...(one.json as object), version: '' })
@@ -26,10 +26,10 @@ test('what is exported from one node can be imported into another, and answers t
 
 test('importing the same document again changes nothing', async () => {
   const { send, catalog } = await createTestbed()
-  await send('POST', '/import', demo)
+  await send('POST', '/import', shop)
   const root = catalog.root()
-  const again = await send('POST', '/import', demo)
-  expect(again.json).toMatchObject({ flags: { created: 0, updated: 0, unchanged: demo.flags.length } })
+  const again = await send('POST', '/import', shop)
+  expect(again.json).toMatchObject({ flags: { created: 0, updated: 0, unchanged: shop.flags.length } })
   expect(catalog.root()).toBe(root)
 })
 

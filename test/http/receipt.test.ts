@@ -63,6 +63,14 @@ test.each([{}, { namespace: 'default', environment: 'qa' }])(
   },
 )
 
+test('a receipt has the switch of the requested environment', async () => {
+  const { app, send } = await startWithFlag()
+  const { json } = await send('PATCH', '/flags/checkout?environment=production', { enabled: false })
+  const question = { key: 'checkout', namespace: 'default', version: (json as { version: string }).version }
+  expect(await app.answerNode({ ...question, environment: 'production' })).toMatchObject({ enabled: false })
+  expect(await app.answerNode(question)).toMatchObject({ enabled: true })
+})
+
 test('a text that no question had confirms nothing', async () => {
   const bed = await startWithFlag()
   const stream = await fetch(`${bed.url}/stream`, { headers: { accept: 'text/event-stream' } })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import demo from '../support/data/otel-demo.flagd.json' with { type: 'json' }
+import shop from '../support/data/shop.flagd.json' with { type: 'json' }
 import { createTestbed } from './testbed.ts'
 
 const unleash = {
@@ -27,15 +27,15 @@ const unleash = {
 
 test('a flagd document is imported unchanged, and OFREP returns its metadata', async () => {
   const { send } = await createTestbed()
-  const document = { ...demo, metadata: { team: 'shop' } }
+  const document = { ...shop, metadata: { team: 'shop' } }
   const report = await send('POST', '/api/v1/import?format=flagd', document)
-  expect(report).toMatchObject({ status: 200, json: { flags: { created: 16 } } })
-  expect(await send('POST', '/ofrep/v1/evaluate/flags/adFailure', { context: {} })).toMatchObject({
+  expect(report).toMatchObject({ status: 200, json: { flags: { created: 7 } } })
+  expect(await send('POST', '/ofrep/v1/evaluate/flags/giftWrap', { context: {} })).toMatchObject({
     status: 200,
     json: { value: false, variant: 'off', metadata: { team: 'shop', version: expect.any(String) } },
   })
   expect(await send('POST', '/api/v1/import?format=flagd', document)).toMatchObject({
-    json: { flags: { unchanged: 16 } },
+    json: { flags: { unchanged: 7 } },
   })
 })
 

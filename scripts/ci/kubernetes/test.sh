@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# test.sh FOLDER CONTROL-GROUP: installs the chart, writes, restarts and changes the pods, and upgrades from the chart
-# of the last release. `kubernetes.sh` runs it in namespaces of its own.
+# test.sh FOLDER CONTROL-GROUP LAST-RELEASE: installs the chart, writes, restarts and changes the pods, and upgrades from
+# the chart of the last release. `kubernetes.sh` runs it in namespaces of its own.
 set -euo pipefail
 root="$PWD"
 export work="$1" name="$2"

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { startBrowser, whyNoBrowser } from '../../support/page/browser.ts'
+import { startBrowser } from '../../support/page/browser.ts'
 import { startNodeWithFlags } from './client-program.ts'
 import { emptyProject, install, launch, tarballOf } from './empty-project.ts'
 
@@ -28,7 +28,7 @@ test('the services of the documentation answer for whoever sends a request', asy
     const url = await start(name)
     expect(await read(url, somebody)).toContain('The old checkout')
     expect(await read(url, { ...somebody, 'x-country': 'DE' })).toContain('The new checkout')
-    if (name !== 'server-rendering.js' || whyNoBrowser !== undefined) continue
+    if (name !== 'server-rendering.js') continue
     const browser = await startBrowser()
     try {
       const page = await browser.newPage({ extraHTTPHeaders: somebody })

@@ -5,7 +5,7 @@ import type { EvaluationContext } from '../../../../src/evaluation/model/model.t
 import { exportFlagd } from '../../../../src/features/flagd/model/export-flagd.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
-import demo from '../../../support/data/otel-demo.flagd.json' with { type: 'json' }
+import shop from '../../../support/data/shop.flagd.json' with { type: 'json' }
 import { flagds, importFlagd, ours } from './flagd-twin.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
@@ -128,12 +128,12 @@ const users = Array.from({ length: 200 }, (_, index) => ({
   email: `${index}@example.org`,
 }))
 
-test('the flags of the OpenTelemetry demo survive an import and an export', () => {
-  const ruleset = importFlagd(demo)
-  for (const key of Object.keys(demo.flags)) {
+test('the flags of a shop survive an import and an export', () => {
+  const ruleset = importFlagd(shop)
+  for (const key of Object.keys(shop.flags)) {
     const document = exported(ruleset, key)
     expect(document, key).toBeTypeOf('object')
-    expectSame(ruleset, document as object, [{}, ...users.slice(0, 20), { product_id: 'OLJCESPC7Z' }], key)
+    expectSame(ruleset, document as object, [{}, ...users.slice(0, 20), { product_id: 'lamp-7' }], key)
   }
 })
 

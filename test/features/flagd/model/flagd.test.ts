@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { murmur32Bytes } from '../../../../src/base/hashing/hash.ts'
-import demo from '../../../support/data/otel-demo.flagd.json' with { type: 'json' }
+import shop from '../../../support/data/shop.flagd.json' with { type: 'json' }
 import { expressions, flagdContext, variants } from './flagd-arbitraries.ts'
 import { flagds, importFlagd, type Outcome, ours } from './flagd-twin.ts'
 
@@ -32,12 +32,12 @@ function expectSame(here: Outcome, there: Outcome): void {
   if (there !== 'error') expect(here).toEqual(there)
 }
 
-test('the flags of the OpenTelemetry demo give everybody what flagd gives them', () => {
-  const [here, there] = [ours(demo), flagds(demo)]
-  const contexts = [{}, ...users.slice(0, 50), { product_id: 'OLJCESPC7Z' }, { product_id: 7 }, { product_id: 'other' }]
-  for (const key of Object.keys(demo.flags))
+test('the flags of a shop give everybody what flagd gives them', () => {
+  const [here, there] = [ours(shop), flagds(shop)]
+  const contexts = [{}, ...users.slice(0, 50), { product_id: 'lamp-7' }, { product_id: 7 }, { product_id: 'other' }]
+  for (const key of Object.keys(shop.flags))
     for (const context of contexts) expectSame(here(key, context), there(key, context))
-  expect(here('adFailure', {})).toEqual({ variation: 'off', value: false })
+  expect(here('giftWrap', {})).toEqual({ variation: 'off', value: false })
 })
 
 test('random targeting gives every context what flagd gives it', () => {
