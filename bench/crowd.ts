@@ -12,7 +12,6 @@ import { publish, tenth } from './support/report.ts'
  * PATH or in SERF: `go install github.com/hashicorp/serf/cmd/serf@v0.10.2`. Needs Linux.
  * `node bench/crowd.ts [--nodes 100] [--idle-seconds 15]`
  */
-const goals = { formedSeconds: 45, falseDeaths: 0, recoveredSeconds: 5, idlePercent: 20 }
 const pausedMs = 15_000
 const deadlineMs = 150_000
 
@@ -25,9 +24,8 @@ const idleMs = 1_000 * Number(values['idle-seconds'])
 const flags = await measure(await flagsCrowd(nodes))
 const serfProgram = findSerf()
 const serf = serfProgram === undefined ? null : await measure(await serfCrowd(serfProgram, nodes))
-publish('crowd', { nodes, cores: availableParallelism(), goals, flags, serf })
-const names = Object.keys(goals) as (keyof typeof goals)[]
-process.exit(names.every((name) => (flags[name] ?? Number.POSITIVE_INFINITY) <= goals[name]) ? 0 : 1)
+publish('crowd', { nodes, cores: availableParallelism(), flags, serf })
+process.exit(flags.formedSeconds === null || flags.recoveredSeconds === null ? 1 : 0)
 
 async function measure(crowd: Crowd) {
   try {

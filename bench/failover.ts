@@ -12,7 +12,6 @@ import { publish, spread, tenth } from './support/report.ts'
  * Measures 1,000 clients of 5 nodes that evaluate continuously while one node is killed, while all nodes restart one
  * after another, and after all nodes are gone. `node bench/failover.ts [--nodes 5] [--clients 1000]`
  */
-const goals = { failedEvaluations: 0, withoutStreamMs: 5_000, shareOfSurvivor: 2 }
 
 const { values } = parseArgs({
   options: { nodes: { type: 'string', default: '5' }, clients: { type: 'string', default: '1000' } },
@@ -73,12 +72,8 @@ const fromDisk = await FlagsClient.connect({ urls, cache })
 const startFromDiskMs = tenth(performance.now() - startedMs)
 if (!fromDisk.isEnabled('f')) failedEvaluations++
 
-publish('failover', { nodes, clients, goals, evaluations, failedEvaluations, killed, restarted, startFromDiskMs })
-const isMet =
-  failedEvaluations === 0 &&
-  Math.max(killed.withoutStreamMs.max, restarted.withoutStreamMs.max) < goals.withoutStreamMs &&
-  killed.shareOfSurvivor < goals.shareOfSurvivor
-process.exit(isMet ? 0 : 1)
+publish('failover', { nodes, clients, evaluations, failedEvaluations, killed, restarted, startFromDiskMs })
+process.exit(failedEvaluations === 0 ? 0 : 1)
 
 /**
  * Kills a node. Returns how long its clients had no stream, and the largest number of them on one surviving node,

@@ -40,8 +40,8 @@ process.once('exit', () => rmSync(root, { recursive: true, force: true }))
 for (const part of asked) {
   const folder = mkdtempSync(join(root, 'node-'))
   const small = machines.find((one) => nameOf(one) === part)
-  if (small && process.getuid?.() !== 0) console.log(`Skipped ${part}, because control groups need root.`)
-  else if (small) {
+  if (small && process.getuid?.() !== 0) throw new Error(`The part ${part} needs root for its control group.`)
+  if (small) {
     sizing[part] = await measureSizing(folder, small)
     console.log(sizing[part])
   } else {
@@ -65,7 +65,7 @@ const missed = [
 ]
 keep('growth', { usual, goals, liveKbPerFlag: Math.round(10 * liveKbPerFlag) / 10, companies, sizing, missed })
 console.log([...missed, `${machine()}, load before ${loadBefore}`].join('\n'))
-process.exit(missed.length === 0 ? 0 : 1)
+process.exit()
 
 function nameOf({ memoryMb, isNative }: Machine): string {
   return `${memoryMb}${isNative ? '-native' : ''}`

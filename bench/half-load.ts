@@ -17,7 +17,6 @@ import { generator, load, onCore } from './support/wrk.ts'
  */
 
 const connections = 64
-const goalP99Ms = 2
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -30,7 +29,6 @@ const bare = await startBare()
 process.once('exit', () => bare.child.kill('SIGKILL'))
 
 const results: Partial<Record<Route, object>> = {}
-let isMet = true
 for (const route of asked) {
   await tellBare(bare, { name: 'node', origin: url, pid }, questions[route])
   await load(url, questions[route], connections, 2)
@@ -47,13 +45,11 @@ for (const route of asked) {
   const { p50Ms, p99Ms, p999Ms } = medians(ofNode)
   const bareP99Ms = medians(ofBare).p99Ms
   results[route] = { most: percentile(mosts, 50), p50Ms, p99Ms, p999Ms, bareP99Ms }
-  isMet &&= p99Ms < goalP99Ms
 }
 console.table(results)
 console.log(`ms at half of the most requests a second that ${generator} got answered, ${machine()}`)
-if (asked.length === routes.length)
-  keep('half-load', { connections, rounds: Number(values.rounds), goalP99Ms, results })
-process.exit(isMet ? 0 : 1)
+if (asked.length === routes.length) keep('half-load', { connections, rounds: Number(values.rounds), results })
+process.exit()
 
 async function askSteadily(origin: string, route: Route, rate: number): Promise<Steady> {
   const file = join(import.meta.dirname, 'support/steady-load.ts')

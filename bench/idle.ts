@@ -12,7 +12,6 @@ import { publish, spread } from './support/report.ts'
  * Measures a node without requests: processor time, memory, and traffic to its peers.
  * `node bench/idle.ts [--nodes 32] [--flags 1000] [--seconds 60] [--settle 150]`; Linux only.
  */
-const goals = { cpuPercent: 1, memoryMb: 110, gossipBytesPerSecond: 5_000 }
 
 const { values } = parseArgs({
   options: {
@@ -54,19 +53,13 @@ const result = {
   nodes,
   flags,
   seconds,
-  goals,
   cpuPercentOfACore: spread(cpuPercent),
   rssMb: spread(after.map((one) => one.rssMb)),
   pssMb: spread(after.map((one) => one.pssMb)),
   gossipBytesSentPerSecond: spread(gossip),
 }
 publish('idle', result)
-const { cpuPercentOfACore, pssMb, gossipBytesSentPerSecond } = result
-const met =
-  cpuPercentOfACore.p50 < goals.cpuPercent &&
-  pssMb.p50 < goals.memoryMb &&
-  gossipBytesSentPerSecond.p50 < goals.gossipBytesPerSecond
-process.exit(met ? 0 : 1)
+process.exit()
 
 async function sample(node: NodeProcess): Promise<Sample> {
   const stats = statsOf(node.pid)

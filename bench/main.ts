@@ -1,80 +1,84 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 
-/**
- * Runs the benchmarks one after another, each in its own process: `npm run bench`, or `npm run bench -- http idle` for
- * some. Each prints its results, writes them to `bench/results/NAME.json`, and exits with 1 if it missed its goal.
- * `--compare REV` adds another git revision to the benchmarks that support it.
- */
-const all = [
-  'evaluation',
-  'http',
-  'shapes',
-  'half-load',
-  'new-connections',
-  'writes',
-  'start',
-  'artifacts',
-  'cluster-start',
-  'access',
-  'counting',
-  'propagation',
-  'first-write',
-  'idle',
-  'usage',
-  'cold-node',
-  'heal',
-  'membership',
-  'crowd',
-  'revocation',
-  'statistics',
-  'client',
-  'client-size',
-  'streams',
-  'failover',
-  'unleash',
-  'peers',
-  'growth',
-] as const
+/** The program of each benchmark. */
+const programs = new Map([
+  ['evaluation', 'bench/evaluation.ts'],
+  ['shapes', 'bench/shapes.ts'],
+  ['half-load', 'bench/half-load.ts'],
+  ['peers', 'bench/peers.ts'],
+  ['writes', 'bench/writes.ts'],
+  ['start', 'bench/start.ts'],
+  ['artifacts', 'bench/artifacts.ts'],
+  ['small', 'bench/small.ts'],
+  ['growth', 'bench/growth.ts'],
+  ['propagation', 'bench/propagation.ts'],
+  ['cold-node', 'bench/cold-node.ts'],
+  ['idle', 'bench/idle.ts'],
+  ['crowd', 'bench/crowd.ts'],
+  ['streams', 'bench/streams.ts'],
+  ['failover', 'bench/failover.ts'],
+  ['client-size', 'bench/client-size.ts'],
+  ['page', 'bench/page.ts'],
+  ['statistics', 'bench/statistics.ts'],
+  ['languages', 'bench/languages/run.sh'],
+  ['scale', 'test/simulator/scale.ts'],
+  ['scale-membership', 'test/simulator/scale-membership.ts'],
+  ['chaos', 'scripts/chaos/main.ts'],
+])
+/** Benchmarks that need root, other programs or much memory, and therefore run only by name. */
+const demanding = ['peers', 'small', 'growth', 'page', 'languages', 'scale', 'scale-membership', 'chaos']
 /** Benchmarks that support `--compare`. */
-const comparing = ['shapes', 'new-connections']
+const comparing = ['shapes', 'small']
+const usual = [...programs.keys()].filter((name) => !demanding.includes(name))
 
+const usage = `Usage: npm run bench -- [NAME...] [--save] [--compare REV] [-- OPTIONS OF THE BENCHMARK]
+
+By default: ${usual.join(', ')}
+Only by name: ${demanding.join(', ')}
+
+  --save         write the results to bench/results and into the documents
+  --compare REV  measure another git revision in the same run (${comparing.join(', ')})`
+
+const separator = process.argv.includes('--') ? process.argv.indexOf('--') : process.argv.length
 const { values, positionals } = parseArgs({
+  args: process.argv.slice(2, separator),
   allowPositionals: true,
-  options: { compare: { type: 'string' }, help: { type: 'boolean' } },
+  options: { compare: { type: 'string' }, save: { type: 'boolean' }, help: { type: 'boolean' } },
 })
-const { compare, help } = values
+const { compare, save, help } = values
 if (help) {
-  console.log(`npm run bench -- [NAME...] [--compare REV]\nRuns these benchmarks, by default: ${all.join(', ')}.`)
-  process.exit(0)
-}
-const wanted = positionals.length > 0 ? positionals : compare === undefined ? all : comparing
-const unknown = wanted.filter((name) => !existsSync(join(import.meta.dirname, `${name}.ts`)))
-if (unknown.length > 0) {
-  console.error(`There is no benchmark ${unknown.join(', ')}; there are ${all.join(', ')}.`)
-  process.exit(2)
+  console.log(usage)
+  process.exit()
 }
 
-const unable = compare === undefined ? [] : wanted.filter((name) => !comparing.includes(name))
-if (unable.length > 0) {
-  console.error(`${unable.join(', ')} cannot compare revisions; ${comparing.join(', ')} can.`)
-  process.exit(2)
+const names = positionals.length > 0 ? positionals : compare ? ['shapes'] : usual
+for (const name of names) {
+  if (!programs.has(name)) rejectUsage(`There is no benchmark "${name}".`)
+  if (compare && !comparing.includes(name)) rejectUsage(`The benchmark "${name}" cannot compare revisions.`)
 }
+if (compare && save) rejectUsage('A comparison cannot be saved.')
 
-const rows: string[] = []
-for (const name of wanted) {
+const options = [...(compare ? ['--compare', compare] : []), ...process.argv.slice(separator + 1)]
+for (const name of names) {
   console.log(`\n== ${name}`)
-  const startedMs = performance.now()
-  const options = compare === undefined ? [] : ['--compare', compare]
-  const child = spawn(process.execPath, [join(import.meta.dirname, `${name}.ts`), ...options], { stdio: 'inherit' })
-  const [code] = await once(child, 'exit')
-  const seconds = Math.round((performance.now() - startedMs) / 1_000)
-  rows.push(
-    `${name.padEnd(15)} ${String(seconds).padStart(4)} s  ${code === 0 ? 'goal met' : 'goal missed, or failed'}`,
-  )
+  run(programs.get(name) as string, options)
+  if (save) run('scripts/figures/main.ts', [])
 }
-console.log(`\n${rows.join('\n')}`)
-process.exit(rows.every((row) => row.endsWith('goal met')) ? 0 : 1)
+
+function run(program: string, args: readonly string[]): void {
+  const { status } = spawnSync(program.endsWith('.sh') ? 'bash' : process.execPath, [program, ...args], {
+    cwd: join(import.meta.dirname, '..'),
+    env: { ...process.env, BENCH_SAVE: save ? 'yes' : '' },
+    stdio: 'inherit',
+  })
+  if (status === 0) return
+  console.error(`${program} failed.`)
+  process.exitCode = 1
+}
+
+function rejectUsage(reason: string): never {
+  console.error(`${reason}\n${usage}`)
+  process.exit(2)
+}

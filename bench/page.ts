@@ -14,7 +14,6 @@ import { publish, spread, tenth } from './support/report.ts'
  * storm is an import that changes all flags.
  * `node bench/page.ts [--loads 10] [--changes 50] [--storms 100]`
  */
-const goals = { gzipKb: 80, firstPaintMs: 300, interactiveMs: 1_000, changeMs: 200, nodeCpuPercent: 1, heapGrowthMb: 5 }
 const { values } = parseArgs({
   options: {
     loads: { type: 'string', default: '10' },
@@ -47,17 +46,8 @@ try {
     changeMs: spread(changes),
     nodeCpuPercent: tenth(watched - idle),
     heapMb,
-    goals,
   }
   publish('page', result)
-  const isMet =
-    result.gzipKb <= goals.gzipKb &&
-    result.firstPaintMs.p50 <= goals.firstPaintMs &&
-    result.interactiveMs.p50 <= goals.interactiveMs &&
-    result.changeMs.p50 <= goals.changeMs &&
-    result.nodeCpuPercent <= goals.nodeCpuPercent &&
-    heapMb.after - heapMb.before <= goals.heapGrowthMb
-  if (!isMet) process.exitCode = 1
 } finally {
   await mesh.stop()
 }

@@ -23,9 +23,6 @@ import { generator, onCore, type Question } from './support/wrk.ts'
  * [--seconds 3] [--connections 64] [--version-of unleash-edge=20.1.0]`
  */
 
-/** Minimum requests for the same processor time, as a multiple of the best peer's. */
-const goals: Readonly<Record<Asked, number>> = { single: 3.5, bulk5: 3, bulk350: 8 }
-
 /** Milliseconds for one response from which a server gets few connections. */
 const slowMs = 10
 
@@ -63,8 +60,8 @@ process.once('exit', () => {
 
 const peers = [flagd, relayProxy, unleashEdge].filter(isThere)
 if (peers.length === 0) {
-  console.log('No other server is on the PATH: there is nothing to compare with.')
-  process.exit()
+  console.error('No other server is on the PATH: there is nothing to compare with.')
+  process.exit(1)
 }
 const about = peers.map((peer) => ({ name: peer.command, version: versionOf(peer), unequal: peer.unequal }))
 for (const { name, version, unequal } of about)
@@ -73,7 +70,6 @@ for (const { name, version, unequal } of about)
 const [bare, node] = [await startBare(), await startCompanyNode()]
 children.add(bare.child)
 const results: Partial<Record<Asked, readonly Summary[]>> = {}
-const missed: string[] = []
 for (const route of routes) {
   const rows = await compare(route)
   results[route] = rows
@@ -81,15 +77,14 @@ for (const route of routes) {
   const times = Math.min(...peers.map(({ command }) => costOf(command))) / costOf('a node')
   console.log(`\n${route}: ${times.toFixed(2)} times the requests of the best other`)
   console.table(rows)
-  if (times < goals[route]) missed.push(route)
 }
 if (routes.length === Object.keys(answered).length) {
-  publish('peers', { ...pace, generator, goals, peers: about, routes: results })
+  publish('peers', { ...pace, generator, peers: about, routes: results })
 }
 console.log(
   `medians of ${pace.rounds} rounds of ${pace.seconds} s in turn, ${pace.connections} connections, ${machine()}`,
 )
-process.exit(missed.length === 0 ? 0 : 1)
+process.exit()
 
 /** Measures servers with fixed bytes, this node and the others. */
 async function compare(route: Asked): Promise<readonly Summary[]> {

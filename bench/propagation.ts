@@ -15,7 +15,6 @@ import { publish, spread, tenth } from './support/report.ts'
  * of them. The warm-up writes are reported separately, because V8 optimizes functions after some hundred calls.
  * `node bench/propagation.ts [--nodes 32] [--warm-up 500] [--writes 500] [--pause-ms 50]`
  */
-const goalP99Ms = 50
 const flagCount = 16
 
 const { values } = parseArgs({
@@ -66,12 +65,11 @@ publish('propagation', {
   unit: 'milliseconds from sending a write until a stream tells its version',
   nodes,
   writes,
-  goalP99Ms,
   ...figuresOf(warm, writes),
   idleCpuMsPerSecond: tenth(idleCpuMsPerSecond),
   warmUp: figuresOf(warmUp, warmUpWrites),
 })
-process.exit(warm.eachNodeMs.p99 < goalP99Ms ? 0 : 1)
+process.exit()
 
 async function measure(count: number) {
   const everyPairMs: number[] = []

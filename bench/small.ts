@@ -18,7 +18,6 @@ import { OwnDisk, SmallMachine } from './support/small-machine.ts'
  * Measures nodes with 256 and 512 MB of memory and a quarter of a core: start, memory, writes to the disk, and traffic.
  * `node bench/small.ts [--minutes 10] [--args="--slow-network"] [--compare REV]`; Linux and root only.
  */
-const goals = { flushesPerHour: 100, writtenGbPerYear: 20 }
 const [sizesMb, cores, flagCounts] = [[256, 512], 0.25, [1_000, 10_000]] as const
 /** V8 returns the memory of the start after this time. */
 const restMs = 60_000
@@ -45,12 +44,11 @@ cleanups.push(() => rmSync(folder, { recursive: true, force: true }))
 
 const own = await measure(join(import.meta.dirname, '..'), values.args.split(' ').filter(Boolean))
 const other = values.compare === undefined ? undefined : await measure(checkOut(values.compare), [])
-const result = { minutes: Number(values.minutes), args: values.args, goals, ...own, ...(other && { compared: other }) }
+const result = { minutes: Number(values.minutes), args: values.args, ...own, ...(other && { compared: other }) }
 console.log(JSON.stringify(result, null, 2))
 console.log(`${machine()}, load before ${loadBefore}`)
 keep('small', result)
-const { flushesPerHour, writtenGbPerYear } = own.mesh.busy
-process.exit(flushesPerHour <= goals.flushesPerHour && writtenGbPerYear <= goals.writtenGbPerYear ? 0 : 1)
+process.exit()
 
 async function measure(root: string, args: readonly string[]) {
   const program = buildServer(root)

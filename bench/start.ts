@@ -18,7 +18,6 @@ import { load } from './support/wrk.ts'
  * memory after three idle minutes. Also reports the memory of the package while 64 connections evaluate 350 flags per
  * request. `node bench/start.ts [--rounds 9]`; Linux only.
  */
-const goals = { readyMs: 250, rssMb: 85, loadedRssMb: 120 }
 
 /** V8 returns the memory of the start after two idle minutes. */
 const restMs = 180_000
@@ -64,9 +63,8 @@ const loadedRssMb = await measureLoaded(programs.bundle)
 console.table({ bundle, sources })
 console.log('memory of the bundle under load, in MB:', loadedRssMb)
 console.log(`medians of ${values.rounds} starts each, ${machine()}, load before ${loadBefore}`)
-keep('start', { flags: 1_000, rounds: Number(values.rounds), goals, bundle, sources, loadedRssMb })
-const isMet = bundle.readyMs <= goals.readyMs && bundle.rssMb <= goals.rssMb && loadedRssMb.max <= goals.loadedRssMb
-process.exit(isMet ? 0 : 1)
+keep('start', { flags: 1_000, rounds: Number(values.rounds), bundle, sources, loadedRssMb })
+process.exit()
 
 function launch(program: string, dataDir: string) {
   const args = ['--port', '0', '--mesh-port', '0', '--multicast', 'off', '--data-dir', dataDir]

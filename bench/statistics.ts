@@ -226,7 +226,8 @@ function isKept(row: object, accepted: number): boolean {
   return Object.values(row).every((value) => typeof value !== 'number' || value / 100 <= most)
 }
 
-const met =
+// More errors than the method promises are wrong answers.
+const isCorrect =
   (result.falseAlarms ?? []).every((row) => isKept(row, 0.01)) &&
   (result.intervals ?? []).every((row) => isKept(row, 0.05))
-process.exit(met ? 0 : 1)
+process.exit(isCorrect ? 0 : 1)

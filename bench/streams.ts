@@ -20,7 +20,6 @@ import { publish, spread, tenth } from './support/report.ts'
  * confirm with the request of `FlagsClient` over another open connection. Some share one, for lack of file descriptors.
  * Requires `ulimit -n 20000`. `node bench/streams.ts [--streams 9999] [--changes 20]`
  */
-const goals = { allReceivedMs: 1_000, streamKb: 20, evaluationP99Ms: 20, confirmedMs: 300, confirmingSlowdown: 2 }
 /** Includes one heartbeat of the streams. */
 const idleMs = 15_000
 /** The number of streams that open concurrently. */
@@ -98,7 +97,6 @@ const confirmingEvaluationMs = await takeLatencies()
 const result = {
   streams,
   changes,
-  goals,
   allReceivedMs: spread(allReceivedMs),
   streamKb: tenth((openBytes - emptyBytes) / streams / 1024),
   evaluationMs: spread(evaluationMs),
@@ -112,13 +110,7 @@ const result = {
   cpuMsPerChange,
 }
 publish('streams', result)
-const isMet =
-  result.allReceivedMs.max < goals.allReceivedMs &&
-  result.streamKb < goals.streamKb &&
-  result.evaluationMs.p99 < goals.evaluationP99Ms &&
-  result.confirmedMs.p50 < goals.confirmedMs &&
-  result.confirmingEvaluationMs.p99 <= goals.confirmingSlowdown * result.idleEvaluationMs.p99
-process.exit(isMet ? 0 : 1)
+process.exit()
 
 /** Returns the latencies of the evaluations since the last call. */
 async function takeLatencies(): Promise<number[]> {

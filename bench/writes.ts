@@ -15,8 +15,6 @@ import { generator, load, type Question } from './support/wrk.ts'
  * rounds. `node bench/writes.ts [--rounds 5] [--seconds 3]`
  */
 
-const goals = { alone: 2_500, duringEvaluation: 1_000, importP99Ms: 20 }
-
 let loads = 0
 
 /**
@@ -60,12 +58,8 @@ const evaluationMs = medians(measured.map((round) => round.evaluationMs))
 console.table({ alone, 'during evaluation': duringEvaluation, 'the evaluations': evaluated })
 console.log(`10,000 flags imported in ${importMs} ms; an evaluation meanwhile, in ms:`, evaluationMs)
 console.log(`medians of ${rounds} rounds of ${seconds} s each, 64 connections by ${generator}, ${machine()}`)
-keep('writes', { rounds, seconds, goals, alone, duringEvaluation, evaluated, importMs, evaluationMs })
-const isMet =
-  alone.requestsPerSecond >= goals.alone &&
-  duringEvaluation.requestsPerSecond >= goals.duringEvaluation &&
-  evaluationMs.p99 <= goals.importP99Ms
-process.exit(isMet ? 0 : 1)
+keep('writes', { rounds, seconds, alone, duringEvaluation, evaluated, importMs, evaluationMs })
+process.exit()
 
 async function measure(namespace: string) {
   const alone = await load(url, rollouts(), 64, seconds)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the SDKs of LaunchDarkly, Unleash and GrowthBook for Python and Go, and compares our clients with them.
-# Writes bench/results/languages.json. Needs python3 and go.
+# Needs python3 and go.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 
 /** Describes the machine, for published figures. */
@@ -54,17 +54,15 @@ function stolenPercent(): number {
   return lost > 0 ? tenth((100 * lost) / (lost + busy - ticksBefore.busy)) : 0
 }
 
-/** Stores the result and the description of the machine in `bench/results/NAME.json`. Returns the stored text. */
+/** Returns the result with the description of the machine. `npm run bench -- --save` also stores it in `results/`. */
 export function keep(name: string, result: object): string {
   const conditions = { machine: machine(), loadBefore, stolenPercent: stolenPercent(), at: new Date().toISOString() }
   const text = JSON.stringify({ ...result, ...conditions }, null, 2)
-  const folder = new URL('../results/', import.meta.url)
-  mkdirSync(folder, { recursive: true })
-  writeFileSync(new URL(`${name}.json`, folder), `${text}\n`)
+  if (process.env.BENCH_SAVE) writeFileSync(new URL(`../results/${name}.json`, import.meta.url), `${text}\n`)
   return text
 }
 
-/** Prints and stores the result. */
+/** Prints the result, and stores it with `--save`. */
 export function publish(name: string, result: object): void {
   console.log(keep(name, result))
 }

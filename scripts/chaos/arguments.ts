@@ -12,7 +12,7 @@ clients did not agree again, or a fault did not bite.
   --minutes M     how long to go on; every kind strikes at least once (5)
   --seed N        what to draw the faults from (the time)
   --faults a,b    only these kinds: ${faults.map(({ key }) => key).join(', ')}
-  --out FILE      where the results go as JSON (bench/results/chaos.json)
+  --out FILE      also write the results to this file, as JSON
 
 As root on Linux, with iproute2 and nftables, each node gets a network namespace of its own on a bridge. Without, the nodes share
 loopback, and the faults of the network are skipped.

@@ -1,12 +1,9 @@
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { loadBefore, machine } from '../../bench/support/report.ts'
+import { keep, loadBefore, machine } from '../../bench/support/report.ts'
 import { whyNoVirtualNetwork } from '../../test/support/cluster/virtual-network.ts'
 import { type ChaosOptions, parseOptions, usage } from './arguments.ts'
 import { runChaos } from './run.ts'
 import { blastRadius } from './table.ts'
-
-const resultsPath = join(import.meta.dirname, '../../bench/results/chaos.json')
 
 /** Runs `npm run chaos`. arguments.ts describes the options. Returns the exit code. */
 async function main(argv: readonly string[]): Promise<number> {
@@ -25,8 +22,8 @@ async function main(argv: readonly string[]): Promise<number> {
   process.stdout.write(`\n${table}\n\n${command}; ${machine()}, load ${loadBefore} before\n`)
   for (const line of report.broken) process.stderr.write(`${line}\n`)
   const result = { command, nodes, minutes, seed, wired, ...report }
-  const whole = { ...result, machine: machine(), loadBefore, at: new Date().toISOString() }
-  writeFileSync(options.out ?? resultsPath, `${JSON.stringify(whole, null, 2)}\n`)
+  const text = keep('chaos', result)
+  if (options.out !== null) writeFileSync(options.out, `${text}\n`)
   return report.broken.length === 0 ? 0 : 1
 }
 

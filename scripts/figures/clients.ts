@@ -1,9 +1,7 @@
-import client from '../../bench/results/client.json' with { type: 'json' }
 import evaluation from '../../bench/results/evaluation.json' with { type: 'json' }
 import failover from '../../bench/results/failover.json' with { type: 'json' }
 import page from '../../bench/results/page.json' with { type: 'json' }
 import streams from '../../bench/results/streams.json' with { type: 'json' }
-import unleash from '../../bench/results/unleash.json' with { type: 'json' }
 import { count, durationsTable, figuresTable, tableOf } from './markdown.ts'
 
 const streamCount = count(streams.streams + 1)
@@ -25,9 +23,6 @@ export function inProcessTable(): string {
 /** How long clients and the dashboard wait. */
 export function clientTimesTable(): string {
   return durationsTable([
-    ['The TypeScript client is ready with 1,000 flags', client.ready, 'client'],
-    ['It has a change from another node', client.change, 'client'],
-    [`Unleash's server SDK with ${count(unleash.features)} flags has such a change`, unleash.change, 'unleash'],
     [`All of ${streamCount} event streams of a node have a change`, streams.allReceivedMs, 'streams'],
     ['An evaluation at that node meanwhile', streams.evaluationMs, 'streams'],
     ['99 % of their clients have confirmed the change', streams.confirmedMs, 'streams'],
@@ -51,8 +46,6 @@ export function clientCostsTable(): string {
   return figuresTable([
     ['Memory of an event stream', `${streams.streamKb} KB`, 'streams'],
     ['CPU time for an open tab of the dashboard', `${page.nodeCpuPercent} % of a core`, 'page'],
-    ["Polls of Unleash's SDK per second, compared with an empty Fastify route", unleash.ratio.toFixed(2), 'unleash'],
-    ['The same with pipelining', unleash.pipelinedRatio.toFixed(2), 'unleash'],
     [
       'Evaluations that failed in clients during the crash and the restarts',
       count(failover.failedEvaluations),

@@ -1,7 +1,4 @@
-import access from '../../bench/results/access.json' with { type: 'json' }
-import counting from '../../bench/results/counting.json' with { type: 'json' }
 import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
-import newConnections from '../../bench/results/new-connections.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
 import shapes from '../../bench/results/shapes.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
@@ -100,14 +97,7 @@ export function peersTable(): string {
 
 /** Lists how long requests wait at a busy node. */
 export function nodeTimesTable(): string {
-  return durationsTable([
-    [
-      'First response on a new connection, while 64 others fetch 350 flags',
-      newConnections.results.this,
-      'new-connections',
-    ],
-    ['An evaluation during an import of 10,000 flags', writes.evaluationMs, 'writes'],
-  ])
+  return durationsTable([['An evaluation during an import of 10,000 flags', writes.evaluationMs, 'writes']])
 }
 
 /** Lists the other figures of a single node. */
@@ -121,15 +111,5 @@ export function nodeTable(): string {
     ['Memory (RSS) after this start', megabytes(start.bundle.rssMb), 'start'],
     ['Median memory while 64 connections fetch 350 flags', megabytes(start.loadedRssMb.p50), 'start'],
     ['Peak memory under this load', megabytes(start.loadedRssMb.max), 'start'],
-    [
-      'Cost of API keys, rate limits and the audit log on a route of Fastify',
-      `${(100 * access.cost).toFixed(1)} %`,
-      'access',
-    ],
-    [
-      'Cost of counting an evaluation',
-      counting.cost > 0 ? `${(100 * counting.cost).toFixed(1)} %` : 'not measurable',
-      'counting',
-    ],
   ])
 }
