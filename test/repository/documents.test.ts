@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import manifest from '../../package.json' with { type: 'json' }
 
 const root = join(import.meta.dirname, '../..')
-const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: root })
+const pages = globSync(['*.md', 'docs/**/*.md', '{bench,test}/**/README.md'], { cwd: root })
 const read = (page: string) => readFileSync(join(root, page), 'utf8')
 
 /** Returns the anchors that GitHub assigns to the headings of a page. */
