@@ -2,6 +2,10 @@
 # Starts the image that image.sh has built. Checks its health check, a write, the dashboard and the packages of clients.
 set -euo pipefail
 ip link set lo up
+# A node is ready only when it has a network. Both ends of this link are in the namespace.
+ip link add eth0 up type veth peer name eth1
+ip link set eth1 up
+ip address add 192.0.2.1/24 dev eth0
 
 container="$(buildah from --pull-never flags-mesh)"
 # words_of FIELD: prints a list in the configuration of the image, one item per line.
