@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { createServer } from 'node:net'
-import { originOf } from './support/http-served.ts'
+import { type AddressInfo, createServer } from 'node:net'
 
 /**
  * Sends the body in the file `argv[2]` for every piece of data that it receives, without parsing HTTP. Clients must
@@ -14,4 +13,4 @@ const server = createServer((socket) => {
   socket.on('data', () => socket.write(response))
   socket.on('error', () => undefined)
 })
-server.listen(0, '127.0.0.1', () => console.log(originOf(server)))
+server.listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${(server.address() as AddressInfo).port}`))

@@ -10,7 +10,7 @@ import { subjectRatioEvidence } from './subject-ratio.ts'
 import { type SubjectTotals, TotalsTable } from './totals-table.ts'
 
 /** Maximum observations of served subjects per comparison, or per variation of a bandit. */
-export const servedMax = 9_000
+const servedMax = 9_000
 /** Maximum observations of subjects per event. */
 const convertedMax = 16_384
 
