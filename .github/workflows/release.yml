@@ -33,7 +33,7 @@ jobs:
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
         with: { registry: ghcr.io, username: '${{ github.actor }}', password: '${{ secrets.GITHUB_TOKEN }}' }
-      - uses: sigstore/cosign-installer@v4.0.0
+      - uses: sigstore/cosign-installer@v4.1.2
       # The Dockerfile needs a separate build for each platform. The last command combines both. The chart expects
       # the tag without the `v`.
       - name: Build and publish
@@ -79,7 +79,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version-file: .nvmrc }
-      - uses: sigstore/cosign-installer@v4.0.0
+      - uses: sigstore/cosign-installer@v4.1.2
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends binutils-aarch64-linux-gnu
       - run: node scripts/ensure-installed.mjs
       - run: npm run pack
