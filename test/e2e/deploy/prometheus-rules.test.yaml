@@ -1,6 +1,6 @@
 # promtool test rules test/e2e/deploy/prometheus-rules.test.yaml
 # Each alert fires for its problem, and not during normal operation. `a+bxn` means n more samples, each greater by b.
-rule_files: [../../scripts/deploy/helm/flags-mesh/prometheus-rules.yaml]
+rule_files: [../../../scripts/deploy/helm/flags-mesh/prometheus-rules.yaml]
 evaluation_interval: 30s
 
 tests:
