@@ -40,7 +40,7 @@ test('two meshes in one network do not affect each other', async () => {
   expect((await ask(red[0] as WireNode, 'POST', '/flags', { key: 'of-red' }))?.status).toBe(201)
   expect((await ask(blue[0] as WireNode, 'POST', '/flags', { key: 'of-blue' }))?.status).toBe(201)
   await Promise.all([convergence(red), convergence(blue)])
-  // The node that starts last hears of the other mesh only with its next beacon.
+  // The node that starts last must wait for the next announcement of the other mesh.
   for (const node of [...red, ...blue])
     await expect.poll(() => metric(node, 'flags_mesh_dropped_foreign_mesh_total')).toBeGreaterThan(0)
   for (const node of red) expect(await flagKeysOf(node)).toEqual(new Set(['of-red']))

@@ -22,7 +22,7 @@ test('publint and attw find nothing to complain about in the packed client', asy
   expect(await run(folder, join(tools, 'attw'), client)).toMatchObject({ code: 0 })
 })
 
-test('a strict program in TypeScript compiles against the packed client, and one that uses it wrongly does not', async () => {
+test('the types of the packed client accept a strict program, and reject a wrong return type', async () => {
   const folder = emptyProject()
   await install(folder, client)
   const compile = (text: string) => {

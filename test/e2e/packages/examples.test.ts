@@ -9,7 +9,7 @@ import { emptyProject, install, launch, tarballOf } from './empty-project.ts'
 const examples = join(import.meta.dirname, '../../../docs/examples')
 const somebody = { 'x-user-id': 'user-1', 'x-country': 'FR' }
 
-test('the services of the documentation answer for whoever sends a request', async () => {
+test('the services of the documentation evaluate for the user of each request', async () => {
   const folder = emptyProject()
   await install(folder, tarballOf('flags-mesh-client'), 'express@5.3.0', 'fastify@5.12.8')
   const node = await startNodeWithFlags()

@@ -67,7 +67,7 @@ test('a client with node-fetch follows its node', async () => {
   expect(await run(folder, process.execPath, 'program.mjs')).toEqual({ code: 0, out: 'ready true\n', err: '' })
 })
 
-test('the newest SDK of OpenFeature tells once that a provider is ready', async () => {
+test('the newest SDK of OpenFeature reports once that a provider is ready', async () => {
   const folder = emptyProject()
   await install(folder, client, '@openfeature/server-sdk@latest')
   const url = await startNodeWithFlags()

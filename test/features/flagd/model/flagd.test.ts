@@ -32,7 +32,7 @@ function expectSame(here: Outcome, there: Outcome): void {
   if (there !== 'error') expect(here).toEqual(there)
 }
 
-test('the flags of a shop give everybody what flagd gives them', () => {
+test('the flags of a shop have the same results as in flagd', () => {
   const [here, there] = [ours(shop), flagds(shop)]
   const contexts = [{}, ...users.slice(0, 50), { product_id: 'lamp-7' }, { product_id: 7 }, { product_id: 'other' }]
   for (const key of Object.keys(shop.flags))
