@@ -1,7 +1,7 @@
+import { forEachYielding, yieldEvery } from '../base/pauses/yield-every.ts'
 import { resourceKey } from '../base/register-keys.ts'
 import type { CatalogCore } from '../catalog/catalog.ts'
 import { renamedTo } from '../evaluation/model/former-key.ts'
-import { forEachYielding, yieldEvery } from '../http/transport/yield-every.ts'
 import type { NodeServices } from './feature.ts'
 
 /** Milliseconds that each node leaves to the one before it, and the first one to the rest of a write. */

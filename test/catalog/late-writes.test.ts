@@ -1,15 +1,9 @@
 import { expect, test } from 'vitest'
 import type { Actor, Catalog } from '../../src/catalog/ports.ts'
+import { pauseWith } from '../support/pause-with.ts'
 import { createTestMesh } from './testbed.ts'
 
 const tick = () => new Promise<void>((resolve) => void setImmediate(resolve))
-
-/** Advances with every look, so that long work pauses as often as possible. */
-let lookedMs = 0
-const monotonicMs = () => {
-  lookedMs += 1_000
-  return lookedMs
-}
 
 const flags = Array.from({ length: 40 }, (_, i) => ({ key: `flag-${i}`, description: 'wanted' }))
 const all = [...flags, { key: 'new', description: 'wanted' }]
@@ -33,7 +27,7 @@ test.each(Object.entries(several))(
   async (_, write) => {
     const results = new Set<string>()
     for (let ticks = 0; ticks < 60; ticks += 2) {
-      const mesh = createTestMesh(1, { delay: tick, monotonicMs })
+      const mesh = createTestMesh(1, { delay: tick, runSteps: pauseWith(tick) })
       const [{ catalog, actor }] = mesh.nodes as [(typeof mesh.nodes)[0]]
       await catalog.importDocument({ flags }, 'merge', 'default', { actor })
       mesh.holdDisks(true)

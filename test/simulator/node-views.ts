@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { runAtOnce } from '../../src/base/pauses/steps.ts'
 import { type Random, randomHex } from '../../src/base/random.ts'
 import { type ChangeLog, createChangeLog } from '../../src/catalog/audit-log/change-log.ts'
 import { flagModelOf, registersOf } from '../../src/catalog/model/resource-model.ts'
@@ -37,7 +38,7 @@ export class NodeViews {
       newId: () => randomHex(this.#random, 8),
       sha256: (bytes) => createHash('sha256').update(bytes).digest('hex'),
       compression,
-      pause: async () => undefined,
+      yieldEvery: async (steps) => runAtOnce(steps),
       limits: { entriesMax: 100_000, bytesMax: 1e8 },
       now: () => node.now(),
     })

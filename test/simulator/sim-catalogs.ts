@@ -4,6 +4,7 @@ import { randomHex } from '../../src/base/random.ts'
 import { type CatalogCore, createCatalog } from '../../src/catalog/catalog.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { Collection } from '../../src/replica/ports.ts'
+import { pauseWith } from '../support/pause-with.ts'
 import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -50,6 +51,7 @@ export class SimCatalogs {
       },
     } as Collection
     const sha256 = (input: string | Uint8Array) => createHash('sha256').update(input).digest('hex')
+    const delay = (ms: number) => new Promise<void>((resolve) => queue.after(ms, () => node.life === life && resolve()))
     const catalog = createCatalog({
       collection: this.#options.wrap?.(node, collection) ?? collection,
       nodeId: node.id,
@@ -57,7 +59,8 @@ export class SimCatalogs {
       logLimits: { entriesMax: 100_000, bytesMax: 1e8 },
       rulesetBytesMax: 1e8,
       now: () => node.now(),
-      delay: (ms) => new Promise((resolve) => queue.after(ms, () => node.life === life && resolve())),
+      delay,
+      yieldEvery: pauseWith(() => delay(0)),
       secrets: { newId: () => randomHex(random, 8), newSecret: () => '', sha256, equal: (a, b) => a === b },
     })
     this.#catalogs.set(node, { life, catalog })

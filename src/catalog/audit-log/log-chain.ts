@@ -1,3 +1,4 @@
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { LogEntry, Sha256 } from './log-entry.ts'
 
@@ -26,20 +27,15 @@ export interface LogChain {
   hashOf(record: RegisterRecord): string
   /**
    * Verifies all entries. A full log can lack a part of the oldest write, such as an import, so missing entries of the
-   * oldest moment are valid. Pauses regularly, because a long log must not delay evaluations.
+   * oldest moment are valid.
    */
-  verify(records: readonly RegisterRecord[], isFull: boolean): Promise<Verification>
+  verify(records: readonly RegisterRecord[], isFull: boolean): Steps<Verification>
 }
-
-/** Entries between two pauses, which take several ms. */
-const entriesPerTurn = 100
 
 const decoder = new TextDecoder()
 
 export interface LogChainDeps {
   readonly sha256: Sha256
-  /** Yields to other work. */
-  readonly pause: () => Promise<void>
   /** Returns undefined for unreadable records. */
   readonly read: (record: RegisterRecord) => LogEntry | undefined
 }
@@ -49,7 +45,7 @@ export interface LogChainDeps {
  * nodes write at the same time. To change or remove an entry unnoticed, an attacker would have to change all later
  * entries on all nodes. A missing entry older than all existing ones has expired, and is valid.
  */
-export function createLogChain({ sha256, pause, read }: LogChainDeps): LogChain {
+export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
   /** The last result. Entries of the same write refer to the same previous entry. */
   let last: { readonly record: RegisterRecord; readonly hash: string } | undefined
 
@@ -65,12 +61,12 @@ export function createLogChain({ sha256, pause, read }: LogChainDeps): LogChain 
 
   return {
     hashOf,
-    async verify(records, isFull) {
+    *verify(records, isFull) {
       const hashes = new Set<string>()
       const entries: LogEntry[] = []
       const unreadable: string[] = []
-      for (const [index, record] of records.entries()) {
-        if (index % entriesPerTurn === entriesPerTurn - 1) await pause()
+      for (const record of records) {
+        yield
         hashes.add(hashOf(record))
         const entry = read(record)
         if (entry) entries.push(entry)

@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
 import { environmentsAt, type PastDeps, registersAt } from './past-ruleset.ts'
 
@@ -23,20 +23,12 @@ type Changed = Record<'flag' | 'segment', Set<string>>
  * Returns the flags and segments of the namespaces, by default of all, at a given time (wall clock ms). Reads the
  * history only of those that have changed since. Throws NOT_FOUND if the audit log does not reach back far enough.
  */
-export async function resourcesAt(
-  deps: PastDocumentDeps,
-  atMs: number,
-  namespaces?: readonly string[],
-): Promise<Resources> {
+export function* resourcesAt(deps: PastDocumentDeps, atMs: number, asked?: readonly string[]): Steps<Resources> {
   const sinceMs = deps.log.completeSinceMs()
   if (sinceMs > atMs) {
     const message = `The audit log begins on ${new Date(sinceMs).toISOString()}, so it does not have the flags of an earlier time.`
     throw new FlagsError('NOT_FOUND', message)
   }
-  return resultWithPauses(allAt(deps, atMs, namespaces), deps.pause)
-}
-
-function* allAt(deps: PastDocumentDeps, atMs: number, asked?: readonly string[]): Generator<undefined, Resources> {
   const { log, ruleset } = deps
   // Before the log is read, which then has every change that these lists contain.
   const current = new Map(

@@ -1,6 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
@@ -10,7 +11,6 @@ import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
-import { resultWithPauses } from '../run-with-pauses.ts'
 import type { ChangeLog } from './change-log.ts'
 import { deletionKeptMs, type LogEntry } from './log-entry.ts'
 import { overridingStops } from './past-stops.ts'
@@ -22,8 +22,6 @@ export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDe
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
-  /** Yields to other work. */
-  readonly pause: () => Promise<void>
 }
 
 export interface PastQuestion {
@@ -39,10 +37,10 @@ export interface PastQuestion {
  * their author's node; other nodes received them some milliseconds later. Throws NOT_FOUND if the audit log does not
  * reach back far enough, and LIMIT_EXCEEDED for more than `pastReferencesMax` references.
  */
-export async function rulesetAt<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>(
+export function* rulesetAt<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored>(
   deps: PastDeps<F, S>,
   { namespace, key, atMs }: PastQuestion,
-): Promise<Ruleset> {
+): Steps<Ruleset> {
   const past = createRuleset()
   past.apply(environmentsAt(deps, namespace, atMs))
   const reached = new Map([[`flag ${key}`, { kind: 'flag', name: key }]])
@@ -55,7 +53,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
   for (const { kind, name } of reached.values()) {
     const question = { namespace, key: name, atMs }
     const steps = kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question)
-    past.apply(await resultWithPauses(steps, deps.pause))
+    past.apply(yield* steps)
     for (const references of kind === 'flag'
       ? namedByFlag(past.flag(namespace, name))
       : namedBySegment(past.segment(namespace, name))) {
@@ -65,7 +63,7 @@ export async function rulesetAt<F extends FlagDefinition & Stored, S extends Seg
     if (reached.size > pastReferencesMax) {
       throw new FlagsError('LIMIT_EXCEEDED', `"${key}" depends on more than ${pastReferencesMax} flags and segments.`)
     }
-    await deps.pause()
+    yield
   }
   return past
 }

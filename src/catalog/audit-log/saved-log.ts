@@ -1,4 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
+import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import { isLogKey } from '../../base/register-keys.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp } from '../../crdt/stamp.ts'
@@ -35,19 +37,20 @@ const linesPerPart = 100
 export async function* savedLines(
   records: readonly RegisterRecord[],
   read: (record: RegisterRecord) => LogEntry | undefined,
-  pause: () => Promise<void>,
+  yieldEvery: YieldEvery,
 ): AsyncIterable<string> {
   const markOf = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
   const endOf = (index: number) => (index === records.length - 1 ? countMark(records.length) : '')
   const lineOf = (record: RegisterRecord, index: number) =>
     `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${endOf(index)}}\n`
-  for (let at = 0; at < records.length; at += linesPerPart) {
-    await pause()
-    yield records
+  function* partAt(at: number): Steps<string> {
+    yield
+    return records
       .slice(at, at + linesPerPart)
       .map((record, i) => lineOf(record, at + i))
       .join('')
   }
+  for (let at = 0; at < records.length; at += linesPerPart) yield await yieldEvery(partAt(at))
 }
 
 function evidenceOf({ key, stamp, value }: RegisterRecord): Evidence {
@@ -99,9 +102,9 @@ export async function verifySavedLog(
     else changed.push(number)
   }
   if (isOpen) cut.push(number)
-  const chain = createLogChain({ sha256, pause: async () => undefined, read: (one) => decodeEntry(one, { inflate }) })
+  const chain = createLogChain({ sha256, read: (one) => decodeEntry(one, { inflate }) })
   // The node can have dropped a part of its oldest write.
-  const found = await chain.verify([...records.values()], true)
+  const found = runAtOnce(chain.verify([...records.values()], true))
   return { ...found, changed, cut, miscounted, isMarked }
 }
 

@@ -1,9 +1,9 @@
 import { plannedChangesMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { ChangeSummary } from '../model/change-summary.ts'
 import { differences } from '../model/document-diff.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import type { Pause } from '../run-with-pauses.ts'
 import type { PlannedChange } from './import-types.ts'
 
 export interface DetailedChange extends PlannedChange {
@@ -24,11 +24,7 @@ export interface ShownPlan {
 }
 
 /** Returns the changes for the report of a dry run as the key sees them, the deletions first. */
-export async function planShown(
-  changes: ChangeSummary,
-  view: Permissions | undefined,
-  pause: Pause,
-): Promise<ShownPlan> {
+export function* planShown(changes: ChangeSummary, view: Permissions | undefined): Steps<ShownPlan> {
   const planned: DetailedChange[] = []
   const all = changes.list()
   const isDeletion = ({ after }: ResourceChange) => after === null
@@ -38,7 +34,7 @@ export async function planShown(
     if (!before) planned.push({ ...resource, change: 'created', after: after ?? undefined })
     else if (!after) planned.push({ ...resource, change: 'deleted', before })
     else planned.push({ ...resource, change: 'updated', before, differs: differences(before, after), after })
-    await pause()
+    yield
   }
   const left = all.length - planned.length
   return { changes: shownChanges(planned, view), ...(left > 0 && { changesLeftOut: left }) }

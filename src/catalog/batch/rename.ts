@@ -1,4 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
+import type { YieldEvery } from '../../base/pauses/steps.ts'
 import { withRenamedReferences, withSalt } from '../../evaluation/model/edits/renamed.ts'
 import { forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
@@ -6,7 +7,6 @@ import { renameReason } from '../../evaluation/model/rename-reason.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
-import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { notThere } from '../writes/resource-writer.ts'
 import type { ApplyBatch, BatchOptions, BatchWritten } from '../writes/types.ts'
@@ -20,7 +20,7 @@ export interface Renaming {
 export interface RenameDeps {
   readonly ruleset: Ruleset
   readonly applyBatch: ApplyBatch
-  readonly pause: Pause
+  readonly yieldEvery: YieldEvery
 }
 
 /**
@@ -28,7 +28,7 @@ export interface RenameDeps {
  * key stays a name of the flag. Throws FLAG_NOT_FOUND, ALREADY_EXISTS and the errors of `applyBatch`.
  */
 export async function renameFlag(
-  { ruleset, applyBatch, pause }: RenameDeps,
+  { ruleset, applyBatch, yieldEvery }: RenameDeps,
   { namespace, key, to }: Renaming,
   options: Omit<BatchOptions, 'change'>,
 ): Promise<BatchWritten> {
@@ -71,7 +71,7 @@ export async function renameFlag(
       }
     }
   }
-  await runWithPauses(findDependents(), pause)
+  await yieldEvery(findDependents())
   return applyBatch(revisions, {
     ...withoutPreconditions(options),
     change: 'updated',

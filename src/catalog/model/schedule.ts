@@ -1,4 +1,5 @@
 import type { Now } from '../../base/clock.ts'
+import type { YieldEvery } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { ScheduleQueue } from '../../evaluation/compile/time/schedule-queue.ts'
 import {
@@ -8,7 +9,6 @@ import {
 } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
 import type { AppliedChange, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 
 /** A flag or segment with a scheduled change, and the time. */
 export interface DueChange extends ScheduledInstant {
@@ -30,7 +30,7 @@ export interface ScheduleDeps {
   readonly ruleset: Ruleset
   readonly now: () => Now
   readonly delay: (ms: number) => Promise<void>
-  readonly pause: Pause
+  readonly yieldEvery: YieldEvery
   /** Called in chronological order. */
   readonly onElapsed: (elapsed: readonly DueChange[]) => void
   /**
@@ -46,7 +46,7 @@ const minuteMs = 60_000
 
 type Name = readonly [kind: DueChange['kind'], namespace: string, key: string]
 
-export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed }: ScheduleDeps): Schedule {
+export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onMissed }: ScheduleDeps): Schedule {
   const queue = new ScheduleQueue()
   let [wakesAtMs, timer] = [Number.POSITIVE_INFINITY, 0]
 
@@ -73,7 +73,7 @@ export function createSchedule({ ruleset, now, delay, pause, onElapsed, onMissed
 
   async function take(names: Iterable<Name>): Promise<void> {
     const missed: DueChange[] = []
-    await runWithPauses(note(names, missed), pause)
+    await yieldEvery(note(names, missed))
     if (missed.length > 0) onMissed(missed.sort((a, b) => a.atMs - b.atMs))
     arm()
   }

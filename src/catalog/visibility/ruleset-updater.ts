@@ -1,11 +1,11 @@
 import { registersAtOnceMax } from '../../base/limits.ts'
+import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { isLogKey, parseRulesetKey, resourceKey } from '../../base/register-keys.ts'
 import type { AppliedChange, RegisterValue, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { createSchedule, type DueChange, type Schedule, type ScheduleDeps } from '../model/schedule.ts'
-import { type Pause, runWithPauses } from '../run-with-pauses.ts'
 import { resourceOf } from '../writes/write-format.ts'
 
 /**
@@ -17,7 +17,7 @@ const compiledAheadMin = 300
 export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> {
   readonly collection: Pick<Collection, 'get' | 'root'>
   readonly ruleset: Ruleset
-  readonly pause: Pause
+  readonly yieldEvery: YieldEvery
 }
 
 /**
@@ -111,7 +111,7 @@ export class RulesetUpdater {
   whole(write: number): Promise<void> | undefined {
     const come = this.#staged.get(write)
     if (!come) return undefined
-    this.#lastInForce = this.#lastInForce.then(() => this.#prepare(write, come))
+    this.#lastInForce = this.#lastInForce.then(() => this.#deps.yieldEvery(this.#prepare(write, come)))
     return this.#lastInForce
   }
 
@@ -176,16 +176,16 @@ export class RulesetUpdater {
     }
   }
 
-  async #prepare(write: number, come: ReadonlyMap<string, RegisterValue>): Promise<void> {
-    const { ruleset, pause } = this.#deps
+  *#prepare(write: number, come: ReadonlyMap<string, RegisterValue>): Steps<void> {
+    const { ruleset } = this.#deps
     const registerKeys = [...come.keys()]
     for (let at = 0; at < registerKeys.length; at += registersAtOnceMax) {
       this.registers.tell(registerKeys.slice(at, at + registersAtOnceMax), false)
-      await pause()
+      yield
     }
     const preparation = ruleset.prepare()
-    await runWithPauses(preparation.take(come.values()), pause)
-    await runWithPauses(preparation.compile(), pause)
+    yield* preparation.take(come.values())
+    yield* preparation.compile()
     this.#schedule.elapse()
     const change = preparation.finish()
     this.#staged.delete(write)
@@ -196,11 +196,10 @@ export class RulesetUpdater {
   }
 
   async #compile(): Promise<void> {
-    const { ruleset, pause } = this.#deps
+    const { ruleset, yieldEvery } = this.#deps
     if (this.#isCompiling) return
     this.#isCompiling = true
-    await pause()
-    await runWithPauses(ruleset.compile(), pause)
+    await yieldEvery(ruleset.compile())
     this.#isCompiling = false
   }
 }

@@ -1,5 +1,5 @@
 import type { InputIssue } from '../../base/errors.ts'
-import { evaluationStepsMax, referencesCheckedAtOnce } from '../../base/limits.ts'
+import { evaluationStepsMax } from '../../base/limits.ts'
 import {
   checkEdits,
   checkFlagReferences,
@@ -28,9 +28,6 @@ export const checks: readonly Check[] = [
   checkPolicies,
 ]
 
-/** Definitions between two checks of the clock, about 1 ms on a slow core. */
-const checkedAtOnce = 10
-
 /** Finds new references that are missing, circular or too costly. */
 function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
   const { changes, stored, others } = write
@@ -45,15 +42,9 @@ function* checkReferences(write: PendingWrite): Iterable<Finding | undefined> {
   const flags = flag.map(({ after }) => after as FlagDefinition)
   const segments = segment.map(({ after }) => after as SegmentDefinition)
   let result: Existing | undefined
-  let work = 0
-  for (const { kind, index, faults, looked, steps } of checkEdits(others, stored, flags, segments)) {
+  for (const { kind, index, faults, steps } of checkEdits(others, stored, flags, segments)) {
     const change = (kind === 'flag' ? flag : segment)[index] as ResourceChange
-    if (faults.length > 0) yield { change, faults }
-    work += looked + referencesCheckedAtOnce / checkedAtOnce
-    if (work >= referencesCheckedAtOnce) {
-      work = 0
-      yield
-    }
+    yield faults.length > 0 ? { change, faults } : undefined
     if (faults.length > 0 || steps <= evaluationStepsMax) continue
     // Batches have a higher limit, so that the export of an earlier release stays valid.
     result ??= resultOf(write)
@@ -89,9 +80,9 @@ function* checkDeletions({ changes, others, isSingle }: PendingWrite): Iterable<
 
 /** Finds what the definition policies of features reject. */
 function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding | undefined> {
-  for (const [index, change] of changes.entries()) {
+  for (const change of changes) {
     for (const error of policies.rejections(change)) yield { change, error, faults: issuesIn(error) }
-    if (index % checkedAtOnce === checkedAtOnce - 1) yield
+    yield
   }
 }
 

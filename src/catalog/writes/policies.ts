@@ -1,8 +1,8 @@
 import { FlagsError } from '../../base/errors.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import type { Pause } from '../run-with-pauses.ts'
 import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
 import type { Origin } from './register-table.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -48,9 +48,6 @@ export type WritePolicy = DefinitionPolicy | DefaultsPolicy | EnvironmentPolicy
 
 type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
 
-/** Changes between two checks of the clock, less than 1 ms. */
-const checkedAtOnce = 20
-
 /** The policies of all features. `WriteChecker` applies them to every write of flags and segments. */
 export class WritePolicies {
   /**
@@ -62,11 +59,9 @@ export class WritePolicies {
   readonly #ofDefaults: DefaultsPolicy[] = []
   readonly #ofEnvironments: EnvironmentPolicy[] = []
   readonly #definitions: Definitions
-  readonly #pause: Pause
 
-  constructor(definitions: Definitions, pause: Pause) {
+  constructor(definitions: Definitions) {
     this.#definitions = definitions
-    this.#pause = pause
   }
 
   add(policy: WritePolicy): void {
@@ -106,14 +101,14 @@ export class WritePolicies {
     return this.#admit(affected, [change], options)
   }
 
-  /** The same as `one` for several changes, with pauses. */
-  async all(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
-    return this.#admit(await this.#affectedBy(changes), changes, options)
+  /** The same as `one` for several changes. */
+  *all(changes: readonly ResourceChange[], options: WriteOptions): Steps<WriteOptions> {
+    return this.#admit(yield* this.#affectedBy(changes), changes, options)
   }
 
   /** Returns what a dry run reports. */
-  async preview(changes: readonly ResourceChange[], options: WriteOptions) {
-    const affected = await this.#affectedBy(changes)
+  *preview(changes: readonly ResourceChange[], options: WriteOptions) {
+    const affected = yield* this.#affectedBy(changes)
     const isReviewed = options.approval && 'because' in options.approval && options.approval.because === 'reviewed'
     return {
       warnings: affected.flatMap(([policy, own]) => policy.warnings?.(own, options) ?? []),
@@ -147,22 +142,23 @@ export class WritePolicies {
       policy.restrictions(change.namespace).filter((one) => affects(change, one.environment, isUsedIn(one)))
   }
 
-  /** Returns the restrictions that `find` returns for any of the changes, with pauses. */
-  async collect<Own>(
+  /** Returns the restrictions that `find` returns for any of the changes. */
+  *collect<Own>(
     changes: readonly ResourceChange[],
     find: (change: ResourceChange) => readonly Own[],
-  ): Promise<readonly Own[]> {
+  ): Steps<readonly Own[]> {
     const found = new Set<Own>()
-    for (const [index, change] of changes.entries()) {
-      if (index % checkedAtOnce === checkedAtOnce - 1) await this.#pause()
+    for (const change of changes) {
+      yield
       for (const restriction of find(change)) found.add(restriction)
     }
     return [...found]
   }
 
-  async #affectedBy(changes: readonly ResourceChange[]): Promise<Affected> {
+  *#affectedBy(changes: readonly ResourceChange[]): Steps<Affected> {
     const affected: Affected[number][] = []
-    for (const policy of this.#ofEnvironments) affected.push([policy, await this.collect(changes, this.finder(policy))])
+    for (const policy of this.#ofEnvironments)
+      affected.push([policy, yield* this.collect(changes, this.finder(policy))])
     return affected
   }
 

@@ -1,12 +1,13 @@
 import type { Now } from '../../base/clock.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { issuesListedMax, usersToldMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import { placed } from '../model/broken-dependents.ts'
 import type { RequiredApproval, ResourceChange } from '../model/resource-change.ts'
-import type { Pause } from '../run-with-pauses.ts'
 import { checks } from './checks.ts'
 import { type Definitions, type Finding, idOf, type PendingWrite, untouched, within } from './pending-write.ts'
 import type { WritePolicies } from './policies.ts'
@@ -19,7 +20,6 @@ export interface WriteCheckerDeps {
   readonly policies: WritePolicies
   /** Returns the error with which the quota rejects these registers, if it does. */
   readonly quotaError: (registers: readonly RegisterChange[]) => FlagsError | undefined
-  readonly pause: Pause
 }
 
 /** A single write that has passed the checks and the policies. */
@@ -75,17 +75,17 @@ export class WriteChecker {
   }
 
   /** Returns all that `one` and the quota would object to, as far as the key sees it. */
-  async preview<D>(
+  preview<D>(
     change: ResourceChange,
     registersOf: (after: D) => readonly RegisterChange[],
     options: WriteOptions,
-  ): Promise<Preview<D>> {
+  ): Preview<D> {
     const { view } = options
     const findings = this.#findingsOfOne(change, options, seenBy(view, this.#deps.ruleset))
     const accepted = findings.filter(({ faults }) => faults.length === 0)
     const result = adjusted(change, accepted)
     const after = result.after as D
-    const { warnings, approvals } = await this.forecast([result], registersOf(after), options)
+    const { warnings, approvals } = runAtOnce(this.forecast([result], registersOf(after), options))
     const isSeen = ({ path }: InputIssue) => view?.seesPath(path) ?? true
     return {
       adjusted: result === change ? undefined : after,
@@ -96,8 +96,8 @@ export class WriteChecker {
   }
 
   /** Checks the changes of a batch or an import as a whole. Throws INVALID. */
-  async all(changes: readonly ResourceChange[], options: WriteOptions & { dryRun?: boolean }): Promise<Accepted> {
-    const findings = await this.#findingsOfAll(changes, options)
+  *all(changes: readonly ResourceChange[], options: WriteOptions & { dryRun?: boolean }): Steps<Accepted> {
+    const findings = yield* this.#findingsOfAll(changes, options)
     const rejected = findings.filter(rejectsBatch)
     rejectBatch(rejected.flatMap(batchIssues))
     const error = rejected[0]?.error
@@ -116,26 +116,26 @@ export class WriteChecker {
    * Returns the findings for which `all` would reject the changes, so that an import can name or skip their
    * definitions. The stored definitions of the `replaced` namespaces count as deleted.
    */
-  async rejected(
+  *rejected(
     changes: readonly ResourceChange[],
     options: WriteOptions,
     replaced: ReadonlySet<string>,
-  ): Promise<readonly Finding[]> {
-    return (await this.#findingsOfAll(changes, options, outside(this.#deps.ruleset, replaced))).filter(rejectsBatch)
+  ): Steps<readonly Finding[]> {
+    return (yield* this.#findingsOfAll(changes, options, outside(this.#deps.ruleset, replaced))).filter(rejectsBatch)
   }
 
   /** Admits the result of `all`. Returns the options for the write. Throws the errors of environment policies. */
-  admit(changes: readonly ResourceChange[], options: WriteOptions): Promise<WriteOptions> {
+  admit(changes: readonly ResourceChange[], options: WriteOptions): Steps<WriteOptions> {
     return this.#deps.policies.all(changes, options)
   }
 
   /** Returns what `admit` and the quota would object to. */
-  async forecast(
+  *forecast(
     changes: readonly ResourceChange[],
     registers: readonly RegisterChange[],
     options: WriteOptions,
-  ): Promise<Forecast> {
-    const { warnings, approvals } = await this.#deps.policies.preview(changes, options)
+  ): Steps<Forecast> {
+    const { warnings, approvals } = yield* this.#deps.policies.preview(changes, options)
     const full = this.#deps.quotaError(registers)
     return {
       warnings: full ? [...warnings, rejectionWarning({ path: '', message: full.message })] : warnings,
@@ -160,8 +160,8 @@ export class WriteChecker {
     return findings
   }
 
-  async #findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#deps.ruleset) {
-    const { ruleset: stored, policies, stops, now, pause } = this.#deps
+  *#findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#deps.ruleset) {
+    const { ruleset: stored, policies, stops, now } = this.#deps
     const others = untouched(staying, new Set(changes.map(idOf)))
     const write: PendingWrite = {
       changes,
@@ -176,10 +176,10 @@ export class WriteChecker {
     const findings: Finding[] = []
     for (const check of checks) {
       // A check can begin with an index of all changes.
-      await pause()
+      yield
       for (const finding of check(write)) {
         if (finding) findings.push(finding)
-        await pause()
+        yield
       }
     }
     return findings

@@ -1,6 +1,6 @@
 import type { Logger } from 'pino'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Catalog, CatalogChange } from '../../catalog/ports.ts'
-import { yieldEvery } from '../../http/transport/yield-every.ts'
 import type { Protections } from './protections.ts'
 import { unapprovedChanges } from './unapproved-changes.ts'
 import { unseenMerges } from './unseen-merges.ts'

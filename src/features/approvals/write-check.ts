@@ -1,4 +1,5 @@
 import { FlagsError } from '../../base/errors.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import { type Actor, personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { EnvironmentPolicy, WritePolicies } from '../../catalog/writes/policies.ts'
@@ -38,7 +39,7 @@ export type ProtectionFinder = (change: ResourceChange) => readonly Protection[]
 /** Finds the protected environments that changes affect. */
 export interface WriteCheck {
   /** Several calls can share a finder. */
-  needed(changes: readonly ResourceChange[], find?: ProtectionFinder): Promise<readonly Protection[]>
+  needed(changes: readonly ResourceChange[], find?: ProtectionFinder): Steps<readonly Protection[]>
   /** Returns a finder that is valid until the next change of a flag. */
   finder(): ProtectionFinder
 }

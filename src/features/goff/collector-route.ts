@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { collectedBytesMax, keyCharactersMax, requestStepsMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import type { TrackedOutcome } from '../../counters/outcome-observer.ts'
 import { exposureEvent } from '../../evaluation/model/names.ts'
 import { readingUnleash } from '../../http/access/access.ts'
@@ -11,7 +12,6 @@ import { checkContext } from '../../http/evaluation/context.ts'
 import { clientLabel } from '../../http/metering/client-label.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
-import { forEachYielding } from '../../http/transport/yield-every.ts'
 import type { App } from '../../http/types.ts'
 
 export type CollectorDeps = Pick<RouteServices, 'catalog' | 'events' | 'meter' | 'outcomes'>

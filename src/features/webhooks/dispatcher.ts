@@ -1,12 +1,11 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { deliveriesMax } from '../../base/limits.ts'
+import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../../catalog/model/schedule.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { forEachYielding, yieldEvery } from '../../http/transport/yield-every.ts'
 import type { NodeServices } from '../../node/feature.ts'
 import type { ReplicaEvent } from '../../replica/ports.ts'
 import { Deliveries } from './deliveries.ts'
@@ -158,7 +157,7 @@ function shareMarks({ counting, counters, now }: Pick<WebhookDeps, 'counting' | 
 
 interface Undelivered {
   readonly hooks: Pick<Webhooks, 'list'>
-  readonly log: Pick<Catalog['log'], 'query' | 'registerOf' | 'entry' | 'definitionBefore'>
+  readonly log: Pick<Catalog['log'], 'search' | 'registerOf' | 'entry' | 'definitionBefore'>
   readonly deliveries: Deliveries
 }
 
@@ -171,14 +170,13 @@ export async function offerUndelivered({ hooks, log, deliveries }: Undelivered, 
   let cursor: string | undefined
   do {
     const query = { fromMs: startedMs - newsMs, toMs: startedMs, limit: entriesAtOnceMax }
-    const page = log.query({ ...query, ...(cursor !== undefined && { cursor }) })
-    for (const entry of page.entries) {
+    const page = await log.search({ ...query, ...(cursor !== undefined && { cursor }) })
+    await forEachYielding(page.entries, (entry) => {
       if (deliveries.isWaitingFor(entry)) waiting.push(log.registerOf(entry) ?? '')
       for (const one of scheduledBefore(entry, log.definitionBefore(entry)))
         if (Date.parse(one.at) > query.fromMs && deliveries.isWaitingFor(one)) scheduled.push(one)
-    }
+    })
     cursor = page.nextCursor
-    await nextTurn()
   } while (cursor !== undefined && waiting.length < deliveriesMax)
   await forEachYielding(scheduled.reverse(), (entry) => deliveries.offer(entry))
   await forEachYielding(waiting.reverse(), (registerKey) => {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { translationsKeptMax } from '../../base/limits.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Scope } from '../schemas.ts'
-import { yieldEvery } from '../transport/yield-every.ts'
 import { weakEtagOf } from '../writes/writing.ts'
 import type { SdkTranslator } from './sdk-format.ts'
 import { withValues } from './sorted-lists.ts'

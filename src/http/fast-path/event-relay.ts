@@ -1,10 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connectionsTurnMs } from '../../base/limits.ts'
+import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { isShared } from '../stream/backlog.ts'
-import { isEncrypted, writeInSlices } from '../stream/sliced-frame.ts'
-import { writeChunk } from '../stream/write-chunk.ts'
+import { isEncrypted, writeFrame, writeInSlices } from '../stream/write-frame.ts'
 import { Queue } from '../transport/event-loop-budget.ts'
-import { forEachYielding } from '../transport/yield-every.ts'
 import type { EventBatch } from './relayed-streams.ts'
 
 /** The connection of a stream. */
@@ -86,7 +85,7 @@ export class EventRelay {
 function write(reader: Reader, frame: Buffer, text: string): void {
   const { response, onFlushed } = reader
   reader.isSliced = isShared(frame) && isEncrypted(response)
-  if (!reader.isSliced) writeChunk(response, frame, text, onFlushed)
+  if (!reader.isSliced) writeFrame(response, frame, text, onFlushed)
   else {
     writeInSlices(response, frame, text, (bytesLeft) => {
       reader.isSliced = bytesLeft > 0

@@ -1,9 +1,10 @@
-import { setImmediate } from 'node:timers/promises'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { readingAll } from '../access/access.ts'
 import { refreshCounters } from '../metrics.ts'
 import { processMetrics } from '../process-metrics.ts'
 import type { RouteServices } from '../services.ts'
-import { yieldEvery } from '../transport/yield-every.ts'
 import type { App } from '../types.ts'
 
 /** Adds `GET /metrics` for Prometheus. */
@@ -23,13 +24,18 @@ export function metricsRoutes(
       },
     },
     async handler(_request, reply) {
-      await yieldEvery(catalog.ruleset.findInvalid())
-      // In the first scrape, each of these steps takes up to 10 ms.
-      await setImmediate()
-      const ofProcess = await processMetrics().metrics()
-      await setImmediate()
+      const ofProcess = await yieldEvery(prepareScrape(catalog.ruleset))
       refreshCounters(registry, node.counters())
       return reply.header('content-type', registry.contentType).send(`${ofProcess}\n${await registry.metrics()}`)
     },
   })
+}
+
+/** Returns the metrics of the process. In the first scrape, they take up to 10 ms, as do those of the node. */
+function* prepareScrape(ruleset: Ruleset): Steps<Promise<string>> {
+  yield* ruleset.findInvalid()
+  yield
+  const ofProcess = processMetrics().metrics()
+  yield
+  return ofProcess
 }

@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { brotliCompress, constants, gzip } from 'node:zlib'
 import { Negotiator } from '@fastify/accept-negotiator'
@@ -11,8 +10,8 @@ import {
   documentsKeptBytesMax,
   documentsOfCallerMin,
   largeResponseBytesMin,
-  sliceMs,
 } from '../../base/limits.ts'
+import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { Semaphore } from '../transport/semaphore.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import { holderOf } from './large-responses.ts'
@@ -173,16 +172,13 @@ class KeptDocuments {
 /** Encodes the parts of a text, and yields to the event loop in between. */
 export async function bytesOf(parts: Iterable<string>): Promise<Buffer> {
   const pieces: Buffer[] = []
-  let [text, startMs] = ['', performance.now()]
-  for (const part of parts) {
+  let text = ''
+  await forEachYielding(parts, (part) => {
     text += part
-    if (text.length < pieceCharacters) continue
+    if (text.length < pieceCharacters) return
     pieces.push(Buffer.from(text))
     text = ''
-    if (performance.now() - startMs < sliceMs) continue
-    await setImmediate()
-    startMs = performance.now()
-  }
+  })
   return Buffer.concat([...pieces, Buffer.from(text)])
 }
 

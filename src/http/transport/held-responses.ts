@@ -5,7 +5,6 @@ import { STATUS_CODES } from '../../base/node-http.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { Queue } from './event-loop-budget.ts'
 import { closeWhenSent } from './raw-connections.ts'
-import { forEachYielding } from './yield-every.ts'
 
 export interface RawResponse {
   readonly status: number
@@ -41,7 +40,7 @@ export class HeldResponses {
       write(socket, response, this.#server.keepAliveTimeout)
       return
     }
-    if (this.#sockets.length === 0) setImmediate(() => this.#sendYielding())
+    if (this.#sockets.length === 0) setImmediate(() => this.sendAll())
     socket.flagsAnswer = response
     this.#sockets.push(socket)
   }
@@ -56,10 +55,6 @@ export class HeldResponses {
 
   sendAll(): void {
     for (const socket of this.#sockets.drain()) this.send(socket)
-  }
-
-  #sendYielding(): void {
-    void forEachYielding(this.#sockets.drain(), (socket) => this.send(socket))
   }
 }
 

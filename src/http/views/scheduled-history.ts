@@ -1,10 +1,10 @@
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { type ScheduledInstant, scheduledInstants } from '../../evaluation/compile/time/scheduled-instants.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
-import { yieldEvery } from '../transport/yield-every.ts'
 
 export interface Period {
   /** Inclusive, wall clock ms. */

@@ -1,5 +1,6 @@
 import { warningsOfCodeMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { brokenByAll, placed } from '../../catalog/model/broken-dependents.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
@@ -16,7 +17,6 @@ import {
   type Warning,
   warningsOf,
 } from '../../evaluation/model/warnings/warnings.ts'
-import { yieldEvery } from '../transport/yield-every.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */

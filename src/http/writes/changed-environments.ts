@@ -1,11 +1,11 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { changesServed, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { warnAfterWrites } from '../add-warning.ts'
-import { yieldEvery } from '../transport/yield-every.ts'
 import type { App } from '../types.ts'
 
 /** Maximum characters of the header. Proxies reject responses with more than 4 KB of headers. */

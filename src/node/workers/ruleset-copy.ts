@@ -1,11 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { nodeTime } from '../../base/node-time.ts'
-import { createPause, runWithPauses } from '../../catalog/run-with-pauses.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Preparation } from '../../evaluation/ruleset/preparation.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { RulesetChange } from './protocol.ts'
-
-const now = () => nodeTime.now()
 
 /** The copy of the ruleset in a worker. */
 export class RulesetCopy {
@@ -14,7 +11,6 @@ export class RulesetCopy {
   root = ''
   /** The number of the newest active change. */
   heard = -1
-  readonly #pause = createPause(now, (ms) => delay(ms))
   #preparation: Preparation | undefined
   /** Set while received changes are being compiled. */
   #compiling: Promise<void> | undefined
@@ -26,7 +22,7 @@ export class RulesetCopy {
   /** Prepares a part of a large change, which `take` activates. */
   prepare(registers: readonly RegisterValue[]): void {
     this.#preparation ??= this.ruleset.prepare()
-    for (const _ of this.#preparation.take(registers));
+    runAtOnce(this.#preparation.take(registers))
     this.#hasMore = true
     this.#compiling ??= this.#compile(this.#preparation)
   }
@@ -60,7 +56,7 @@ export class RulesetCopy {
   async #compile(preparation: Preparation): Promise<void> {
     while (this.#hasMore) {
       this.#hasMore = false
-      await runWithPauses(preparation.compile(), this.#pause)
+      await yieldEvery(preparation.compile())
     }
     this.#compiling = undefined
   }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { type ChangeLog, createChangeLog } from '../../../src/catalog/audit-log/change-log.ts'
 import { encodeEntry, isGenuine, type LoggedChange, writtenAtMs } from '../../../src/catalog/audit-log/log-entry.ts'
 import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
@@ -263,7 +264,7 @@ function openLog(records: readonly RegisterRecord[], entriesMax = 1_000): Change
     newId: () => '00',
     sha256,
     compression,
-    pause: () => Promise.resolve(),
+    yieldEvery,
     limits: { entriesMax, bytesMax: 1e8 },
     now: () => ({ monotonicMs: 0, wallMs: Date.now() }),
   })

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { type PastDeps, rulesetAt } from '../../../src/catalog/audit-log/past-ruleset.ts'
 import { flagModelOf, segmentModelOf } from '../../../src/catalog/model/resource-model.ts'
 import type { Flag, Segment } from '../../../src/evaluation/model/model.ts'
@@ -92,7 +93,7 @@ function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const entriesOf = () => history().toReversed()
   const log = { history, entriesOf, completeSinceMs: () => Number.NEGATIVE_INFINITY, environments: () => [] }
   const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
-  return { ...models, log, ruleset, collection: rules, pause: async () => undefined }
+  return { ...models, log, ruleset, collection: rules }
 }
 
 test('a flag that was created again has nothing of its earlier life, also in the past', async () => {
@@ -116,7 +117,7 @@ test('a flag that was created again has nothing of its earlier life, also in the
   await mesh.converged()
   const question = { namespace: ns, key: 'f', atMs: startMs + 3_500 }
   for (const node of mesh.nodes) {
-    for (const past of [await node.catalog.rulesetAt(question), await rulesetAt(withoutLives(node), question)])
+    for (const past of [await node.catalog.rulesetAt(question), runAtOnce(rulesetAt(withoutLives(node), question))])
       expect(past.find(ns, 'prod', 'f')?.evaluate({}, 0)).toMatchObject({ value: true })
   }
 })

@@ -3,6 +3,7 @@ import { RulesetUpdater } from '../../../src/catalog/visibility/ruleset-updater.
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import { createRuleset, type RegisterValue } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { created, stamp } from '../../evaluation/testbed.ts'
+import { pauseWith } from '../../support/pause-with.ts'
 
 /** Returns the registers of 300 flags. Each edition renames the variations. */
 function edition(number: number): RegisterValue[] {
@@ -32,9 +33,9 @@ test('a large change is prepared with its own values, also if the next one arriv
   const feed = new RulesetUpdater({
     collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset,
-    pause: async () => {
+    yieldEvery: pauseWith(() => {
       if (++pauses === nextAt) merge(edition(2))
-    },
+    }),
     now: () => ({ monotonicMs: 0, wallMs: 0 }),
     delay: async () => undefined,
   })
@@ -44,7 +45,7 @@ test('a large change is prepared with its own values, also if the next one arriv
     seen.add([...new Set(values)].join(', '))
   })
   // In the middle of the preparation.
-  nextAt = 20
+  nextAt = 400
   merge(edition(1))
   await expect.poll(() => seen.has('2')).toBe(true)
   expect([...seen]).toEqual(['1', '2'])

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { wallMsOf } from '../../../src/base/register.ts'
 import type { DueChange } from '../../../src/catalog/model/schedule.ts'
 import { RulesetUpdater } from '../../../src/catalog/visibility/ruleset-updater.ts'
@@ -26,7 +27,7 @@ function createNode(stored: readonly RegisterValue[] = []) {
   const feed = new RulesetUpdater({
     collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset: createRuleset(),
-    pause: async () => undefined,
+    yieldEvery: async (steps) => runAtOnce(steps),
     now: () => ({ monotonicMs: nowMs - startMs, wallMs: nowMs }),
     delay: (ms) =>
       new Promise((fire) => {

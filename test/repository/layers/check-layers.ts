@@ -65,8 +65,8 @@ const toleratedIn: Readonly<Record<string, readonly string[]>> = {
   base: ['process.getBuiltinModule'],
   evaluation: ['Date.parse', 'Date.UTC'],
 }
-/** The only file below the adapters that reads clocks. Pure modules cannot import it. */
-const clockFile = 'base/node-time.ts'
+/** The only files below the adapters that read clocks. Pure modules and the catalog cannot import them. */
+const clockFiles = new Set(['base/node-time.ts', 'base/pauses/yield-every.ts'])
 /** The page also uses the types of the responses, which do not exist at run time. */
 const typesOnly: Readonly<Record<string, string>> = { dashboard: 'schemas' }
 /** Modules that ship without the server, and the modules that they can use. */
@@ -136,14 +136,15 @@ function checkArrows(path: string, file: SourceFacts): string[] {
 
 function checkPurity(path: string, { imports, impurities }: SourceFacts): string[] {
   const moduleName = moduleOf(path)
-  const isPure = (pureModules.has(moduleName) || model.test(path)) && path !== clockFile
+  const isPure = (pureModules.has(moduleName) || model.test(path)) && !clockFiles.has(path)
   const withoutBuiltins = isPure || moduleName === 'catalog' || (moduleName === 'sdk' && path !== 'sdk/node.ts')
   const builtins = withoutBuiltins ? imports.filter((specifier) => isBuiltin(specifier)) : []
   const used = isPure ? impurities.filter(({ what }) => !toleratedIn[moduleName]?.includes(what)) : []
   // The time of the node can be better than that of the system clock.
   const systemTime =
     moduleName === 'http' || /routes?\.ts$/.test(path) ? impurities.filter(({ what }) => what === 'Date.now') : []
-  const clocks = isPure ? resolveLocal(path, imports).filter((target) => target === clockFile) : []
+  const clocks =
+    isPure || moduleName === 'catalog' ? resolveLocal(path, imports).filter((target) => clockFiles.has(target)) : []
   return [
     ...systemTime.map(({ line }) => `${path}:${line} uses Date.now instead of nodeTime`),
     ...clocks.map((target) => `${path} imports ${target}, which only adapters may`),

@@ -1,5 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import { yieldEvery } from '../../../src/base/pauses/yield-every.ts'
 import { type CatalogCore, type CatalogDeps, createCatalog } from '../../../src/catalog/catalog.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'
 import { compression } from '../../../src/node/compression.ts'
@@ -21,6 +22,7 @@ export function createMemoryCatalog(
     ...settings,
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     delay: (ms) => delay(ms, undefined, { ref: false }),
+    yieldEvery,
     secrets: {
       newId: () => randomBytes(8).toString('hex'),
       newSecret: () => randomBytes(32).toString('base64url'),

@@ -55,8 +55,6 @@ export interface Checked {
   readonly index: number
   /** Paths are relative to the definition. */
   readonly faults: readonly InputIssue[]
-  /** The number of references that were checked. */
-  readonly looked: number
   /** The most steps that an evaluation takes in any environment. */
   readonly steps: number
 }
@@ -98,13 +96,13 @@ function* checkEach(
     const around = new KnownDefinitions(known, flag.namespace, storedStepsMax)
     const faults = left > 0 ? flagIssues(around, flag) : [tooLargeDocument]
     left -= around.looked
-    yield { kind: 'flag', index, faults, looked: around.looked, steps: around.stepsFound }
+    yield { kind: 'flag', index, faults, steps: around.stepsFound }
   }
   for (const [index, segment] of segments.entries()) {
     const around = new KnownDefinitions(known, segment.namespace, storedStepsMax)
     const faults = left > 0 ? segmentIssues(around, segment) : [tooLargeDocument]
     left -= around.looked
-    yield { kind: 'segment', index, faults, looked: around.looked, steps: around.stepsFound }
+    yield { kind: 'segment', index, faults, steps: around.stepsFound }
   }
 }
 

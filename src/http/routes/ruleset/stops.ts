@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
+import { forEachYielding } from '../../../base/pauses/yield-every.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
@@ -8,7 +9,6 @@ import { type ListedStop, stopsResponse } from '../../../schemas/stops.ts'
 import { reading } from '../../access/access.ts'
 import { key, namespace, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
-import { forEachYielding } from '../../transport/yield-every.ts'
 import type { App } from '../../types.ts'
 
 const stopsQuery = z.strictObject({

@@ -3,8 +3,23 @@ import type { Writable } from 'node:stream'
 /** The largest record of TLS. */
 export const sliceBytes = 16 * 1024
 
+/** A response, or the stream that relays it to a worker. */
+type Sink = Writable & { readonly socket?: Writable | null }
+
+/**
+ * Writes a shared frame and a text of this stream. Calls `onFlushed` when each of them has left. Without the cork, a
+ * response postpones its system call to the next tick, where the time does not count towards the turn of the caller.
+ */
+export function writeFrame(sink: Sink, frame: Buffer, text: string, onFlushed: () => void): void {
+  const { socket } = sink
+  socket?.cork()
+  if (frame.length > 0) sink.write(frame, onFlushed)
+  if (text !== '') sink.write(text, onFlushed)
+  socket?.uncork()
+}
+
 /** True for a connection that copies what it sends. */
-export function isEncrypted({ socket }: Writable & { readonly socket?: object | null }): boolean {
+export function isEncrypted({ socket }: Sink): boolean {
   return Boolean(socket && 'encrypted' in socket)
 }
 

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { sliceMs } from '../../../src/base/limits.ts'
-import { yieldEvery } from '../../../src/http/transport/yield-every.ts'
+import { sliceMs } from '../../src/base/limits.ts'
+import { yieldEvery } from '../../src/base/pauses/yield-every.ts'
 
 test('generators take turns, so that one turn of the event loop has the slice of only one', async () => {
   let turn = 0
