@@ -15,6 +15,7 @@ import { clientLabel } from '../../http/metering/client-label.ts'
 import { RecentBatches } from '../../http/metering/repeated-reports.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
+import { onClose } from '../../http/transport/on-close.ts'
 import type { App } from '../../http/types.ts'
 import { outcomesIn } from './reported-events.ts'
 import { sdkConfig } from './sdk-config.ts'
@@ -136,7 +137,7 @@ const unpack: preParsingHookHandler = ({ headers, answer }, _reply, payload, don
   delete headers['content-length']
   const unpacked = createGunzip()
   payload.once('error', (error) => unpacked.destroy(error)).pipe(unpacked)
-  answer?.once('close', () => unpacked.destroy())
+  if (answer) onClose(answer, () => unpacked.destroy())
   // An unread rest of the request could prevent the client from receiving the error.
   unpacked.once('close', () => payload.resume())
   done(null, unpacked)

@@ -5,6 +5,7 @@ import type { EventStream } from '../stream/sse.ts'
 import { startEventStream } from '../stream/start-event-stream.ts'
 import type { StreamClient } from '../stream/stream-client.ts'
 import { networkOf } from '../transport/network-of.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { Translation } from './translation.ts'
 import type { TranslationCache } from './translation-cache.ts'
 
@@ -27,14 +28,8 @@ export function followTranslation<Item>(
   deps: FollowDeps,
 ): Promise<FastifyReply> {
   const scope = scopeOfRequest(request)
-  onClose(reply, cache.follow(scope))
+  onClose(reply.raw, cache.follow(scope))
   return followState(request, reply, async (sent) => update(await cache.of(scope), sent), deps)
-}
-
-/** The client can have left while the route prepared the flags. */
-function onClose({ raw }: FastifyReply, listener: () => void): void {
-  if (raw.destroyed) listener()
-  else raw.once('close', listener)
 }
 
 /** The current state, and the frame that brings a client to it. null if the client has it already. */
@@ -96,7 +91,7 @@ export async function followState(
     client = kind && clients.follow(request, reply.raw, { kind, canAnswer: false })
     return opened
   }
-  onClose(reply, changes.join(update))
+  onClose(reply.raw, changes.join(update))
   await tell()
   return reply
 }

@@ -4,6 +4,7 @@ import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { isShared } from '../stream/backlog.ts'
 import { isEncrypted, writeFrame, writeInSlices } from '../stream/write-frame.ts'
 import { Queue } from '../transport/event-loop-budget.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { EventBatch } from './relayed-streams.ts'
 
 /** The connection of a stream. */
@@ -42,7 +43,7 @@ export class EventRelay {
     const reader: Reader = { response, isAwaited: false, isSliced: false, onFlushed }
     this.#readers.set(id, reader)
     upstream.resume()
-    response.once('close', () => {
+    onClose(response, () => {
       this.#readers.delete(id)
       upstream.destroy()
     })

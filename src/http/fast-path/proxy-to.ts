@@ -7,6 +7,7 @@ import { Agent, request as send } from '../../base/node-http.ts'
 import { hasMuchToCome } from '../server/errors.ts'
 import { problemMediaType } from '../server/problem.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { EventRelay } from './event-relay.ts'
 import { streamIdHeader } from './relayed-streams.ts'
 
@@ -70,7 +71,7 @@ export function proxyTo(
       if (isAnswered || response.destroyed) return
       response.writeHead(503, { 'content-type': problemMediaType, 'retry-after': '1' }).end(gone)
     })
-    response.once('close', () => {
+    onClose(response, () => {
       if (!response.writableFinished || !request.complete) onward.destroy()
     })
     if (request.readableEnded) onward.end()

@@ -3,6 +3,7 @@ import { Socket } from 'node:net'
 import { Writable } from 'node:stream'
 import { streamBacklogBytesMax } from '../../base/limits.ts'
 import { isShared } from '../stream/backlog.ts'
+import { onClose } from '../transport/on-close.ts'
 
 /** The header with which the main thread names a stream to the worker that has proxied its request. */
 export const streamIdHeader = 'flags-relayed-stream'
@@ -50,7 +51,8 @@ export class RelayedStreams {
     const id = ++this.#lastId
     const stream = new RelayedStream(id, response)
     this.#streams.set(id, stream)
-    return stream.once('close', () => this.#streams.delete(id))
+    onClose(stream, () => this.#streams.delete(id))
+    return stream
   }
 }
 
@@ -74,7 +76,8 @@ class RelayedStream extends Writable {
   constructor(id: number, response: ServerResponse) {
     super({ decodeStrings: false })
     this.#id = id
-    this.#response = response.setHeader(streamIdHeader, id).once('close', () => this.destroy())
+    this.#response = response.setHeader(streamIdHeader, id)
+    onClose(response, () => this.destroy())
     process.nextTick(() => response.flushHeaders())
   }
 

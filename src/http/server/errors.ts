@@ -6,6 +6,7 @@ import { skippedBytesMax } from '../../base/limits.ts'
 import { STATUS_CODES } from '../../base/node-http.ts'
 import { headerBytesMax } from '../transport/limits.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { App } from '../types.ts'
 import type { ErrorLog } from './error-log.ts'
 import type { MethodsOf } from './method-guard.ts'
@@ -106,7 +107,7 @@ export function handleBrokenRequest(error: ParserError, socket: Socket): void {
   // Answers complete earlier requests first. One of them may be a write, and its client needs the result.
   const responding = (socket as RespondingSocket)._httpMessage
   if (responding?.req.complete) {
-    responding.once('close', () => handleBrokenRequest(error, socket))
+    onClose(responding, () => handleBrokenRequest(error, socket))
     return
   }
   const known = statusOfParserCode[error.code ?? ''] ?? 400

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { FastifyRequest, preParsingHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
 import type { App } from '../types.ts'
 
@@ -81,7 +82,7 @@ export function readBody(
       if (received !== announced || account !== undefined) {
         if (account === undefined) {
           account = open()
-          answer?.once('close', () => account?.close())
+          if (answer) onClose(answer, () => account?.close())
         }
         account.add(chunk)
       }

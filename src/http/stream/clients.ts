@@ -4,6 +4,7 @@ import type { FastifyRequest } from 'fastify'
 import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
 import type { ClientGroup, ClientScope } from '../../counters/client-census.ts'
 import type { NodeReceipt } from '../../schemas/receipt.ts'
+import { onClose } from '../transport/on-close.ts'
 import {
   type Client,
   type ClientDescription,
@@ -91,7 +92,7 @@ export class ConnectedClients {
     this.#polling.delete(pollerOf(stream.description, program))
     const [earlier] = this.#closed.get(program) ?? []
     if (earlier) this.#forgetClosed(program, earlier)
-    sink.once('close', () => {
+    onClose(sink, () => {
       this.#remove(stream, program)
       others.delete(stream)
       if (others.size === 0) this.#streamsOf.delete(program)

@@ -1,5 +1,6 @@
 import type { Writable } from 'node:stream'
 import type { FastifyRequest } from 'fastify'
+import { onClose } from '../transport/on-close.ts'
 import type { EventStream } from './sse.ts'
 
 /**
@@ -17,5 +18,5 @@ export function wantsQuickHeartbeat({ headers, caller }: FastifyRequest): boolea
 /** Sends comments until the response closes. */
 export function startQuickHeartbeat(stream: EventStream, sink: Writable): void {
   const timer = setInterval(() => sink.writableLength === 0 && stream.push(comment), quickHeartbeatMs).unref()
-  sink.once('close', () => clearInterval(timer))
+  onClose(sink, () => clearInterval(timer))
 }
