@@ -7,8 +7,8 @@ import type { KeyUses } from '../counters/key-uses.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
 import type { FlagDefinition } from '../evaluation/model/model.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
-import type { Authenticator } from './access/authenticator.ts'
-import type { Caller, Callers } from './access/callers.ts'
+import type { Authenticator, Caller } from './access/authenticator.ts'
+import type { Callers } from './access/callers.ts'
 import type { AnonymousRequests } from './compat/anonymous-requests.ts'
 import type { SdkFormat } from './compat/sdk-format.ts'
 import type { SdkUses } from './compat/sdk-uses.ts'
@@ -127,9 +127,9 @@ export interface RouteServices extends NodeApi {
   readonly rateLimitPerMinute: number
   /** True while the key of the request is valid. */
   readonly isAdmitted: (request: FastifyRequest) => boolean
-  /**
-   * Returns the token for the URL of the event stream, where clients cannot send a key. undefined if the node is open.
-   */
+  /** Returns the result of `peerAgreement`. */
+  readonly peerHeaders: () => Readonly<Record<string, string>>
+  /** Returns the token for the URL of the event stream, where clients cannot send a key. Undefined on an open node. */
   readonly streamToken: (caller: Caller | null) => string | undefined
   readonly headersForPages: PageHeaders
 

@@ -11,11 +11,11 @@ import { SdkUses } from './compat/sdk-uses.ts'
 import { createTranslations } from './compat/translations.ts'
 import { createFreshness } from './evaluation/freshness.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
-import { RelayedStreams } from './fast-path/relayed-streams.ts'
 import { createEvaluationMeter } from './metering/evaluation-meter.ts'
 import { ReportedSequences } from './metering/repeated-reports.ts'
 import { createRegistry } from './metrics.ts'
 import { neighbours } from './neighbours.ts'
+import { peerAgreement } from './peer-agreement.ts'
 import { pageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import { createResponseCache } from './server/response-cache.ts'
@@ -32,6 +32,7 @@ import { ClientAddresses } from './transport/client-addresses.ts'
 import type { ConnectionCuts } from './transport/http-server.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
 import { limitsFor, memoryBytes } from './transport/memory.ts'
+import { RelayedStreams } from './workers/relayed-streams.ts'
 import { createWarningCollector } from './writes/change-warnings.ts'
 
 export interface AppDeps extends NodeApi {
@@ -40,7 +41,7 @@ export interface AppDeps extends NodeApi {
   readonly evaluations: Pick<EvaluationCounter, 'feedFrom'>
   /** Traces every route that is registered after it. */
   readonly instrument?: (app: FastifyInstance) => Promise<void>
-  /** Traces the requests that fast handlers answer. Without it, `instrument` disables them. */
+  /** Traces the requests on the fast path. Without it, `instrument` disables that path. */
   readonly traceFastRequest?: TraceFastRequest
   /** Requests missing records from the peers soon, because a client has seen a newer version. */
   readonly requestSync: () => void
@@ -106,6 +107,7 @@ export function createSharedDeps(
     freshness: createFreshness({ catalog, recent, requestSync }),
     logError,
     nodes: neighbours(node),
+    peerHeaders: () => peerAgreement(node),
     recent,
     registry,
     relayedStreams,

@@ -26,7 +26,7 @@ test.each(Object.entries(several))(
   '%s is complete or rejected if an unconfirmed write takes effect meanwhile',
   async (_, write) => {
     const results = new Set<string>()
-    for (let ticks = 0; ticks < 60; ticks += 2) {
+    for (let ticks = 0; ticks < 420; ticks += 14) {
       const mesh = createTestMesh(1, { delay: tick, runSteps: pauseWith(tick) })
       const [{ catalog, actor }] = mesh.nodes as [(typeof mesh.nodes)[0]]
       await catalog.importDocument({ flags }, 'merge', 'default', { actor })

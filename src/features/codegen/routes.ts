@@ -6,6 +6,7 @@ import type { Flag, Json } from '../../evaluation/model/model.ts'
 import { commonType } from '../../evaluation/model/values/typed-values.ts'
 import { readingManifest } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
+import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
@@ -93,7 +94,7 @@ export function manifestRoute(app: App, { catalog, documents, logger, meter, tra
       const all = await book.of(scope)
       const isForPage = !request.view.sees('definitions')
       const seen = isForPage ? forPages(all, (key) => catalog.ruleset.flag(scope.namespace, key)) : all
-      reportOmitted(reply, scope, seen)
+      addWarning(reply, reportOmitted(scope, seen))
       reply.header('x-manifest-capabilities', 'read')
       const name = `manifest ${isForPage ? 'for pages ' : ''}${scope.namespace} ${all.environment}`
       const flags = [...seen.items.values()]

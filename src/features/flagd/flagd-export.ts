@@ -3,15 +3,16 @@ import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Json } from '../../evaluation/model/model.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { confine, scopeOfRequest } from '../../http/access/scope.ts'
+import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
+import { matchesIfNoneMatch } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
 import type { SendExport } from '../../http/services.ts'
-import { knows } from '../../http/writes/writing.ts'
 import { shareConditions } from './model/share-conditions.ts'
 import { flagdFormat, shortFlagdFormat } from './sdk-format.ts'
 
@@ -48,8 +49,8 @@ export function createFlagdExport({
     const translation = await translations.in(language ? shortFlagdFormat : flagdFormat).of(scope)
     const { items, environment, etag } = translation
     reply.header('etag', etag).header('cache-control', revalidated)
-    if (!userAgent.endsWith(preparation)) reportOmitted(reply, scope, translation)
-    if (knows(request, etag)) return reply.code(304).send()
+    if (!userAgent.endsWith(preparation)) addWarning(reply, reportOmitted(scope, translation))
+    if (matchesIfNoneMatch(request, etag)) return reply.code(304).send()
     const parts = async () => {
       const sent = language ? await yieldEvery(shareConditions(items, language === 'python')) : items
       const evaluators = new Map<string, Json>()

@@ -3,14 +3,15 @@ import { z } from 'zod'
 import { importedAtOnceMax } from '../../base/limits.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
+import { addWarning } from '../../http/add-warning.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
+import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
-import { knows, weakEtagOf } from '../../http/writes/writing.ts'
 import { goffFormat } from './sdk-format.ts'
 
 const body = z.looseObject({ flags: z.array(z.string()).max(importedAtOnceMax).nullish() }).nullish()
@@ -39,8 +40,8 @@ export function configurationRoute(app: App, { documents, logger, node, sdkUses,
       const etag = wanted ? weakEtagOf(`${translation.etag.replace(/^W\/|"/g, '')}-${selection}`) : translation.etag
       // One provider removes its flags after a 304 without an entity tag.
       reply.header('etag', etag).header('cache-control', revalidated)
-      reportOmitted(reply, scope, translation)
-      if (knows(request, etag)) return reply.code(304).send()
+      addWarning(reply, reportOmitted(scope, translation))
+      if (matchesIfNoneMatch(request, etag)) return reply.code(304).send()
       const { items } = translation
       const flags = wanted
         ? wanted.flatMap((name) => (items.has(name) ? [[name, items.get(name)] as const] : []))

@@ -6,8 +6,9 @@ import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import { parseExactly } from '../../evaluation/model/values/whole-numbers.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { evaluatingByKeyId } from '../../http/access/access.ts'
-import type { AppRequest, AppRoute } from '../../http/compat/app-routes.ts'
+import { createAppRoute } from '../../http/compat/app-routes.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
+import type { ClientRequest, ClientRoute } from '../../http/evaluation/client-route.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import { contextOf } from './contexts.ts'
 import { type EvaluatedDeps, evaluatedDocument } from './evaluated-flags.ts'
@@ -40,23 +41,25 @@ const ends = [
   ['REPORT', '/user'],
 ] as const
 
-export const launchDarklyAppRoutes: readonly AppRoute[] = stems.flatMap((stem) =>
-  ends.map(([method, end]) => ({
-    ...clientRoute,
-    method,
-    url: stem + end,
-    contextOf: contextIn,
-    formatOf: (ruleset, request) => evaluatedDocument(askedBy(ruleset, request)),
-  })),
+export const launchDarklyAppRoutes: readonly ClientRoute[] = stems.flatMap((stem) =>
+  ends.map(([method, end]) =>
+    createAppRoute({
+      ...clientRoute,
+      method,
+      url: stem + end,
+      contextOf: contextIn,
+      formatOf: (ruleset, request) => evaluatedDocument(askedBy(ruleset, request)),
+    }),
+  ),
 )
 
-export function askedBy(ruleset: Ruleset, { scope, query }: Pick<AppRequest, 'scope' | 'query'>): EvaluatedDeps {
+export function askedBy(ruleset: Ruleset, { scope, query }: Pick<ClientRequest, 'scope' | 'query'>): EvaluatedDeps {
   const { withReasons } = query as z.infer<typeof querystring>
   return { ruleset, scope, withReasons: withReasons === 'true' }
 }
 
 /** Reads the context from base64url in the URL, or from the body. */
-export function contextIn({ params, body }: Pick<AppRequest, 'params' | 'body'>): EvaluationContext {
+export function contextIn({ params, body }: Pick<FastifyRequest, 'params' | 'body'>): EvaluationContext {
   const { '*': encoded } = params as { readonly '*'?: string }
   const sent = encoded === undefined ? body : decoded(encoded)
   if (!isObject(sent)) throw new FlagsError('MALFORMED', 'The context must be a JSON object, in URLs as base64url.')

@@ -1,5 +1,5 @@
 import { evaluatingByKeyId, readingUnleash } from '../../http/access/access.ts'
-import { addAppRoutes } from '../../http/compat/app-routes.ts'
+import { addClientRoutes } from '../../http/evaluation/client-route.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -24,30 +24,7 @@ const eventsOfClients = [
 ]
 
 /** Adds the API for LaunchDarkly's SDKs below `/ld`, so that users migrate by changing the base URI. */
-export async function launchDarklyRoutes(
-  app: App,
-  deps: Pick<
-    RouteServices,
-    | 'anonymous'
-    | 'catalog'
-    | 'changes'
-    | 'claim'
-    | 'clients'
-    | 'documents'
-    | 'events'
-    | 'headersForPages'
-    | 'isAdmitted'
-    | 'logger'
-    | 'meter'
-    | 'node'
-    | 'outcomes'
-    | 'recent'
-    | 'settings'
-    | 'streams'
-    | 'sdkUses'
-    | 'translations'
-  >,
-): Promise<void> {
+export async function launchDarklyRoutes(app: App, deps: RouteServices): Promise<void> {
   await app.register(
     async (scope: App) => {
       makeSdksRetry(scope, deps.node)
@@ -58,7 +35,7 @@ export async function launchDarklyRoutes(
         const origins = deps.settings.corsOrigins ?? ['*']
         await handlePreflights(clients, origins, ['GET', 'POST', 'REPORT'])
         allowBrowsers(clients, origins)
-        addAppRoutes(clients, launchDarklyAppRoutes, deps)
+        addClientRoutes(clients, launchDarklyAppRoutes, deps)
         for (const paths of pathsOfClients) clientStreamRoutes(clients, paths, deps)
         clientTransferRoutes(clients, deps)
         eventRoutes(clients, eventsOfClients, evaluatingByKeyId, deps)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
+import { addWarning } from '../../http/add-warning.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import type { ReportOmitted } from '../../http/compat/omitted-flags.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
@@ -9,8 +10,9 @@ import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { updatesBy } from '../../http/compat/shared-frames.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
+import { matchesIfNoneMatch } from '../../http/server/etag.ts'
 import type { App } from '../../http/types.ts'
-import { knows, sendJson } from '../../http/writes/writing.ts'
+import { sendJson } from '../../http/writes/writing.ts'
 import { launchDarklyFormat, versioned } from './launchdarkly-format.ts'
 import { sdkConfig } from './sdk-config.ts'
 import { documentParts, flagParts, serverFrameSince, versionOf } from './server-events.ts'
@@ -37,7 +39,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     exposeHeadRoute: false,
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
-      reportOmitted(reply, scope, await cache.of(scope))
+      addWarning(reply, reportOmitted(scope, await cache.of(scope)))
       return followTranslation(request, reply, { cache, update: updatesBy(serverFrameSince) }, deps)
     },
   })
@@ -51,8 +53,8 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
       const scope = scopeOfRequest(request)
       const all = await cache.of(scope)
       reply.header('etag', all.etag).header('cache-control', revalidated)
-      reportOmitted(reply, scope, all)
-      if (knows(request, all.etag)) return reply.code(304).send()
+      addWarning(reply, reportOmitted(scope, all))
+      if (matchesIfNoneMatch(request, all.etag)) return reply.code(304).send()
       const name = `launchdarkly ${scope.namespace} ${all.environment}`
       return documents.send(request, reply, { name, version: all.state, parts: () => documentParts(all) })
     },
@@ -69,7 +71,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       const all = await cache.of(scope)
-      reportOmitted(reply, scope, all)
+      addWarning(reply, reportOmitted(scope, all))
       const name = `launchdarkly flags ${scope.namespace} ${all.environment}`
       return documents.send(request, reply, { name, version: all.state, parts: () => flagParts(all) })
     },
@@ -110,7 +112,7 @@ function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: 
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       const all = await cache.of(scope)
-      reportOmitted(reply, scope, all)
+      addWarning(reply, reportOmitted(scope, all))
       const basis = request.query.basis === all.state ? all.state : undefined
       const name = `launchdarkly transfer ${basis !== undefined} ${scope.namespace} ${all.environment}`
       const parts = () => transferParts(transferEvents(all, basis))
@@ -126,7 +128,7 @@ function transferRoutes(app: App, deps: FollowDeps & PolledDeps, reportOmitted: 
     exposeHeadRoute: false,
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
-      reportOmitted(reply, scope, await cache.of(scope))
+      addWarning(reply, reportOmitted(scope, await cache.of(scope)))
       const { basis } = request.query
       return followTranslation(request, reply, { cache, update: (all, sent) => transferUpdate(all, sent, basis) }, deps)
     },

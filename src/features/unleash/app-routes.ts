@@ -3,9 +3,10 @@ import type { Evaluation, EvaluationContext } from '../../evaluation/model/model
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { evaluatingOfrep } from '../../http/access/access.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
-import type { AppRequest, AppRoute } from '../../http/compat/app-routes.ts'
-import type { EvaluatedDocument } from '../../http/compat/evaluate-all.ts'
+import type { AppRoute, EvaluatedDocument } from '../../http/compat/app-routes.ts'
+import { createAppRoute } from '../../http/compat/app-routes.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
+import type { ClientRequest, ClientRoute } from '../../http/evaluation/client-route.ts'
 import { checkContext } from '../../http/evaluation/context.ts'
 import type { Query } from '../../http/query.ts'
 import { notesOf } from './model/feature-tags.ts'
@@ -24,20 +25,22 @@ export const frontendConfig = {
 const body = z.looseObject({ context: z.looseObject({}).optional() }).optional()
 
 /** `GET` and `POST /api/frontend` return the flags that are on, and `/api/frontend/all` returns all. */
-export const unleashAppRoutes: readonly AppRoute[] = frontendPrefixes.flatMap((prefix) =>
-  [false, true].flatMap((wantsAll): AppRoute[] => {
-    const route = {
-      url: wantsAll ? `${prefix}/all` : prefix,
-      config: frontendConfig,
-      readQuery: withEnvironmentAsField,
-      contextOf: contextIn,
-      formatOf: (ruleset: Ruleset, request: AppRequest) => formatFor(ruleset, request, wantsAll),
-    }
-    return [
-      { ...route, method: 'GET', schema: { querystring: vendorQuery } },
-      { ...route, method: 'POST', schema: { querystring: vendorQuery, body } },
-    ]
-  }),
+export const unleashAppRoutes: readonly ClientRoute[] = frontendPrefixes.flatMap((prefix) =>
+  [false, true]
+    .flatMap((wantsAll): AppRoute[] => {
+      const route = {
+        url: wantsAll ? `${prefix}/all` : prefix,
+        config: frontendConfig,
+        readQuery: withEnvironmentAsField,
+        contextOf: contextIn,
+        formatOf: (ruleset: Ruleset, request: ClientRequest) => formatFor(ruleset, request, wantsAll),
+      }
+      return [
+        { ...route, method: 'GET', schema: { querystring: vendorQuery } },
+        { ...route, method: 'POST', schema: { querystring: vendorQuery, body } },
+      ]
+    })
+    .map(createAppRoute),
 )
 
 /**
@@ -49,7 +52,7 @@ export function withEnvironmentAsField(query: Query): Query {
   return environment === undefined ? query : { ...others, 'properties[environment]': environment }
 }
 
-function formatFor(all: Ruleset, { caller, scope }: AppRequest, wantsAll: boolean): EvaluatedDocument {
+function formatFor(all: Ruleset, { caller, scope }: ClientRequest, wantsAll: boolean): EvaluatedDocument {
   const ruleset = rulesetFor(all, caller)
   return {
     name: wantsAll ? 'unleash all' : 'unleash enabled',
@@ -77,7 +80,7 @@ export function toggleOf(name: string, evaluation: Evaluation, tags: readonly st
 }
 
 /** Reads the context from the query and the body. Throws MALFORMED. */
-export function contextIn(request: Omit<AppRequest, 'params'>): EvaluationContext {
+export function contextIn(request: ClientRequest): EvaluationContext {
   const { address, caller, scope, query } = request
   const sent = request.body as z.infer<typeof body>
   // As in Unleash, a key for an environment overrides this field of the query.

@@ -1,28 +1,35 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import type { Logger } from 'pino'
 import { FlagsError } from '../../base/errors.ts'
 import { readingUnleash } from '../../http/access/access.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
+import { joinWarnings } from '../../http/add-warning.ts'
 import { type FollowDeps, followTranslation } from '../../http/compat/follow-state.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import type { SdkUses } from '../../http/compat/sdk-uses.ts'
 import { updatesBy } from '../../http/compat/shared-frames.ts'
-import type { Translations } from '../../http/compat/translations.ts'
-import type { FastHandler } from '../../http/fast-path/fast-router.ts'
+import type { Translation } from '../../http/compat/translation.ts'
+import { notePoll, whenReady } from '../../http/evaluation/all-flags.ts'
+import type {
+  ClientRequest,
+  ClientResponse,
+  ClientRoute,
+  ClientServices,
+  Later,
+} from '../../http/evaluation/client-route.ts'
+import { addClientRoutes } from '../../http/evaluation/client-route.ts'
+import { scopeWarning } from '../../http/evaluation/warnings.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import type { ResponseCache } from '../../http/server/response-cache.ts'
+import { matchesIfNoneMatch } from '../../http/server/etag.ts'
+import type { Packed } from '../../http/server/response-cache.ts'
+import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { knows, sendJson } from '../../http/writes/writing.ts'
+import { sendJson } from '../../http/writes/writing.ts'
 import { deltaParts, featuresParts, frameSince } from './feature-events.ts'
 import { inlineUnleashFormat, unleashFormat } from './sdk-format.ts'
 
-export interface UnleashClientDeps extends FollowDeps {
-  readonly documents: ResponseCache
-  readonly logger: Pick<Logger, 'warn'>
-  readonly sdkUses: SdkUses
-  readonly translations: Translations
-}
+type UnleashClientDeps = ClientServices &
+  FollowDeps &
+  Pick<RouteServices, 'documents' | 'logger' | 'sdkUses' | 'translations'>
 
 /** The supported version of Unleash's client specification. */
 const specification = '5.2.0'
@@ -40,7 +47,7 @@ const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'f
  * `/streaming`.
  */
 export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
-  const { clients, documents, logger, sdkUses, translations } = deps
+  const { catalog, meter, documents, logger, sdkUses, translations } = deps
   const [withSegments, inline] = [translations.in(unleashFormat), translations.in(inlineUnleashFormat)]
   const cacheFor = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
   const reportOmitted = omittedFlagsReporter(
@@ -48,38 +55,53 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
     (scope) => sdkUses.note('unleash', scope),
   )
 
-  /** Answers polls without a change, which are the majority. */
-  const unchanged: FastHandler = ({ scope, headers, caller, address = '' }) => {
-    const all = headers['if-none-match'] === undefined ? undefined : cacheFor(headers).known(scope)
-    if (!all || all.etag !== headers['if-none-match'] || all.missing.size > 0) return undefined
-    if (all.environment !== scope.environment) return undefined
-    if (!clients.polledAgain({ ...scope, headers, caller, ip: address })) return undefined
-    return {
-      json: null,
-      headers: { etag: all.etag, 'cache-control': revalidated, 'unleash-client-spec': specification },
+  /** Workers do not serve these routes, because only the main thread has translations. */
+  function createPollRoute(url: string, partsOf: typeof featuresParts): ClientRoute {
+    function poll(request: ClientRequest): ClientResponse | Later {
+      const { scope, headers, caller, address: ip } = request
+      const startedMs = performance.now()
+      const cache = cacheFor(headers)
+      const known = cache.known(scope)
+      if (known && matchesIfNoneMatch(request, known.etag)) return respond(request, known, null, startedMs)
+      return async () => {
+        const all = await cache.of(scope)
+        if (matchesIfNoneMatch(request, all.etag)) return respond(request, all, null, startedMs)
+        const name = `unleash ${url} ${all.segments.size > 0} ${scope.namespace} ${all.environment}`
+        const wanted = { name, version: all.state, parts: () => partsOf(all) }
+        return respond(request, all, await documents.pack({ headers, caller, ip }, wanted), startedMs)
+      }
     }
+    const handle = (request: ClientRequest) => whenReady(deps, () => poll(request))
+    return { method: 'GET', url, config: { ...config, hot: true }, schema: { querystring: vendorQuery }, handle }
   }
 
-  for (const [url, partsOf] of [
-    ['/features', featuresParts],
-    ['/delta', deltaParts],
-  ] as const) {
-    app.route({
-      method: 'GET',
-      url,
-      config: { ...config, hot: true, fastHandler: unchanged },
-      schema: { querystring: vendorQuery },
-      async handler(request, reply) {
-        const scope = scopeOfRequest(request)
-        const all = await cacheFor(request.headers).of(scope)
-        reply.header('etag', all.etag).header('cache-control', revalidated).header('unleash-client-spec', specification)
-        reportOmitted(reply, scope, all)
-        if (knows(request, all.etag)) return reply.code(304).send()
-        const name = `unleash ${url} ${all.segments.size > 0} ${scope.namespace} ${all.environment}`
-        return documents.send(request, reply, { name, version: all.state, parts: () => partsOf(all) })
-      },
-    })
+  /** `document` is null for a client that has the current flags. */
+  function respond(
+    request: ClientRequest,
+    all: Translation<unknown>,
+    document: Packed | null,
+    startedMs: number,
+  ): ClientResponse {
+    const { scope } = request
+    const headers: Record<string, string> = {
+      etag: all.etag,
+      'cache-control': revalidated,
+      'unleash-client-spec': specification,
+    }
+    const warning = joinWarnings(scopeWarning(meter, scope, catalog.ruleset), reportOmitted(scope, all))
+    if (warning !== undefined) headers['flags-warning'] = warning
+    if (document) headers.vary = 'accept-encoding'
+    if (document && document.encoding !== 'identity') headers['content-encoding'] = document.encoding
+    const onSent = () =>
+      notePoll(request, deps, { kind: config.client, isEvaluated: false, isUnchanged: !document, startedMs })
+    return { json: document?.bytes ?? null, headers, onSent }
   }
+
+  const polls = [
+    createPollRoute('/api/client/features', featuresParts),
+    createPollRoute('/api/client/delta', deltaParts),
+  ]
+  addClientRoutes(app, polls, deps)
 
   app.route<{ Params: { name: string } }>({
     method: 'GET',

@@ -3,19 +3,13 @@ import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
-import { addAppRoutes } from '../../http/compat/app-routes.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { requesterOf } from '../../http/evaluation/flag-responses.ts'
+import type { ClientServices } from '../../http/evaluation/client-route.ts'
+import { addClientRoutes, toClientRequest } from '../../http/evaluation/client-route.ts'
 import { countOf } from '../../http/metering/anonymous-count.ts'
 import type { Query } from '../../http/query.ts'
-import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { contextIn, frontendConfig, toggleOf, unleashAppRoutes, withEnvironmentAsField } from './app-routes.ts'
-
-export type UnleashFrontendDeps = Pick<
-  RouteServices,
-  'anonymous' | 'catalog' | 'clients' | 'headersForPages' | 'meter' | 'node'
->
 
 /** See `withEnvironmentAsField`. */
 export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
@@ -24,9 +18,9 @@ export function readEnvironmentAsField(request: FastifyRequest, _reply: FastifyR
 }
 
 /** Adds the routes for Unleash's SDKs for browsers and apps, for which the node evaluates the flags. */
-export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void {
+export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
   const { anonymous, catalog, meter } = deps
-  addAppRoutes(app, unleashAppRoutes, deps)
+  addClientRoutes(app, unleashAppRoutes, deps)
 
   /** Returns a single feature, which the SDK for PHP requests behind a proxy. */
   app.route<{ Params: { name: string } }>({
@@ -43,7 +37,7 @@ export function unleashFrontendRoutes(app: App, deps: UnleashFrontendDeps): void
         meter.countMissing({ ...scope, key: name })
         throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${name}".`)
       }
-      const context = contextIn({ ...requesterOf(request, scope), query: request.query, body: undefined })
+      const context = contextIn(toClientRequest(request))
       const nowMs = nodeTime.wallMs()
       anonymous.add(scope, countOf(context), nowMs)
       const evaluation = flag.evaluate(context, nowMs)

@@ -1,24 +1,16 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { Catalog } from '../../catalog/ports.ts'
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
-import type { NodeView } from '../../http/ports.ts'
 import { checkLoaded } from '../../http/routes/health.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
-import type { HttpSettings } from '../../http/transport/limits.ts'
+import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { frontendPrefixes } from './app-routes.ts'
-import { type UnleashClientDeps, unleashClientRoutes } from './client-routes.ts'
-import { readEnvironmentAsField, type UnleashFrontendDeps, unleashFrontendRoutes } from './frontend-routes.ts'
-import { type UnleashReportDeps, unleashReportRoutes } from './report-routes.ts'
-
-export interface UnleashDeps extends UnleashClientDeps, UnleashFrontendDeps, Omit<UnleashReportDeps, 'access'> {
-  readonly catalog: Catalog
-  readonly node: NodeView
-  readonly settings: HttpSettings
-}
+import { unleashClientRoutes } from './client-routes.ts'
+import { readEnvironmentAsField, unleashFrontendRoutes } from './frontend-routes.ts'
+import { unleashReportRoutes } from './report-routes.ts'
 
 /** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
-export async function unleashRoutes(app: App, deps: UnleashDeps): Promise<void> {
+export async function unleashRoutes(app: App, deps: RouteServices): Promise<void> {
   /** SDKs would replace their features by the empty list of a new node. */
   function awaitFlags(_request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
     checkLoaded(deps)

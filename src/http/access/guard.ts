@@ -194,7 +194,7 @@ function keyIn(authorization: string): string | undefined {
  * Restricts an option of a route to a higher role than the route itself. Throws FORBIDDEN. Allows everything on an open
  * node.
  */
-export function requireRole({ caller }: FastifyRequest, role: Role, what: string): void {
+export function requireRole({ caller }: Pick<FastifyRequest, 'caller'>, role: Role, what: string): void {
   if (caller === null || roles.indexOf(caller.role) >= roles.indexOf(role)) return
   throw new FlagsError('FORBIDDEN', `${what} requires the role ${role}. The key has the role ${caller.role}.`)
 }

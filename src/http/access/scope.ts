@@ -69,7 +69,7 @@ function limit(
   if (reach === 'none') return
   if (reach === 'whole') throw outside(`This request reads every ${name}`, name, allowed)
   const query = request.query as Record<string, Query[string]>
-  // Fast handler for ordinary evaluations, where the code below would take half of the time of the key check. A missing
+  // A shortcut for ordinary evaluations, where the code below would take half of the time of the key check. A missing
   // parameter means `default`.
   if (reach === 'default' && allowed[0] === 'default' && query[name] === undefined) return
   const named = single(query, name) ?? (reach === 'header' ? scopeHeader(request.headers, name) : undefined)

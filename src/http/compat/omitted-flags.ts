@@ -1,17 +1,14 @@
-import type { FastifyReply } from 'fastify'
-import { addWarning } from '../add-warning.ts'
 import type { Scope } from '../schemas.ts'
 import type { Translation } from './translation.ts'
 
 /** Maximum flags in the header. The log contains up to 100. */
 const namedMax = 10
 
-/** Reports flags that the SDK cannot evaluate, so that their absence has a visible reason. */
+/** Returns a warning about flags that the SDK cannot evaluate, so that their absence has a visible reason. */
 export type ReportOmitted = (
-  reply: FastifyReply,
   scope: Scope,
   translation: Pick<Translation<unknown>, 'environment' | 'items' | 'missing'>,
-) => void
+) => string | undefined
 
 /** The beginning of the warning about omitted flags. */
 export const unsupported = 'this SDK does not support'
@@ -26,16 +23,15 @@ export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (s
    * others.
    */
   const sent = new Map<string, string>()
-  return (reply, { namespace }, { environment, items, missing }) => {
+  return ({ namespace }, { environment, items, missing }) => {
     // Clients can invent namespaces, which have no flags.
     if (items.size + missing.size > 0) onFetch?.({ namespace, environment })
-    if (missing.size === 0) return
+    if (missing.size === 0) return undefined
     const names = [...missing.keys()].slice(0, namedMax).map(encodeURI).join(', ')
-    addWarning(reply, `${unsupported} ${missing.size} flags: ${names}`)
     const scope = `${namespace}|${environment}`
-    if (sent.get(scope) === names) return
+    if (sent.get(scope) !== names)
+      log({ namespace, environment, flags: Object.fromEntries([...missing].slice(0, 100)) })
     sent.set(scope, names)
-    const flags = Object.fromEntries([...missing].slice(0, 100))
-    log({ namespace, environment, flags })
+    return `${unsupported} ${missing.size} flags: ${names}`
   }
 }

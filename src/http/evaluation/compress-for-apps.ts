@@ -1,10 +1,8 @@
-import type { IncomingHttpHeaders } from 'node:http'
 import { brotliCompressSync, constants, gzipSync, zstdCompressSync } from 'node:zlib'
 import { Negotiator } from '@fastify/accept-negotiator'
-import type { FastifyReply } from 'fastify'
 import { largeResponseBytesMin } from '../../base/limits.ts'
-import type { Caller } from '../access/callers.ts'
-import { sendJson } from '../writes/writing.ts'
+import { returnBuffer } from '../transport/body-buffers.ts'
+import type { ClientRequest, ClientResponse } from './client-route.ts'
 
 /** Characters from which compression saves more than a few packets. */
 const charactersMin = largeResponseBytesMin / 4
@@ -35,35 +33,25 @@ interface Encoded {
   readonly engine: { _outBuffer?: Buffer | null }
 }
 
-/** A compressed body, and the headers that describe it. */
-interface Compressed {
-  readonly body: Buffer
-  readonly headers: { readonly 'content-encoding': string; readonly vary: string }
-}
-
 /**
- * Compresses evaluated flags for browsers and phones: requests with a browser key or an `Origin`. Returns undefined for
- * services. Their HTTP libraries also accept compression, but on a local network it takes longer than it saves.
+ * Compresses evaluated flags for browsers and phones: requests with a browser key or an `Origin`. Services receive
+ * them unchanged. Their HTTP libraries also accept compression, but on a local network it takes longer than it
+ * saves.
  */
 export function compressForApps(
-  request: { readonly headers: IncomingHttpHeaders; readonly caller: Caller | null },
-  json: string | Buffer,
-  vary: unknown,
-): Compressed | undefined {
+  request: Pick<ClientRequest, 'caller' | 'headers'>,
+  response: ClientResponse,
+): ClientResponse {
+  const { json, headers, onSent } = response
   const isApp = request.caller?.browser || request.headers.origin !== undefined
-  if (!isApp || json.length < charactersMin || json.length > charactersMax) return undefined
+  if (!isApp || !json || json.length < charactersMin || json.length > charactersMax) return response
   const encoding = negotiator.negotiate(String(request.headers['accept-encoding'] ?? ''))
-  if (!encoding || encoding === 'identity') return undefined
-  const headers = { 'content-encoding': encoding, vary: vary ? `${vary}, accept-encoding` : 'accept-encoding' }
+  if (!encoding || encoding === 'identity') return response
   const { buffer, engine } = encoders[encoding as Encoding](json) as unknown as Encoded
   // Only a full garbage collection frees an engine. With its 16 KB of output, these would take longer than compressing.
   engine._outBuffer = null
-  return { body: buffer, headers }
-}
-
-/** Sends evaluated flags from a handler. */
-export function sendForApps(reply: FastifyReply, json: string): FastifyReply {
-  const compressed = compressForApps(reply.request, json, reply.getHeader('vary'))
-  if (!compressed) return sendJson(reply, json)
-  return reply.headers(compressed.headers).type('application/json; charset=utf-8').send(compressed.body)
+  if (typeof json !== 'string') returnBuffer(json)
+  headers['content-encoding'] = encoding
+  headers.vary = 'accept-encoding'
+  return { json: buffer, headers, onSent }
 }

@@ -5,9 +5,12 @@ import { cast } from '../../evaluation/compile/conditions/cast.ts'
 import { explanationOf } from '../../evaluation/compile/explain/explanation.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import type { Evaluation, EvaluationContext, FlagType, Json } from '../../evaluation/model/model.ts'
-import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
 import { context, type Scope, subject } from '../schemas.ts'
+import { problemMediaType, problemOf } from '../server/problem.ts'
 import { parsed } from '../server/zod-validator.ts'
+import type { ClientDeps, ClientResponse } from './client-route.ts'
+import { evaluationHeaders } from './client-route.ts'
 import { checkContext } from './context.ts'
 import { preparedTexts } from './prepared-texts.ts'
 
@@ -39,7 +42,7 @@ const usualNames: ReadonlySet<string> = new Set(['flagKey', 'context', 'default'
  * time of the schema.
  */
 export function nativeRequest(body: unknown): NativeRequest {
-  return isUsual(body) ? body : parsed(evaluateBody, body)
+  return isUsual(body) ? body : parsed(evaluateBody, body ?? null)
 }
 
 function isUsual(body: unknown): body is NativeRequest {
@@ -70,7 +73,6 @@ export interface NativeResponse {
 }
 
 export interface NativeOptions {
-  readonly scope: Scope
   readonly nowMs: number
   readonly explain: boolean
 }
@@ -80,16 +82,14 @@ export interface NativeOptions {
  * cannot be cast. Throws FLAG_NOT_FOUND for a missing flag without a default.
  */
 export function nativeResponse(
-  ruleset: Ruleset,
+  flag: CompiledFlag | undefined,
   request: NativeRequest,
   context: EvaluationContext,
   options: NativeOptions,
 ): NativeResponse {
-  const key = flagKeyOf(request)
-  const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
   if (flag) return asRequested(responseOf(flag, context, options), request)
   const response = defaultResponse(request)
-  if (!response) throw new FlagsError('FLAG_NOT_FOUND', missingFlagText(key))
+  if (!response) throw new FlagsError('FLAG_NOT_FOUND', missingFlagText(flagKeyOf(request)))
   return response
 }
 
@@ -110,7 +110,7 @@ type OpenResponse = Omit<NativeResponse, 'value'> & { readonly value: Json | und
 export function responseOf(
   flag: CompiledFlag,
   context: EvaluationContext,
-  { nowMs, explain }: Omit<NativeOptions, 'scope'>,
+  { nowMs, explain }: NativeOptions,
 ): OpenResponse {
   if (!explain) return resultOf(flag, flag.evaluate(context, nowMs))
   const { evaluation, steps } = explanationOf(flag, context, nowMs)
@@ -172,4 +172,23 @@ function subjectOf(context: Record<string, unknown>): string | undefined {
   throw new FlagsError('MALFORMED', `user_context.${name} is the subject, so it must be a string or a number.`, {
     faults: [{ path: `user_context.${name}`, message: 'must be a string or a number' }],
   })
+}
+
+/** Counts a missing flag. Responds with `defaultJson` if the caller has a default, and otherwise with a problem. */
+export function reportMissingFlag(
+  { catalog, meter }: ClientDeps,
+  flag: Scope & { readonly key: string },
+  defaultJson: string | undefined,
+  warnings: string | undefined,
+): ClientResponse {
+  meter.countMissing(flag)
+  const headers = evaluationHeaders(catalog.root(), warnings)
+  return defaultJson === undefined ? missingFlagProblem(flag.key, headers) : { status: 200, json: defaultJson, headers }
+}
+
+export function missingFlagProblem(key: string, headers: ClientResponse['headers']): ClientResponse {
+  headers['content-type'] = problemMediaType
+  // The stack of an error would take longer than the rest of the request.
+  const problem = problemOf({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), faults: [] })
+  return { status: 404, json: JSON.stringify(problem), headers }
 }

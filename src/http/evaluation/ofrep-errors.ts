@@ -2,12 +2,13 @@ import type { FastifyRequest } from 'fastify'
 import type { ErrorLog } from '../server/error-log.ts'
 import { type ErrorHandler, problemHandler } from '../server/errors.ts'
 import { toFlagsError } from '../server/problem.ts'
+import type { App } from '../types.ts'
 
 /**
  * Returns errors in the format of OFREP: statuses 400 and 500 have an `errorCode` and the `key` of the flag ('' for all
  * flags). Other statuses (401, 403, 429 …) are problem documents, as on all routes.
  */
-export function ofrepErrors(logError: ErrorLog): ErrorHandler {
+function ofrepErrors(logError: ErrorLog): ErrorHandler {
   const sendProblem = problemHandler(logError)
   return (error, request, reply) => {
     const known = toFlagsError(error)
@@ -26,6 +27,11 @@ export function ofrepErrors(logError: ErrorLog): ErrorHandler {
       .code(errorCode === 'GENERAL' ? 500 : 400)
       .send({ key: keyOf(request), errorCode, errorDetails: known.message })
   }
+}
+
+/** Uses that format for all routes of a scope. */
+export function useOfrepErrors(app: App, { logError }: { readonly logError: ErrorLog }): void {
+  app.setErrorHandler(ofrepErrors(logError))
 }
 
 /** Handles errors that Fastify finds before routing, such as invalid percent-encoding in the path. */

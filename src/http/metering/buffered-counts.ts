@@ -35,7 +35,7 @@ export class ResultCounts {
   }
 
   /** Flushes the counts to `add`. */
-  tell(add: Add): void {
+  flush(add: Add): void {
     const clients = this.#clients.drain()
     let last: PossibleResult['flag'] | undefined
     for (const [number, times] of this.#times.entries()) {
@@ -49,6 +49,9 @@ export class ResultCounts {
   }
 }
 
+/** Maximum lists with buffered counts. A selection that no cache holds has a new list for each request. */
+const bufferedMax = 500
+
 /** Buffered counts, which the meter flushes before each read. */
 export class BufferedCounts {
   readonly #add: Add
@@ -60,11 +63,11 @@ export class BufferedCounts {
 
   count(counts: ResultCounts, numbers: Int32Array, userAgent: string | undefined): void {
     counts.count(numbers, userAgent)
-    this.#counts.add(counts)
+    if (this.#counts.add(counts).size > bufferedMax) this.flush()
   }
 
-  tell(): void {
-    for (const counts of this.#counts) counts.tell(this.#add)
+  flush(): void {
+    for (const counts of this.#counts) counts.flush(this.#add)
     this.#counts.clear()
   }
 }

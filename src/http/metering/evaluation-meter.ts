@@ -71,7 +71,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     tally.count(variation, reason, times)
     if (userAgent !== undefined && userAgent !== tally.userAgent) tally.noteClient(userAgent)
   }
-  const untold = new BufferedCounts(add)
+  const buffered = new BufferedCounts(add)
   const pages = new PageSubjects()
   const trustFor = (visitor: Visitor | undefined, nowMs: number) =>
     visitor && { decides: pages.admit(...visitor, nowMs) }
@@ -89,7 +89,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     enrollAll,
 
     countAll(counts, numbers, request) {
-      untold.count(counts, numbers, request.userAgent)
+      buffered.count(counts, numbers, request.userAgent)
       enrollAll(counts, numbers, request)
     },
 
@@ -106,7 +106,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     },
 
     drain(nowMs, take) {
-      untold.tell()
+      buffered.flush()
       const tallies = flags.all()
       for (const tally of tallies) tally.drain(take)
       // Last, so that the frequent counters have consecutive numbers. This reduces the size of a slice to a third.
@@ -120,12 +120,12 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
     missed: () => missedCount,
 
     totals() {
-      untold.tell()
+      buffered.flush()
       return flags.totals()
     },
 
     byFlag() {
-      untold.tell()
+      buffered.flush()
       return flags.byFlag()
     },
   }

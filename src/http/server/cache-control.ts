@@ -1,3 +1,4 @@
+import type { FastifyReply } from 'fastify'
 import type { App } from '../types.ts'
 
 /**
@@ -17,4 +18,10 @@ export function preventCaching(app: App): void {
     reply.header('cache-control', uncached)
     done()
   })
+}
+
+/** Adds the name of a header to `Vary`, which can already contain `Origin`. */
+export function addVary(reply: FastifyReply, name: string): FastifyReply {
+  const earlier = reply.getHeader('vary')
+  return reply.header('vary', earlier ? `${earlier}, ${name}` : name)
 }

@@ -14,6 +14,7 @@ import {
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { Semaphore } from '../transport/semaphore.ts'
 import type { SharedBudget } from '../transport/shared-budget.ts'
+import { addVary } from './cache-control.ts'
 import { holderOf } from './large-responses.ts'
 
 /** Approximate number of characters that are encoded together. */
@@ -41,6 +42,8 @@ export interface ResponseCache {
    * being created.
    */
   send(request: FastifyRequest, reply: FastifyReply, wanted: Wanted): Promise<FastifyReply>
+  /** Returns the document that `send` would send. */
+  pack(request: Pick<FastifyRequest, 'caller' | 'headers' | 'ip'>, wanted: Wanted): Promise<Packed>
 }
 
 export interface Wanted {
@@ -51,7 +54,7 @@ export interface Wanted {
 }
 
 /** A document in one encoding. */
-interface Packed {
+export interface Packed {
   readonly bytes: Buffer
   readonly encoding: Encoding | 'identity'
 }
@@ -75,7 +78,7 @@ function encodingFor({ headers }: Pick<FastifyRequest, 'headers'>): Packed['enco
 
 function sendJson(reply: FastifyReply, encoding: Packed['encoding'], body: Buffer | string): FastifyReply {
   if (encoding !== 'identity') reply.header('content-encoding', encoding)
-  return reply.header('vary', 'accept-encoding').header('content-type', 'application/json; charset=utf-8').send(body)
+  return addVary(reply, 'accept-encoding').header('content-type', 'application/json; charset=utf-8').send(body)
 }
 
 /** `keptBytesMax` limits the total size of the cache. */
@@ -103,7 +106,9 @@ export function createResponseCache(budget: SharedBudget, keptBytesMax = documen
     })
   }
 
-  async function pack(holder: string, encoding: Packed['encoding'], { name, version, parts }: Wanted): Promise<Packed> {
+  const pack: ResponseCache['pack'] = async (request, { name, version, parts }) => {
+    const holder = holderOf(request)
+    const encoding = encodingFor(request)
     const bytes = await shared(holder, name, version, async () => bytesOf(await parts()))
     if (encoding === 'identity' || bytes.length < compressedBytesMin) return { bytes, encoding: 'identity' }
     const encode = encoders[encoding]
@@ -111,8 +116,9 @@ export function createResponseCache(budget: SharedBudget, keptBytesMax = documen
   }
 
   return {
+    pack,
     async send(request, reply, wanted) {
-      const { encoding, bytes } = await pack(holderOf(request), encodingFor(request), wanted)
+      const { encoding, bytes } = await pack(request, wanted)
       return sendJson(reply, encoding, bytes)
     },
   }

@@ -66,11 +66,11 @@ export function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip
   return `${ip} ${caller?.id} ${short(headers['unleash-appname'])} ${instance ?? short(headers['user-agent'])}`
 }
 
-export function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {
+function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {
   return short(headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'])
 }
 
-export function instanceIn(headers: IncomingHttpHeaders): string | undefined {
+function instanceIn(headers: IncomingHttpHeaders): string | undefined {
   return short(headers['flags-instance'] ?? headers['unleash-instanceid'])
 }
 

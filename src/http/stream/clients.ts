@@ -5,18 +5,8 @@ import { clientsNamedMax, pollingClientsMax } from '../../base/limits.ts'
 import type { ClientGroup, ClientScope } from '../../counters/client-census.ts'
 import type { NodeReceipt } from '../../schemas/receipt.ts'
 import { onClose } from '../transport/on-close.ts'
-import {
-  type Client,
-  type ClientDescription,
-  type ClientKind,
-  type Contact,
-  contactOf,
-  describe,
-  generatedIdIn,
-  instanceIn,
-  programOf,
-} from './client.ts'
-import { type Poll, pollerOf, statedIntervalIn } from './poll.ts'
+import { type Client, type ClientDescription, type ClientKind, contactOf, describe, programOf } from './client.ts'
+import { type Poll, pollerOf } from './poll.ts'
 import { ProgramStreams } from './program-streams.ts'
 import { readQuestion, StreamClient } from './stream-client.ts'
 
@@ -107,17 +97,16 @@ export class ConnectedClients {
     return () => this.#remove(stream, provider.address)
   }
 
-  /** Receives the text of a question from the client. Returns false if it confirms nothing new. */
-  answer(question: string): boolean {
+  /** Receives the text of a question from the client. */
+  answer(question: string): void {
     const [id, askedMs] = readQuestion(question)
     const stream = this.#streams.get(id)
-    if (!stream) return false
+    if (!stream) return
     const confirmedMs = Math.min(askedMs, stream.askedMs)
-    if (confirmedMs <= stream.currentMs) return false
+    if (confirmedMs <= stream.currentMs) return
     stream.seenMs = performance.now()
     stream.currentMs = confirmedMs
     this.#settle(stream)
-    return true
   }
 
   /** A client has received all flags, or that they are unchanged. */
@@ -129,20 +118,6 @@ export class ConnectedClients {
     this.#polling.delete(id)
     this.#polling.set(id, { description, seenMs: nowMs, currentMs: startedMs, everyMs })
     if (this.#polling.size > pollingClientsMax) this.#unlistOldest()
-  }
-
-  /** Notes a poll without a change. Returns false if the headers do not identify a known client. */
-  polledAgain(contact: Omit<Contact, 'asked'>): boolean {
-    const { headers } = contact
-    if ((generatedIdIn(headers) ?? instanceIn(headers)) === undefined) return false
-    const id = pollerOf(contact, programOf(contact))
-    const client = this.#polling.get(id)
-    if (!client) return false
-    const nowMs = performance.now()
-    this.#polling.delete(id)
-    const everyMs = intervalOf(client, statedIntervalIn(headers), nowMs)
-    this.#polling.set(id, { ...client, seenMs: nowMs, currentMs: nowMs, everyMs })
-    return true
   }
 
   /** A client has sent a report. It counts for the streams of its program. */

@@ -44,7 +44,7 @@ export function pollerOf({ namespace, environment }: ClientScope, program: strin
 }
 
 /** Returns the milliseconds between polls that an SDK states. */
-export function statedIntervalIn(headers: IncomingHttpHeaders): number | undefined {
+function statedIntervalIn(headers: IncomingHttpHeaders): number | undefined {
   const stated = Number(headers['unleash-interval'])
   return stated > 0 ? stated : undefined
 }

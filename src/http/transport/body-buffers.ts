@@ -16,9 +16,14 @@ export function borrowBuffer(length: number): Buffer {
   return Buffer.from(memory, 0, length)
 }
 
-/** Ends the use of a buffer. Ignores those that `borrowBuffer` has not returned. */
-export function returnBuffer({ buffer }: Buffer): void {
-  if (lent.has(buffer)) spare = buffer
+/** True for a result of `borrowBuffer`, which belongs to one response. */
+export function isBorrowed({ buffer }: Buffer): boolean {
+  return lent.has(buffer)
+}
+
+/** Ends the use of a buffer. Ignores one that is not borrowed. */
+export function returnBuffer(bytes: Buffer): void {
+  if (isBorrowed(bytes)) spare = bytes.buffer
 }
 
 /** Decodes and returns a buffer. */

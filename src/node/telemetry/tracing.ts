@@ -77,7 +77,7 @@ function fastTracing(api: typeof import('@opentelemetry/api'), tracer: Tracer): 
     span.setAttributes({
       'fastify.root': '@fastify/otel',
       'http.request.method': route.method,
-      'url.path': loggedUrl({ originalUrl: withoutPrefix(url), routeOptions: { config: route } }),
+      'url.path': loggedUrl({ originalUrl: withoutPrefix(url), routeOptions: route }),
       'http.route': route.url,
       'http.response.status_code': response.status,
     })

@@ -2,7 +2,7 @@ import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { authenticatedKeysMax } from '../../base/limits.ts'
 import type { Caller, Credential } from '../../http/access/callers.ts'
 import { RateWindow } from '../../http/access/rate-limit.ts'
-import type { KeyHolder, PresentedKey } from '../../http/fast-path/worker-api.ts'
+import type { KeyHolder, PresentedKey } from '../../http/workers/worker-api.ts'
 
 /** API keys that the main thread has verified. */
 export class KnownKeys {

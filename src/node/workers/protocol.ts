@@ -1,7 +1,7 @@
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
-import type { EventBatch } from '../../http/fast-path/relayed-streams.ts'
-import type { KeyHolder, PresentedKey, Served } from '../../http/fast-path/worker-api.ts'
 import type { Network, TlsFiles } from '../../http/transport/limits.ts'
+import type { EventBatch } from '../../http/workers/relayed-streams.ts'
+import type { KeyHolder, PresentedKey, Served } from '../../http/workers/worker-api.ts'
 import type { EventCounters } from '../telemetry/event-export.ts'
 import type { TelemetrySettings } from '../telemetry/telemetry.ts'
 

@@ -1,4 +1,3 @@
-import type { Served } from '../../http/fast-path/worker-api.ts'
 import {
   type AnonymousCount,
   type AnonymousCounter,
@@ -13,6 +12,7 @@ import type { CountedFlag } from '../../http/metering/flag-tally.ts'
 import { RecentClients } from '../../http/metering/recent-clients.ts'
 import type { Scope } from '../../http/schemas.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
+import type { Served } from '../../http/workers/worker-api.ts'
 
 interface FlagCounts {
   readonly counts: (CountedEvaluation & { times: number })[]
@@ -38,7 +38,7 @@ export class ServedCounts {
     this.enrollAll = enrollAll
     this.count = counting(this.#add, enroll)
     this.countAll = (counts, numbers, request) => {
-      this.#untold.count(counts, numbers, request.userAgent)
+      this.#buffered.count(counts, numbers, request.userAgent)
       enrollAll(counts, numbers, request)
     }
   }
@@ -71,11 +71,11 @@ export class ServedCounts {
     else counts.push({ variation, reason, times })
   }
 
-  readonly #untold = new BufferedCounts(this.#add)
+  readonly #buffered = new BufferedCounts(this.#add)
 
   /** Returns undefined if there were none. */
   drain(): Omit<Served, 'keys'> | undefined {
-    this.#untold.tell()
+    this.#buffered.flush()
     const cuts = { ...this.cuts }
     if (this.#requests + cuts.tooMany + cuts.pipelined === 0) return undefined
     const evaluations = Array.from(this.#evaluations, ([{ namespace, environment, key }, { counts, clients }]) => ({

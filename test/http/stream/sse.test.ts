@@ -183,11 +183,11 @@ test('streams that wait for the same large frames stay open, also with TLS', () 
     return streams.count
   }
   expect(openAfter({})).toBe(50)
-  expect(openAfter({ encrypted: true })).toBe(50)
+  expect(openAfter(Object.assign(new Writable(), { encrypted: true }))).toBe(50)
 })
 
 test('with TLS, a stream holds one slice of a large frame, and receives nothing else until its end', async () => {
-  const reader = Object.assign(new Reader(), { socket: { encrypted: true } })
+  const reader = Object.assign(new Reader(), { socket: Object.assign(new Writable(), { encrypted: true }) })
   const stream = createStreams().streams.open(options(reader, { catchUp: () => Buffer.from('the rest') }))
   const frame = eventFrame('put', 'ab', 'x'.repeat(100_000))
   reader.reads = false

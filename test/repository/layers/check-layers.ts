@@ -52,6 +52,7 @@ const layersWithin: Readonly<Record<string, readonly string[]>> = {
     'stream',
     'evaluation',
     'fast-path',
+    'workers',
     'routes',
     'compat',
   ],

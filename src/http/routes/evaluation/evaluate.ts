@@ -1,38 +1,45 @@
-import type { FastifyReply, FastifyRequest } from 'fastify'
 import { z } from 'zod'
+import { FlagsError } from '../../../base/errors.ts'
 import { batchRequestsMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
+import type { Steps } from '../../../base/pauses/steps.ts'
+import type { CompiledFlag } from '../../../evaluation/compile/compiled-flag.ts'
 import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
-import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
 import { requireRole } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
-import { addWarning } from '../../add-warning.ts'
-import { handlePost, requesterOf, sendResponse } from '../../evaluation/flag-responses.ts'
+import { joinWarnings } from '../../add-warning.ts'
+import type {
+  ClientDeps,
+  ClientRequest,
+  ClientResponse,
+  ClientRoute,
+  ClientServices,
+  Later,
+} from '../../evaluation/client-route.ts'
+import { evaluationHeaders, sendToClient, toClientRequest, toEvaluationRequest } from '../../evaluation/client-route.ts'
 import {
   contextOf,
+  defaultResponse,
   evaluateBody,
   flagKeyOf,
-  type NativeOptions,
+  missingFlagProblem,
   type NativeRequest,
   type NativeResponse,
+  nativeRequest,
   nativeResponse,
+  nativeResult,
+  nativeText,
+  reportMissingFlag,
 } from '../../evaluation/native-evaluation.ts'
-import { pastWarning } from '../../evaluation/past-warning.ts'
-import { warnOfScope } from '../../evaluation/warnings.ts'
+import { pastWarning, scopeWarning } from '../../evaluation/warnings.ts'
 import { WorkBudget } from '../../evaluation/work-budget.ts'
-import { usualPost } from '../../fast-path/fast-handlers.ts'
-import type { EvaluationRequest } from '../../metering/enrollment.ts'
-import type { EvaluationMeter } from '../../metering/evaluation-meter.ts'
 import * as examples from '../../openapi/examples.ts'
 import { missing } from '../../openapi/operation.ts'
 import { explainFlag, instant, scopeFields } from '../../schemas.ts'
 import { type Problem, problemOf, toFlagsError } from '../../server/problem.ts'
-import { parsed } from '../../server/zod-validator.ts'
-import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendJson } from '../../writes/writing.ts'
 
 const evaluateQuery = z.strictObject({
   ...scopeFields,
@@ -47,55 +54,67 @@ const batchBody = z.strictObject({
 /** Both reveal rules and segment lists, or read the history, and therefore require a higher role. */
 const explaining = 'An evaluation with explain=true or at=…'
 
-type EvaluateDeps = Pick<RouteServices, 'catalog' | 'meter'>
+type EvaluateQuery = z.infer<typeof evaluateQuery>
+type EvaluateRequest = ClientRequest<EvaluateQuery>
 
-interface OwnDeps {
-  readonly ruleset: Ruleset
-  readonly meter: EvaluationMeter
-}
-
-/** Returns the flags that the caller may receive. */
-function partsFor({ catalog, meter }: EvaluateDeps, { caller }: FastifyRequest): OwnDeps {
-  return { ruleset: rulesetFor(catalog.ruleset, caller), meter }
-}
-
-/** Adds `POST /evaluate` and `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
-export function evaluateRoutes(app: App, deps: EvaluateDeps): void {
-  evaluateRoute(app, deps)
-  batchRoute(app, deps)
-}
-
-function evaluateRoute(app: App, deps: EvaluateDeps): void {
-  const { catalog } = deps
-
-  app.route({
-    method: 'POST',
-    url: '/evaluate',
-    config: {
-      access: evaluating,
-      fastHandler: usualPost(deps),
-      operation: {
-        tag: 'Evaluation',
-        summary: 'Evaluate a flag',
-        example: { flagKey: examples.newFlag.key, context: examples.context, default: false },
-        errorResponses: missing,
-        responses: { 200: 'evaluation' },
-      },
+export const evaluateRoute: ClientRoute<EvaluateQuery> = {
+  method: 'POST',
+  url: '/evaluate',
+  config: {
+    access: evaluating,
+    operation: {
+      tag: 'Evaluation',
+      summary: 'Evaluate a flag',
+      body: evaluateBody,
+      example: { flagKey: examples.newFlag.key, context: examples.context, default: false },
+      errorResponses: missing,
+      responses: { 200: 'evaluation' },
     },
-    schema: { querystring: evaluateQuery, body: evaluateBody },
-    handler(request, reply) {
-      const { body } = request
-      const { explain, at, ...scope } = request.query
-      if (!explain && at === undefined) return sendResponse(reply, handlePost(deps, requesterOf(request, scope), body))
-      addWarning(reply, subjectWarning(contextOf(body)))
-      const options = begin(deps, request.query, reply)
-      if (options.isPast) return pastResponse(catalog, body, options)
-      return reply.send(evaluate(partsFor(deps, request), body, options))
-    },
-  })
+  },
+  schema: { querystring: evaluateQuery },
+  handle: evaluateByPost,
 }
 
-function batchRoute(app: App, deps: EvaluateDeps): void {
+function evaluateByPost(request: EvaluateRequest, deps: ClientDeps): ClientResponse | Later {
+  const { catalog, meter } = deps
+  const { scope, query } = request
+  const body = nativeRequest(request.body)
+  const context = contextOf(body)
+  if (query.explain || query.at !== undefined) return investigate(request, body, context)
+  const flag = findFlag(request, deps, body)
+  const warnings = joinWarnings(subjectWarning(context), scopeWarning(meter, scope, catalog.ruleset))
+  if (!flag) {
+    const response = defaultResponse(body)
+    return reportMissingFlag(deps, { ...scope, key: flagKeyOf(body) }, response && JSON.stringify(response), warnings)
+  }
+  const asked = toEvaluationRequest(request, context)
+  const evaluation = flag.evaluate(context, asked.nowMs)
+  const isPlain = body.as === undefined && (evaluation.value ?? undefined) !== undefined
+  const result = isPlain ? evaluation : nativeResult(flag, evaluation, body)
+  meter.count(flag, result, asked)
+  const json = isPlain ? nativeText(flag, evaluation) : JSON.stringify(result)
+  return { status: 200, json, headers: evaluationHeaders(catalog.root(), warnings) }
+}
+
+/**
+ * Explains an evaluation, or evaluates at an earlier time. Both are for a person or an agent. Counted, they would keep
+ * a flag in use, and add a user to experiments.
+ */
+function investigate(request: EvaluateRequest, body: NativeRequest, context: EvaluationContext): Later {
+  requireRole(request, 'read', explaining)
+  const { explain, at } = request.query
+  return async (_work, services) => {
+    const flag = at === undefined ? findFlag(request, services, body) : await findPastFlag(request, services, body, at)
+    const warnings = joinWarnings(subjectWarning(context), queryWarnings(request, services))
+    const headers = evaluationHeaders(services.catalog.root(), warnings)
+    if (!flag && body.default === undefined) return missingFlagProblem(flagKeyOf(body), headers)
+    const response = nativeResponse(flag, body, context, { explain, nowMs: at ?? nodeTime.wallMs() })
+    return { json: JSON.stringify(response), headers }
+  }
+}
+
+/** Adds `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
+export function batchRoute(app: App, services: ClientServices): void {
   app.route({
     method: 'POST',
     url: '/evaluate/batch',
@@ -109,81 +128,118 @@ function batchRoute(app: App, deps: EvaluateDeps): void {
       },
     },
     schema: { querystring: evaluateQuery, body: batchBody },
-    async handler(request, reply) {
-      const options = begin(deps, request.query, reply)
-      const work = new WorkBudget(request)
-      const results: string[] = []
-      const own = partsFor(deps, request)
-      for (const one of request.body.requests) {
-        const response = options.isPast
-          ? await pastResponse(deps.catalog, one, options, work).catch(toProblem)
-          : responseOrProblem(own, one, options, work)
-        results.push(textOf(response, work))
-        const pause = work.pause()
-        if (pause) await pause
-      }
-      return sendJson(reply, `{"results":[${results.join()}]}`)
+    async handler(sent, reply) {
+      const request = { ...toClientRequest(sent), query: sent.query }
+      const { explain, at } = request.query
+      if (explain || at !== undefined) requireRole(request, 'read', explaining)
+      const work = new WorkBudget(sent)
+      const items = await work.run(readItems(request, services, sent.body.requests))
+      const headers = evaluationHeaders(services.catalog.root(), queryWarnings(request, services))
+      const results = await (at === undefined
+        ? work.run(evaluateItems(request, services, items, work))
+        : evaluatePastItems(request, services, items, work))
+      return sendToClient(reply, { json: `{"results":[${results.join()}]}`, headers })
     },
   })
 }
 
-/** Checks the role for special options, and sets the headers that apply to the whole response. */
-function begin({ catalog, meter }: EvaluateDeps, query: z.infer<typeof evaluateQuery>, reply: FastifyReply): Options {
-  const { explain, at, ...scope } = query
-  const isPast = at !== undefined
-  if (explain || isPast) requireRole(reply.request, 'read', explaining)
-  reply.header('flags-version', catalog.root())
-  warnOfScope(reply, meter, scope, catalog.ruleset)
-  addWarning(reply, pastWarning(catalog.log, at))
-  return { scope, explain, isPast, nowMs: at ?? nodeTime.wallMs(), ...meter.askerOf(reply.request) }
-}
+/** A request of a batch, or the reason why it is malformed. */
+type Item = NativeRequest | FlagsError
 
-interface Options extends NativeOptions, Pick<EvaluationRequest, 'userAgent' | 'trust'> {
-  /** True to evaluate with the flags of `nowMs`. */
-  readonly isPast: boolean
-}
-
-/** Evaluates with the ruleset that was in force at `nowMs`. */
-async function pastResponse(
-  catalog: Catalog,
-  body: unknown,
-  options: NativeOptions,
-  work?: WorkBudget,
-): Promise<NativeResponse> {
-  const request = parsed(evaluateBody, body)
-  const { scope, nowMs } = options
-  const key = flagKeyOf(request)
-  const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs: nowMs })
-  work?.spendSteps(past.find(scope.namespace, scope.environment, key)?.steps ?? 0)
-  return nativeResponse(past, request, contextOf(request), options)
-}
-
-function evaluate({ ruleset, meter }: OwnDeps, request: NativeRequest, options: Options): NativeResponse {
-  const key = flagKeyOf(request)
-  const flag = ruleset.find(options.scope.namespace, options.scope.environment, key)
-  // An explanation is for a person or an agent. Counted, it would keep a flag in use, and add a user to experiments.
-  const isCounted = !options.explain
-  if (!flag && isCounted) meter.countMissing({ ...options.scope, key })
-  const context = contextOf(request)
-  const response = nativeResponse(ruleset, request, context, options)
-  if (flag && isCounted) meter.count(flag, response, { context, ...options })
-  return response
-}
-
-function responseOrProblem(
-  deps: OwnDeps,
-  request: unknown,
-  options: Options,
-  work: WorkBudget,
-): NativeResponse | Problem {
-  try {
-    const one = parsed(evaluateBody, request)
-    const flag = deps.ruleset.find(options.scope.namespace, options.scope.environment, flagKeyOf(one))
-    work.spendSteps(flag?.steps ?? 0)
-    return evaluate(deps, one, options)
-  } catch (error) {
-    return toProblem(error)
+/** Validates the requests of a batch, and compiles their flags. */
+function* readItems(request: EvaluateRequest, deps: ClientDeps, bodies: readonly unknown[]): Steps<readonly Item[]> {
+  const items: Item[] = []
+  for (const body of bodies) {
+    try {
+      const item = nativeRequest(body)
+      findFlag(request, deps, item)
+      items.push(item)
+    } catch (error) {
+      items.push(toFlagsError(error))
+    }
+    yield
   }
+  return items
+}
+
+function* evaluateItems(
+  request: EvaluateRequest,
+  deps: ClientDeps,
+  items: readonly Item[],
+  work: WorkBudget,
+): Steps<string[]> {
+  const { explain } = request.query
+  const asked = toEvaluationRequest(request, {})
+  // In one step, so that all results belong to one version.
+  const flags = items.map((item) => (item instanceof FlagsError ? undefined : findFlag(request, deps, item)))
+
+  function evaluate(item: Item, flag: CompiledFlag | undefined): NativeResponse | Problem {
+    if (item instanceof FlagsError) return problemOf(item)
+    try {
+      work.spendSteps(flag?.steps ?? 0)
+      if (!flag && !explain) deps.meter.countMissing({ ...request.scope, key: flagKeyOf(item) })
+      const context = contextOf(item)
+      const response = nativeResponse(flag, item, context, { explain, nowMs: asked.nowMs })
+      if (flag && !explain) deps.meter.count(flag, response, { ...asked, context })
+      return response
+    } catch (error) {
+      return toProblem(error)
+    }
+  }
+
+  const results: string[] = []
+  for (const [index, item] of items.entries()) {
+    results.push(textOf(evaluate(item, flags[index]), work))
+    yield
+  }
+  return results
+}
+
+/** Pauses while it reads the audit log for each item. */
+async function evaluatePastItems(
+  request: EvaluateRequest,
+  services: ClientServices,
+  items: readonly Item[],
+  work: WorkBudget,
+): Promise<string[]> {
+  const { explain, at: nowMs = 0 } = request.query
+
+  async function evaluate(item: Item): Promise<NativeResponse> {
+    if (item instanceof FlagsError) throw item
+    const flag = await findPastFlag(request, services, item, nowMs)
+    work.spendSteps(flag?.steps ?? 0)
+    return nativeResponse(flag, item, contextOf(item), { explain, nowMs })
+  }
+
+  const results: string[] = []
+  for (const item of items) {
+    work.checkConnection()
+    results.push(textOf(await evaluate(item).catch(toProblem), work))
+  }
+  return results
+}
+
+function findFlag(
+  { scope, caller }: ClientRequest,
+  { catalog }: ClientDeps,
+  body: NativeRequest,
+): CompiledFlag | undefined {
+  return rulesetFor(catalog.ruleset, caller).find(scope.namespace, scope.environment, flagKeyOf(body))
+}
+
+async function findPastFlag(
+  { scope }: ClientRequest,
+  { catalog }: ClientServices,
+  body: NativeRequest,
+  atMs: number,
+): Promise<CompiledFlag | undefined> {
+  const key = flagKeyOf(body)
+  const past = await catalog.rulesetAt({ namespace: scope.namespace, key, atMs })
+  return past.find(scope.namespace, scope.environment, key)
+}
+
+function queryWarnings({ scope, query }: EvaluateRequest, { catalog, meter }: ClientServices): string | undefined {
+  return joinWarnings(scopeWarning(meter, scope, catalog.ruleset), pastWarning(catalog.log, query.at))
 }
 
 function toProblem(error: unknown): Problem {

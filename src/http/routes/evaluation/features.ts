@@ -1,16 +1,15 @@
 import { z } from 'zod'
-import { nodeTime } from '../../../base/node-time.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
-import { whenCompiled } from '../../evaluation/bulk-evaluation.ts'
-import { warnOfScope } from '../../evaluation/warnings.ts'
-import { WorkBudget } from '../../evaluation/work-budget.ts'
-import type { EvaluationMeter } from '../../metering/evaluation-meter.ts'
+import { evaluateFlags, whenCompiled } from '../../evaluation/all-flags.ts'
+import type { BulkFormat } from '../../evaluation/bulk-evaluation.ts'
+import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import type { ClientRoute } from '../../evaluation/client-route.ts'
+import { evaluationHeaders, toEvaluationRequest } from '../../evaluation/client-route.ts'
+import { scopeWarning } from '../../evaluation/warnings.ts'
 import { environment, namespace } from '../../schemas.ts'
-import type { App } from '../../types.ts'
-import { selectionFields, selects } from '../../views/selection.ts'
+import { selectionFields } from '../../views/selection.ts'
 
 /** A repeated parameter is a list. */
 const attribute = z.union([z.string(), z.array(z.string())])
@@ -24,41 +23,36 @@ const featuresQuery = z.strictObject({
   ...selectionFields,
 })
 
-/** Adds `GET /features`, which returns the sorted keys of the boolean flags that are on for a context. */
-export function featureRoutes(app: App, { catalog, meter }: { catalog: Catalog; meter: EvaluationMeter }): void {
-  app.route({
-    method: 'GET',
-    url: '/features',
-    config: {
-      access: evaluating,
-      operation: {
-        tag: 'Evaluation',
-        summary: 'List the boolean flags that are on for a context',
-        responses: { 200: 'features' },
-      },
+const format: BulkFormat = {
+  name: 'features',
+  textOf: ({ key }, { value }) => (value === true ? JSON.stringify(key) : undefined),
+}
+
+/** The route for the sorted keys of the boolean flags that are on for a context. */
+export const featuresRoute: ClientRoute<z.infer<typeof featuresQuery>> = {
+  method: 'GET',
+  url: '/features',
+  config: {
+    access: evaluating,
+    operation: {
+      tag: 'Evaluation',
+      summary: 'List the boolean flags that are on for a context',
+      responses: { 200: 'features' },
     },
-    schema: { querystring: featuresQuery },
-    async handler(request, reply) {
-      const { namespace, environment, user, keys, prefix, tag, ...attributes } = request.query
-      await whenCompiled(catalog.ruleset, { namespace, environment })
-      const ruleset = rulesetFor(catalog.ruleset, request.caller)
-      warnOfScope(reply, meter, { namespace, environment }, catalog.ruleset)
-      const context: EvaluationContext = user === undefined ? attributes : { ...attributes, targetingKey: user }
-      const nowMs = nodeTime.wallMs()
-      const work = new WorkBudget(request)
+  },
+  schema: { querystring: featuresQuery },
+  handle(request, { catalog, meter }) {
+    const { scope, caller } = request
+    const { namespace: _namespace, environment: _environment, user, keys, prefix, tag, ...attributes } = request.query
+    const context: EvaluationContext = user === undefined ? attributes : { ...attributes, targetingKey: user }
+    return whenCompiled(catalog.ruleset, scope, () => {
       const root = catalog.root()
-      const features: string[] = []
-      const isSelected = selects(ruleset, namespace, { keys, prefix, tag })
-      for (const flag of ruleset.all(namespace, environment)) {
-        if (flag.type !== 'boolean' || !isSelected(flag.key)) continue
-        work.spendSteps(flag.steps)
-        const evaluation = flag.evaluate(context, nowMs)
-        meter.count(flag, evaluation, { context, nowMs, isBulk: true, ...meter.askerOf(request) })
-        if (evaluation.value === true) features.push(flag.key)
-        const pause = work.pause()
-        if (pause) await pause
-      }
-      return reply.header('flags-version', root).send({ features })
-    },
-  })
+      const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, { keys, prefix, tag, type: 'boolean' })
+      const asked = { ...toEvaluationRequest(request, context), isBulk: true }
+      return evaluateFlags(flags, { request: asked, format, envelope: ['{"features":[', ']}'], meter }, (json) => ({
+        json,
+        headers: evaluationHeaders(root, scopeWarning(meter, scope, catalog.ruleset)),
+      }))
+    })
+  },
 }

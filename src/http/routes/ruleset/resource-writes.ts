@@ -7,9 +7,10 @@ import { writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
 import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { keyParams, writeQuery } from '../../schemas.ts'
+import { etagOf } from '../../server/etag.ts'
 import type { App } from '../../types.ts'
 import type { Warn } from '../../writes/change-warnings.ts'
-import { etagOf, sendWritten, tellReplicated, writeOptions } from '../../writes/writing.ts'
+import { sendWritten, tellReplicated, writeOptions } from '../../writes/writing.ts'
 
 interface Resource {
   readonly key: string

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { InputIssue } from '../../../base/errors.ts'
 import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
+import type { Steps } from '../../../base/pauses/steps.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
 import { intentOfDefinition, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import { scheduleWarnings } from '../../../evaluation/compile/time/schedule-warnings.ts'
@@ -77,6 +78,8 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       const adjusted = preview.adjusted ?? definition
       const draft = ruleset.draft(adjusted, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
+      const held = ruleset.flag(definition.namespace, definition.key)
+      reply.header('flags-version', catalog.root())
       warnOfEnvironment(reply, meter, request.query, draft.environment)
       const nowMs = nodeTime.wallMs()
 
@@ -89,19 +92,20 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       const work = new WorkBudget(request)
       const results: string[] = []
       let changed = 0
-      for (const given of request.body.contexts) {
-        const context = checkContext(given)
-        work.spendSteps(draft.steps + (stored?.steps ?? 0))
-        const [before, after] = [ask(stored, context), ask(draft, context)]
-        const changes = !sameOutcome(before, after)
-        if (changes) changed++
-        const result = JSON.stringify({ context, before, after, changes })
-        work.spendBytes(result.length)
-        results.push(result)
-        const pause = work.pause()
-        if (pause) await pause
+      function* compareContexts(): Steps {
+        for (const given of request.body.contexts) {
+          const context = checkContext(given)
+          work.spendSteps(draft.steps + (stored?.steps ?? 0))
+          const [before, after] = [ask(stored, context), ask(draft, context)]
+          const changes = !sameOutcome(before, after)
+          if (changes) changed++
+          const result = JSON.stringify({ context, before, after, changes })
+          work.spendBytes(result.length)
+          results.push(result)
+          yield
+        }
       }
-      const held = ruleset.flag(definition.namespace, definition.key)
+      await work.run(compareContexts())
       // A schedule that has ended as planned is no mistake.
       const known = held ? scheduleWarnings(request.view.flag(held), nodeTime.wallMs()) : []
       const { faults, approvals } = preview
@@ -118,7 +122,6 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         ...(warnings.length > 0 && { warnings }),
         ...(approvals.length > 0 && { approvals }),
       })
-      reply.header('flags-version', catalog.root())
       return sendJson(reply, `${rest.slice(0, -1)},"results":[${results.join()}]}`)
     },
   })

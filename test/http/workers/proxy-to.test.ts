@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { EventRelay } from '../../../src/http/fast-path/event-relay.ts'
-import { proxyTo } from '../../../src/http/fast-path/proxy-to.ts'
-import { type EventBatch, RelayedStreams } from '../../../src/http/fast-path/relayed-streams.ts'
+import { EventRelay } from '../../../src/http/workers/event-relay.ts'
+import { proxyTo } from '../../../src/http/workers/proxy-to.ts'
+import { type EventBatch, RelayedStreams } from '../../../src/http/workers/relayed-streams.ts'
 
 const events = 'text/event-stream'
 

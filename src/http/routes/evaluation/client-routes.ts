@@ -1,0 +1,17 @@
+import type { ClientRoute } from '../../evaluation/client-route.ts'
+import { confirmRoute } from './confirm.ts'
+import { evaluateRoute } from './evaluate.ts'
+import { evaluateByGetRoute } from './evaluate-by-get.ts'
+import { featuresRoute } from './features.ts'
+import { ofrepFlagRoutes } from './ofrep.ts'
+import { ofrepAllFlagsRoutes } from './ofrep-all-flags.ts'
+
+/** The routes of the core that Fastify, the fast path and the workers serve. */
+export const clientRoutes: readonly ClientRoute[] = [
+  evaluateByGetRoute,
+  evaluateRoute,
+  featuresRoute,
+  confirmRoute,
+  ...ofrepFlagRoutes,
+  ...ofrepAllFlagsRoutes,
+]

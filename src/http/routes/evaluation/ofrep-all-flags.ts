@@ -1,0 +1,185 @@
+import type { z } from 'zod'
+import { parseJson } from '../../../base/json/parse-json.ts'
+import type { CompiledFlag } from '../../../evaluation/compile/compiled-flag.ts'
+import type { Evaluation, EvaluationContext } from '../../../evaluation/model/model.ts'
+import { evaluatingOfrep } from '../../access/access.ts'
+import { rulesetFor } from '../../access/ruleset-for.ts'
+import { joinWarnings } from '../../add-warning.ts'
+import type { Bulk } from '../../evaluation/all-flags.ts'
+import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../../evaluation/all-flags.ts'
+import type { BulkFormat } from '../../evaluation/bulk-evaluation.ts'
+import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
+import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../../evaluation/client-route.ts'
+import { evaluationHeaders } from '../../evaluation/client-route.ts'
+import { compressForApps } from '../../evaluation/compress-for-apps.ts'
+import type { Envelope } from '../../evaluation/item-texts.ts'
+import { selectionWarning } from '../../evaluation/warnings.ts'
+import { matchesIfNoneMatch } from '../../server/etag.ts'
+import { toFlagsError } from '../../server/problem.ts'
+import { questionIn } from '../../stream/frames.ts'
+import { selectionFields, selectionOf } from '../../views/selection.ts'
+import {
+  ofrepContext,
+  ofrepFailure,
+  ofrepOperation,
+  ofrepQuery,
+  ofrepSuccess,
+  ofrepWarnings,
+  staleReason,
+} from './ofrep.ts'
+
+const bulkQuery = ofrepQuery.extend(selectionFields)
+type BulkQuery = z.infer<typeof bulkQuery>
+
+const route = {
+  method: 'POST',
+  schema: { querystring: bulkQuery },
+  allowsBrowsers: true,
+  handle: evaluateAllFlags,
+} as const
+
+/** The routes of the OpenFeature Remote Evaluation Protocol 0.3 for many flags. */
+export const ofrepAllFlagsRoutes: readonly ClientRoute<BulkQuery>[] = [
+  {
+    ...route,
+    url: '/ofrep/v1/evaluate/flags',
+    config: {
+      access: evaluatingOfrep,
+      operation: {
+        ...ofrepOperation,
+        summary: 'Evaluate all flags, or some of them',
+        responses: { 200: 'ofrepBulk', 304: null, 400: 'ofrepFailure', 500: 'ofrepFailure' },
+      },
+    },
+  },
+  {
+    ...route,
+    url: '/ofrep/v1/evaluate/flags/',
+    config: { access: evaluatingOfrep, undocumented: 'the same route with a trailing slash' },
+  },
+]
+
+function evaluateAllFlags(request: ClientRequest<BulkQuery>, deps: ClientDeps): ClientResponse | Later {
+  const { catalog } = deps
+  const context = ofrepContext(request.body)
+  const [root, question] = eventIn(request.query.flagConfigEtag)
+  const respond = () =>
+    whenCompiled(catalog.ruleset, request.scope, () => evaluateNow(request, deps, context, question))
+  if (root === '' || root === catalog.root()) return respond()
+  // The event came from another node.
+  return (_work, { freshness }) => freshness.awaitRoot(root).then(respond)
+}
+
+/** `question` is that of a stream, which the response confirms. */
+function evaluateNow(
+  request: ClientRequest<BulkQuery>,
+  deps: ClientDeps,
+  context: EvaluationContext,
+  question: string | undefined,
+): ClientResponse | Later {
+  const { catalog, clients, meter, node } = deps
+  const { scope, caller, query } = request
+  const startedMs = performance.now()
+  const ruleset = rulesetFor(catalog.ruleset, caller)
+  const selection = selectionOf(query)
+  const selected = selection && bulkEvaluation(ruleset, scope, selection)
+  const token = deps.streamToken(caller)
+  const { bulk, etag } = openBulk(request, catalog, { context, stale: node.isolated(), selection, token })
+  const isUnchanged = matchesIfNoneMatch(request, etag)
+
+  function onSent(): void {
+    if (question !== undefined) clients.answer(question)
+    // A request after an event of a stream is no poll.
+    if (query.flagConfigEtag === undefined)
+      notePoll(request, deps, { kind: 'OpenFeature', isEvaluated: true, isUnchanged, startedMs })
+  }
+
+  function respond(json: Buffer | null): ClientResponse {
+    const empty = selected?.flags.length === 0 ? selectionWarning(ruleset, scope.namespace, selection) : undefined
+    const headers = evaluationHeaders(bulk.root, joinWarnings(ofrepWarnings(request, deps, context), empty))
+    headers.etag = etag
+    // `RemoteFlagsClient` asks for the peers in this way.
+    if (query.flagConfigEtag === '') Object.assign(headers, deps.peerHeaders())
+    return compressForApps(request, { json, headers, onSent })
+  }
+
+  if (isUnchanged) return respond(null)
+  const flags = selected ?? bulkEvaluation(ruleset, scope)
+  const envelope = envelopeOf(bulk, flags.recordsExposure)
+  return evaluateFlags(flags, { request: bulk, format: formatOf(bulk), envelope, meter }, respond)
+}
+
+/**
+ * Returns the root and the question in the parameter `flagConfigEtag`. Clients send it as in the event, or as an entity
+ * tag.
+ */
+function eventIn(flagConfigEtag = ''): ReturnType<typeof questionIn> {
+  return questionIn(flagConfigEtag.replace(/^(?:W\/)?"(.*)"$/, '$1'))
+}
+
+/**
+ * Seconds until a hidden tab closes its stream. The default is 120, but browsers open at most six connections to a
+ * server over HTTP/1.1, for all tabs together.
+ */
+const hiddenTabSeconds = 10
+
+/** Returns the rest of the response. No part needs JSON escapes, because names are percent-encoded. */
+function envelopeOf(bulk: Bulk, recordsExposure: boolean): Envelope {
+  if (isKotlin(bulk)) return ['{"flags":[', ']}']
+  const { scope, root, stale, token, prefix } = bulk
+  const asked = `namespace=${encodeURIComponent(scope.namespace)}&environment=${encodeURIComponent(scope.environment)}`
+  const stream = `${prefix}/ofrep/v1/stream?${asked}${token === undefined ? '' : `&token=${encodeURIComponent(token)}`}`
+  const endpoint = `{"requestUri":"${stream}"}`
+  const eventStreams = `[{"type":"sse","endpoint":${endpoint},"inactivityDelaySec":${hiddenTabSeconds}}]`
+  const metadata = `{"version":"${root}"${stale ? `,"reason":"${staleReason}"` : ''}}`
+  // The URL for tracking events. OFREP does not define one yet; this is the proposal in open-feature/protocol#71.
+  const tracking = recordsExposure ? `,"tracking":{"endpoint":{"requestUri":"${prefix}/track?${asked}"}}` : ''
+  return ['{"flags":[', `],"metadata":${metadata},"eventStreams":${eventStreams}${tracking}}`]
+}
+
+/** A format that omits no flag. */
+interface OfrepFormat extends BulkFormat {
+  textOf(flag: CompiledFlag, evaluation: Evaluation): string
+}
+
+function formatOf(bulk: Bulk): OfrepFormat {
+  const { stale } = bulk
+  if (!isKotlin(bulk))
+    return {
+      name: stale ? 'stale ofrep' : 'ofrep',
+      errorOf,
+      textOf: (flag, evaluation) => textOf(flag, evaluation, stale),
+    }
+  return {
+    name: stale ? 'stale kotlin' : 'kotlin',
+    errorOf,
+    textOf: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
+  }
+}
+
+/**
+ * True for the OFREP provider for Kotlin (0.1.0), which rejects members other than `flags`, and fractions in the
+ * metadata of a flag. It is indistinguishable from other programs with the same HTTP client.
+ */
+function isKotlin({ userAgent }: Bulk): boolean {
+  return userAgent?.startsWith('ktor-client') ?? false
+}
+
+function withoutFractions(item: string): string {
+  const flag = parseJson(item) as { readonly metadata?: object }
+  const known = Object.entries(flag.metadata ?? {}).filter(
+    ([, value]) => typeof value !== 'number' || Number.isInteger(value),
+  )
+  return JSON.stringify({ ...flag, ...(flag.metadata && { metadata: Object.fromEntries(known) }) })
+}
+
+/** An item beyond the budget contains an error, and the status stays 200, as the protocol requires. */
+function errorOf({ key }: CompiledFlag, error: unknown): string {
+  return JSON.stringify({ key, errorCode: 'GENERAL', errorDetails: toFlagsError(error).message })
+}
+
+/** Returns the JSON of one flag. */
+function textOf(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
+  const failure = ofrepFailure(flag, evaluation)
+  return failure ? JSON.stringify(failure) : ofrepSuccess(flag, evaluation, stale)
+}
