@@ -1,6 +1,6 @@
+import type { Warning } from '../authoring/warnings/warning.ts'
 import { isObject } from '../base/is-object.ts'
 import { joinPath } from '../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../evaluation/model/warnings/warning.ts'
 import { wholeDocument } from './combine-documents.ts'
 
 /*

@@ -1,6 +1,6 @@
+import type { Warning } from '../authoring/warnings/warning.ts'
 import { isObject } from '../base/is-object.ts'
 import { joinPath } from '../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../evaluation/model/warnings/warning.ts'
 
 /** Properties that a server adds to identify and date its records. They hold no setting of a user. */
 const bookkeeping = new Set(

@@ -1,10 +1,10 @@
 import type { z } from 'zod'
+import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputIssue, rejectionOfDocument } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
 import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../evaluation/model/warnings/warning.ts'
 import { droppedProperties } from './dropped-properties.ts'
 
 /** A translated flag or segment, not yet validated. */

@@ -1,11 +1,11 @@
+import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { translatedIssue, withoutRepeated } from '../base/translated-issues.ts'
 import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
-import type { Warning } from '../evaluation/model/warnings/warning.ts'
-import { importers } from '../features/importers.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
+import type { Importers } from './read-vendor.ts'
 import { rejectIssues, type Translated, type TranslatedDocument } from './read-vendor.ts'
 
 /** Formats of other servers that the import accepts. */
@@ -28,20 +28,13 @@ interface HowToImport {
   readonly skipInvalid?: boolean
 }
 
-/** Runs `vendorSteps` without pauses. */
-export function vendorToDocument(...asked: Parameters<typeof vendorSteps>): ImportedDocument {
-  const steps = vendorSteps(...asked)
-  let step = steps.next()
-  while (!step.done) step = steps.next()
-  return step.value
-}
-
 /**
  * Translates a document of another server so that every user keeps their variation. Throws FlagsError MALFORMED or
  * INVALID with the original path of each issue. With `skipInvalid`, only a wrong overall structure is an error. Yields
  * after each flag, so that long imports can pause.
  */
 export function* vendorSteps(
+  importers: Importers,
   format: VendorFormat,
   body: unknown,
   namespace: string,

@@ -1,4 +1,4 @@
-import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
+import { assignedAttribute, assignedText } from '../evaluation/model/existing-users.ts'
 import type { EvaluationContext } from '../evaluation/model/model.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { AssignmentStorage } from './options.ts'

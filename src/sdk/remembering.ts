@@ -1,5 +1,5 @@
 import type { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
-import { assignedAttribute, assignedText } from '../evaluation/model/edits/existing-users.ts'
+import { assignedAttribute, assignedText } from '../evaluation/model/existing-users.ts'
 import type { EvaluationContext, Targeting } from '../evaluation/model/model.ts'
 import type { flagReferences } from '../evaluation/model/references.ts'
 import { type Assignments, flagIn, without } from './assignments.ts'

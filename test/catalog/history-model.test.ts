@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
+import { changedParts } from '../../src/authoring/edits/parts.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import type { DraftedChange } from '../../src/catalog/ports.ts'
-import { changedParts } from '../../src/evaluation/model/edits/parts.ts'
 import type { CompiledFlag, Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { createTestMesh, type TestMesh, type TestNode } from './testbed.ts'
 

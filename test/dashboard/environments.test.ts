@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { environmentsAffected } from '../../src/authoring/edits/affected.ts'
 import { isProduction } from '../../src/base/production.ts'
 import { startEnvironment, unusedEnvironments, withScope } from '../../src/dashboard/state/environment-names.ts'
-import { environmentsAffected } from '../../src/evaluation/model/edits/affected.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 
 test('a new tab starts in the last used environment, but in production only if there is no other', () => {

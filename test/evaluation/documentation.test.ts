@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import * as limits from '../../src/base/limits.ts'
 import { bucketOf } from '../../src/evaluation/compile/conditions/bucketing.ts'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
-import { vendorToDocument } from '../../src/formats/vendor-import.ts'
+import { vendorToDocument } from '../support/vendor-to-document.ts'
 import { ownOperators } from './own-operators.ts'
 import { evaluate } from './testbed.ts'
 

@@ -1,12 +1,13 @@
+import { othersAfter } from '../../src/authoring/warnings/warnings.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import { parseFlag, parseSegment } from '../../src/evaluation/compile/check/parse.ts'
+import type { Others } from '../../src/evaluation/model/dependents.ts'
 import type {
   Evaluation,
   EvaluationContext,
   FlagDefinition,
   SegmentDefinition,
 } from '../../src/evaluation/model/model.ts'
-import { type Others, othersAfter } from '../../src/evaluation/model/warnings/warnings.ts'
 import { changedRegisters, type Generation, splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 

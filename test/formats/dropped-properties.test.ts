@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { vendorToDocument } from '../../src/formats/vendor-import.ts'
+import { vendorToDocument } from '../support/vendor-to-document.ts'
 
 const ldFlag = { on: true, salt: 's', variations: [499, 999], fallthrough: { variation: 0 }, offVariation: 1 }
 const flagdFlag = { state: 'ENABLED', variants: { on: true }, defaultVariant: 'on' }

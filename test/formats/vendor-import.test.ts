@@ -4,13 +4,14 @@ import { FlagsError } from '../../src/base/errors.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { combineDocuments } from '../../src/formats/combine-documents.ts'
-import { type VendorFormat, vendorToDocument } from '../../src/formats/vendor-import.ts'
+import type { VendorFormat } from '../../src/formats/vendor-import.ts'
 import { states, unleashContexts } from '../conformance/unleash/arbitraries.ts'
 import { contextOf, importUnleash } from '../conformance/unleash/unleash-results.ts'
 import { rulesetOf } from '../evaluation/testbed.ts'
 import { expressions, flagdContext, variants } from '../features/flagd/model/flagd-arbitraries.ts'
 import { importFlagd } from '../features/flagd/model/flagd-twin.ts'
 import { createTestbed } from '../http/testbed.ts'
+import { vendorToDocument } from '../support/vendor-to-document.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
 

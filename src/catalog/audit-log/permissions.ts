@@ -1,7 +1,7 @@
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
+import type { Others } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import type { Others } from '../../evaluation/model/warnings/warnings.ts'
 import type { LogEntry } from './log-entry.ts'
 
 interface FlagLike {

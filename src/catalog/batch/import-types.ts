@@ -1,5 +1,5 @@
+import type { Warning } from '../../authoring/warnings/warnings.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
 

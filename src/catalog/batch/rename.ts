@@ -1,6 +1,6 @@
+import { withRenamedReferences, withSalt } from '../../authoring/edits/renamed.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { YieldEvery } from '../../base/pauses/steps.ts'
-import { withRenamedReferences, withSalt } from '../../evaluation/model/edits/renamed.ts'
 import { forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { renameReason } from '../../evaluation/model/rename-reason.ts'

@@ -1,9 +1,9 @@
+import { dependentWarnings } from '../../authoring/warnings/renamed-variations.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { type DefinitionSource, flagsThatName } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
-import { dependentWarnings } from '../../evaluation/model/warnings/renamed-variations.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from './resource-change.ts'
 
 /** Hides what the caller may not see of a flag. `Permissions` implements it. */

@@ -1,5 +1,5 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 
 /** A change of a flag or segment. */
 export interface ResourceChange {

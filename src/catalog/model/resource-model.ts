@@ -1,13 +1,13 @@
+import { withOwnSwitches } from '../../authoring/edits/copy-settings.ts'
+import { percentageWarnings } from '../../authoring/warnings/percentage-warnings.ts'
+import { startingOffWarnings } from '../../authoring/warnings/starting-off-warnings.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { parseFlag, parseSegment } from '../../evaluation/compile/check/parse.ts'
-import { withOwnSwitches } from '../../evaluation/model/edits/copy-settings.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { percentageWarnings } from '../../evaluation/model/warnings/percentage-warnings.ts'
-import { startingOffWarnings } from '../../evaluation/model/warnings/starting-off-warnings.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import {
   type Authorship,
   changedRegisters,

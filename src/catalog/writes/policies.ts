@@ -1,7 +1,7 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
 import type { Origin } from './register-table.ts'

@@ -1,5 +1,5 @@
+import type { Warning } from '../../authoring/warnings/warnings.ts'
 import type { RegisterChange } from '../../base/register.ts'
-import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 import type { ChangeKind, LogEntry } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { BatchReport, ResourceChange, Revision } from '../model/resource-change.ts'

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
+import { runAtOnce } from '../../base/pauses/steps.ts'
 import { findLongNumber, parseDefinition } from '../../evaluation/model/values/whole-numbers.ts'
 import type { AmbiguousNumber } from '../../formats/ambiguous-numbers.ts'
 import { isCollection, wholeDocument, withoutOtherResources } from '../../formats/combine-documents.ts'
@@ -135,9 +136,10 @@ interface Origin {
 async function translated(part: unknown, { file, namespace, warn }: Origin): Promise<unknown> {
   const format = detectFormat(part)
   if (format === 'flags') return part
-  const { vendorToDocument } = await import('../../formats/vendor-import.ts')
+  const { importers } = await import('../../features/importers.ts')
+  const { vendorSteps } = await import('../../formats/vendor-import.ts')
   try {
-    const { document, warnings } = vendorToDocument(format, part, namespace)
+    const { document, warnings } = runAtOnce(vendorSteps(importers, format, part, namespace))
     for (const { path, message } of warnings) warn(`${path} ${message}`.trimStart())
     return document
   } catch (error) {

@@ -1,4 +1,4 @@
-import { entrySummaries } from '../../evaluation/model/description/entry-text.ts'
+import { entrySummaries } from '../../authoring/description/entry-text.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { utcTime } from './ago.ts'
 import { remarksOf } from './remarks.ts'

@@ -1,10 +1,6 @@
+import { type ChangedSetting, changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
 import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
-import {
-  type ChangedSetting,
-  changeText,
-  describeChanges,
-} from '../../evaluation/model/description/describe-changes.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { formatTable } from './table.ts'
 import { warningLines } from './warnings-of.ts'

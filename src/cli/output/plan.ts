@@ -1,5 +1,5 @@
+import type { PlanLine } from '../../authoring/description/schedule-lines.ts'
 import { printable } from '../../base/text/printable.ts'
-import type { PlanLine } from '../../evaluation/model/description/release-text.ts'
 import { formatTable } from './table.ts'
 
 /** Formats the steps and the guards of a release below a heading. */

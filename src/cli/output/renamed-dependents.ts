@@ -1,8 +1,8 @@
+import { createMergePatch } from '../../authoring/edits/merge-edits.ts'
+import { renamedVariations, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import { isObject } from '../../base/is-object.ts'
-import { createMergePatch } from '../../evaluation/model/edits/merge-edits.ts'
 import type { Flag, FlagDefinition, Json } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { renamedVariations, withRenamed } from '../../evaluation/model/warnings/renamed-variations.ts'
 import { readPages } from '../connection/read-pages.ts'
 import type { Session } from '../connection/session.ts'
 

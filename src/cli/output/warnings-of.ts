@@ -1,9 +1,9 @@
+import { withoutEnvironment } from '../../authoring/description/part-labels.ts'
+import { warningTexts } from '../../authoring/description/warning-text.ts'
+import type { Warning } from '../../authoring/warnings/warnings.ts'
 import { printable } from '../../base/text/printable.ts'
-import { withoutEnvironment } from '../../evaluation/model/description/part-labels.ts'
-import { warningTexts } from '../../evaluation/model/description/warning-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../../evaluation/model/warnings/warnings.ts'
 
 /** Formats the warnings of a write. With an environment, leaves out that another one exists only in this flag. */
 export function warningsOf(response: unknown, environment?: string): string {

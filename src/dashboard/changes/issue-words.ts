@@ -1,7 +1,7 @@
+import { pathLabel, withoutEnvironment, withoutResource } from '../../authoring/description/part-labels.ts'
+import { warningText } from '../../authoring/description/warning-text.ts'
+import { capitalized, isSentence } from '../../authoring/description/words.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { pathLabel, withoutEnvironment, withoutResource } from '../../evaluation/model/description/part-labels.ts'
-import { warningText } from '../../evaluation/model/description/warning-text.ts'
-import { capitalized, isSentence } from '../../evaluation/model/description/words.ts'
 import { count } from '../components/format.ts'
 import { taskTexts } from '../texts/tasks.ts'
 

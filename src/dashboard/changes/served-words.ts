@@ -1,5 +1,5 @@
-import { describeNextStep, describeSettings } from '../../evaluation/model/description/settings-text.ts'
-import { uncapitalized } from '../../evaluation/model/description/words.ts'
+import { describeNextStep, describeSettings } from '../../authoring/description/settings-text.ts'
+import { uncapitalized } from '../../authoring/description/words.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { weekdayTime } from '../components/format.ts'
 import { texts } from '../texts.ts'

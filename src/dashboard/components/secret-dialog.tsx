@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { capitalized } from '../../evaluation/model/description/words.ts'
+import { capitalized } from '../../authoring/description/words.ts'
 import type { Issue } from '../api/client.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'

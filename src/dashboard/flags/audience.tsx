@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks'
-import { subjectsText } from '../../evaluation/model/description/settings-text.ts'
+import { subjectsText } from '../../authoring/description/settings-text.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'

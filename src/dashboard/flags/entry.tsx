@@ -1,13 +1,13 @@
 import type { ComponentChildren } from 'preact'
-import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import {
   changeVerb,
   environmentSentence,
   proposalVerb,
   proposedKeys,
   scheduledSentences,
-} from '../../evaluation/model/description/entry-text.ts'
-import { isolated } from '../../evaluation/model/description/words.ts'
+} from '../../authoring/description/entry-text.ts'
+import { isolated } from '../../authoring/description/words.ts'
+import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { loggedStopTexts } from '../../evaluation/model/stop.ts'
 import type { AuditEntry, Flag } from '../api/types.ts'
 import { type Difference, differences } from '../changes/lines.ts'

@@ -1,5 +1,5 @@
-import type { PlanLine } from '../../evaluation/model/description/release-text.ts'
-import { capitalized } from '../../evaluation/model/description/words.ts'
+import type { PlanLine } from '../../authoring/description/schedule-lines.ts'
+import { capitalized } from '../../authoring/description/words.ts'
 
 /** Shows the steps and the guards of a release. */
 export function PlanList({ label, lines }: { readonly label: string; readonly lines: readonly PlanLine[] }) {

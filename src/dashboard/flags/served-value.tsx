@@ -1,4 +1,4 @@
-import { describeSettings } from '../../evaluation/model/description/settings-text.ts'
+import { describeSettings } from '../../authoring/description/settings-text.ts'
 import { servedIn } from '../../evaluation/model/served.ts'
 import type { Flag } from '../api/types.ts'
 import { now } from '../components/format.ts'

@@ -1,5 +1,5 @@
-import { describeShares } from '../../evaluation/model/description/settings-text.ts'
-import { capitalized } from '../../evaluation/model/description/words.ts'
+import { describeShares } from '../../authoring/description/settings-text.ts'
+import { capitalized } from '../../authoring/description/words.ts'
 import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
 import { stopOrigin } from '../../evaluation/model/stop.ts'
 import type { ListedStop } from '../../schemas/stops.ts'

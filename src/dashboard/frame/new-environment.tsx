@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
-import { firstSettings } from '../../evaluation/model/edits/copy-settings.ts'
+import { firstSettings } from '../../authoring/edits/copy-settings.ts'
 import { pathOf } from '../api/client.ts'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { FormDialog } from '../components/form-dialog.tsx'

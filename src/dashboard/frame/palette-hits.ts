@@ -1,4 +1,4 @@
-import { describeSettings } from '../../evaluation/model/description/settings-text.ts'
+import { describeSettings } from '../../authoring/description/settings-text.ts'
 import type { Flag, Segment } from '../api/types.ts'
 import type { IconName } from '../components/icon.tsx'
 import { flagPath, segmentPath, userPath } from '../screens/paths.ts'

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import { environmentsAffected } from '../../evaluation/model/edits/affected.ts'
+import { environmentsAffected } from '../../authoring/edits/affected.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../api/types.ts'
 import { texts } from '../texts.ts'

@@ -1,4 +1,4 @@
-import { counted, listed } from '../../evaluation/model/description/words.ts'
+import { counted, listed } from '../../authoring/description/words.ts'
 
 /** Recent changes, the audit log, conflicts and undo. */
 export const changesTexts = {

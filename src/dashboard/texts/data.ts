@@ -1,4 +1,4 @@
-import { counted } from '../../evaluation/model/description/words.ts'
+import { counted } from '../../authoring/description/words.ts'
 
 /** Segments, environments and imports. */
 export const dataTexts = {

@@ -1,4 +1,4 @@
-import { counted, listed } from '../../evaluation/model/description/words.ts'
+import { counted, listed } from '../../authoring/description/words.ts'
 
 /** The list of flags, the switch and the stale flags. */
 export const flagsTexts = {

@@ -1,4 +1,4 @@
-import { counted } from '../../evaluation/model/description/words.ts'
+import { counted } from '../../authoring/description/words.ts'
 
 /** The header, the banners, the login and the search. */
 export const frameTexts = {

@@ -1,4 +1,4 @@
-import { counted, listed } from '../../evaluation/model/description/words.ts'
+import { counted, listed } from '../../authoring/description/words.ts'
 import type { Load } from '../api/types.ts'
 
 /** The nodes, and where a change has arrived. */

@@ -1,5 +1,5 @@
-import { operatorWords } from '../../evaluation/model/description/operator-words.ts'
-import { counted } from '../../evaluation/model/description/words.ts'
+import { operatorWords } from '../../authoring/description/operator-words.ts'
+import { counted } from '../../authoring/description/words.ts'
 
 /** Rules, conditions and differences as sentences. */
 export const rulesTexts = {

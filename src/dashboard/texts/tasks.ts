@@ -1,4 +1,4 @@
-import { counted } from '../../evaluation/model/description/words.ts'
+import { counted } from '../../authoring/description/words.ts'
 
 /** `1 flag`, `12 flags` */
 const flagCount = (count: number) => `${count.toLocaleString('en')} flag${count === 1 ? '' : 's'}`

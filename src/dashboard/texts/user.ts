@@ -1,4 +1,4 @@
-import { counted } from '../../evaluation/model/description/words.ts'
+import { counted } from '../../authoring/description/words.ts'
 
 /** The screen with all flags of a user. */
 export const userTexts = {

@@ -129,3 +129,10 @@ function remembered(definition: FlagDefinition | SegmentDefinition, find: () => 
   known.set(definition, found)
   return found
 }
+
+/** The other flags of a namespace. Can include the current or an earlier version of the flag itself. */
+export interface Others {
+  flag(key: string): FlagDefinition | undefined
+  /** Maps environments to the number of flags that name them. */
+  readonly environments: ReadonlyMap<string, number>
+}

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander'
+import { scheduleLines } from '../../authoring/description/schedule-lines.ts'
 import { printable } from '../../base/text/printable.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import { CommandError } from '../../cli/command-error.ts'
@@ -9,10 +10,9 @@ import { describeReport } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import { scheduleLines } from '../../evaluation/model/description/release-text.ts'
-import { changedFlags } from '../../evaluation/model/edits/changed-flags.ts'
 import { addedStepsMs } from '../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
+import { changedFlags } from './model/changed-flags.ts'
 import type { ProtectionList } from './schemas.ts'
 
 type Proposal = ApiResponse<'proposal'>

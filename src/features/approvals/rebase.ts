@@ -1,6 +1,6 @@
+import { clashes, merged } from '../../authoring/edits/merge-edits.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { allSettingsIn } from '../../catalog/writes/protected-effects.ts'
-import { clashes, merged } from '../../evaluation/model/edits/merge-edits.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 

@@ -1,10 +1,10 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { EnvironmentPolicy } from '../../catalog/writes/policies.ts'
 import type { Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 
 /** A period in which an environment does not change, for example during a sale. */
 export interface Freeze extends Origin {

@@ -8,8 +8,8 @@ import {
   type McpServer,
   type ServerContext,
 } from '@modelcontextprotocol/server'
+import { describeSettings } from '../../authoring/description/settings-text.ts'
 import { reasonCharactersMax } from '../../base/limits.ts'
-import { describeSettings } from '../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { type AgentApi, ApiRejection } from './api.ts'
 import {

@@ -1,3 +1,7 @@
+import { coverageWarnings } from '../../authoring/warnings/coverage-warnings.ts'
+import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
+import { newWarnings } from '../../authoring/warnings/warning.ts'
+import { othersAfter, segmentWarningsOf, type Warning, warningsOf } from '../../authoring/warnings/warnings.ts'
 import { warningsOfCodeMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
@@ -6,17 +10,8 @@ import { brokenByAll, placed } from '../../catalog/model/broken-dependents.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import { scheduleWarnings } from '../../evaluation/compile/time/schedule-warnings.ts'
+import type { Others } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { coverageWarnings } from '../../evaluation/model/warnings/coverage-warnings.ts'
-import { newWarnings } from '../../evaluation/model/warnings/warning.ts'
-import {
-  type Others,
-  othersAfter,
-  segmentWarningsOf,
-  type Warning,
-  warningsOf,
-} from '../../evaluation/model/warnings/warnings.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */

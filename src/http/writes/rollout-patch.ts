@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
-import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/edits/existing-users.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/existing-users.ts'
 import type { Flag, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
 import {

@@ -1,3 +1,4 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -5,7 +6,6 @@ import { flagsThatName } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition, Prerequisite } from '../../evaluation/model/model.ts'
-import type { Warning } from '../../evaluation/model/warnings/warning.ts'
 
 /** Flags that a warning names. */
 const dependentsNamed = 5

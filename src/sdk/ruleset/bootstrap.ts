@@ -1,7 +1,7 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
-import { toDefinition } from '../../evaluation/model/edits/complete-flag.ts'
+import { toDefinition } from '../../evaluation/model/complete-flag.ts'
 import type {
   EnvironmentSettings,
   FlagDefinition,

@@ -1,8 +1,8 @@
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
 import type { EvaluationContext } from '../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
-import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../support/vendor-to-document.ts'
 
 /** The result of Unleash's `getVariant`. */
 export interface VariantResult {

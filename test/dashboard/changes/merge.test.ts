@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { clashes, createMergePatch, merged } from '../../../src/authoring/edits/merge-edits.ts'
+import { changedParts } from '../../../src/authoring/edits/parts.ts'
 import { applyMergePatch as apply } from '../../../src/catalog/model/merge-patch.ts'
-import { clashes, createMergePatch, merged } from '../../../src/evaluation/model/edits/merge-edits.ts'
-import { changedParts } from '../../../src/evaluation/model/edits/parts.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 
 /** JSON values of flags. They exclude null, which a merge patch cannot set. */

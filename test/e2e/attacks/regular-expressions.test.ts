@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isSafe } from 'redos-detector'
 import { expect, test } from 'vitest'
 import { parseAst } from 'vitest/node'
-import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
+import { vendorToDocument } from '../../support/vendor-to-document.ts'
 
 /*
  * Some regular expressions take quadratic time or worse, because several repetitions can match the same part of the

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { segmentWarningsOf, warningsOf } from '../../../src/authoring/warnings/warnings.ts'
 import { parseFlag, parseSegment } from '../../../src/evaluation/compile/check/parse.ts'
-import { segmentWarningsOf, warningsOf } from '../../../src/evaluation/model/warnings/warnings.ts'
 import { othersIn } from '../testbed.ts'
 
 /** Returns the messages of all warnings about a flag. */

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { changeText, describeChanges } from '../../../src/evaluation/model/description/describe-changes.ts'
+import { changeText, describeChanges } from '../../../src/authoring/description/describe-changes.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { createPeopleTestbed, type PeopleTestbed } from '../../http/signed-in.ts'
 

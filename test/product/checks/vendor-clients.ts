@@ -1,8 +1,8 @@
-import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
 import { createMemorySdk, type ServerDocument } from '../../conformance/launchdarkly/memory-sdk.ts'
 import { createUnleashClient } from '../../conformance/unleash/unleash-twin.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 import { flagds } from '../../features/flagd/model/flagd-twin.ts'
+import { vendorToDocument } from '../../support/vendor-to-document.ts'
 import type { Served } from '../state.ts'
 import { type Context, compare, type Subject } from './compare.ts'
 

@@ -9,6 +9,7 @@ import { factsOf, type SourceFacts } from './source-facts.ts'
 const layers: readonly (readonly string[])[] = [
   ['base'],
   ['evaluation', 'crdt'],
+  ['authoring'],
   ['replica', 'formats', 'sdk'],
   ['catalog', 'counters'],
   ['schemas'],
@@ -25,7 +26,7 @@ const layers: readonly (readonly string[])[] = [
  */
 const layersWithin: Readonly<Record<string, readonly string[]>> = {
   evaluation: ['model', 'compile', 'ruleset'],
-  'evaluation/model': ['values', 'edits', 'description', 'warnings'],
+  authoring: ['edits', 'description', 'warnings'],
   'evaluation/compile': [
     'time',
     'explain',
@@ -58,13 +59,14 @@ const layersWithin: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 /** Modules with synchronous code without clock, randomness or I/O. Their output depends only on their input. */
-const pureModules = new Set(['base', 'evaluation', 'crdt', 'replica', 'formats', 'counters'])
+const pureModules = new Set(['base', 'evaluation', 'authoring', 'crdt', 'replica', 'formats', 'counters'])
 /** The pure part of a feature. */
 const model = /^features\/[^/]+\/model\//
 /** Exceptions. Parsing a date does not read the clock, and passing on a Node.js module has no effect. */
 const toleratedIn: Readonly<Record<string, readonly string[]>> = {
   base: ['process.getBuiltinModule'],
   evaluation: ['Date.parse', 'Date.UTC'],
+  authoring: ['Date.parse'],
 }
 /** The only files below the adapters that read clocks. Pure modules and the catalog cannot import them. */
 const clockFiles = new Set(['base/node-time.ts', 'base/pauses/yield-every.ts'])
@@ -73,7 +75,7 @@ const typesOnly: Readonly<Record<string, string>> = { dashboard: 'schemas' }
 /** Modules that ship without the server, and the modules that they can use. */
 const shipped: Readonly<Record<string, ReadonlySet<string>>> = {
   sdk: new Set(['base', 'evaluation', 'sdk']),
-  dashboard: new Set(['base', 'evaluation', 'dashboard']),
+  dashboard: new Set(['base', 'evaluation', 'authoring', 'dashboard']),
 }
 
 /** Returns every violation of the rules as a sentence. `files` maps paths in src/ to their contents. */

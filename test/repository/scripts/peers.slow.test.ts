@@ -3,8 +3,8 @@ import { flagd } from '../../../bench/peers/flagd.ts'
 import { relayProxy } from '../../../bench/peers/relay-proxy.ts'
 import { unleashEdge } from '../../../bench/peers/unleash-edge.ts'
 import { flags, hasRollout, segments, users } from '../../../bench/support/company.ts'
-import { vendorToDocument } from '../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../support/vendor-to-document.ts'
 
 const ours = rulesetOf(flags, segments)
 

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
+import type { Warning } from '../../../authoring/warnings/warnings.ts'
 import { alertActions, keyRoles } from '../../../catalog/access/api-keys.ts'
-import type { Warning } from '../../../evaluation/model/warnings/warnings.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { absoluteTime, parseCount, type Start, talking } from '../../connection/session.ts'

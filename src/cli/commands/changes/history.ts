@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
+import { changeVerb } from '../../../authoring/description/entry-text.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
-import { changeVerb } from '../../../evaluation/model/description/entry-text.ts'
 import { formerKeyIn } from '../../../evaluation/model/rename-reason.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { RejectedError } from '../../command-error.ts'

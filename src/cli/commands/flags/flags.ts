@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
+import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
 import { columnsOf, printable } from '../../../base/text/printable.ts'
-import { describeNextStep, describeSettings } from '../../../evaluation/model/description/settings-text.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readPages } from '../../connection/read-pages.ts'

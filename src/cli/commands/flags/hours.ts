@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
+import { withWeeklyHours } from '../../../authoring/edits/weekly-hours.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import { withWeeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { placeOfNewRule } from '../../../evaluation/model/edits/existing-users.ts'
+import { placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
 import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'

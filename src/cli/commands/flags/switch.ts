@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
+import { weeklyHours } from '../../../authoring/edits/weekly-hours.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
-import { weeklyHours } from '../../../evaluation/model/edits/weekly-hours.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'

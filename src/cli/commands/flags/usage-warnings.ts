@@ -1,4 +1,4 @@
-import { counted, listed } from '../../../evaluation/model/description/words.ts'
+import { counted, listed } from '../../../authoring/description/words.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { readOptional } from '../../connection/read-optional.ts'
 import type { Session } from '../../connection/session.ts'

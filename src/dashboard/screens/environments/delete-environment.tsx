@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { effectOfRemoval } from '../../../evaluation/model/edits/removed-environment.ts'
+import { effectOfRemoval } from '../../../authoring/edits/removed-environment.ts'
 import { pathOf } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
+import { isolated } from '../../../authoring/description/words.ts'
 import { clientName } from '../../../base/text/client-name.ts'
-import { isolated } from '../../../evaluation/model/description/words.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { get, pathOf, retryMsOf } from '../../api/client.ts'
 import { exactTime, lasting } from '../../components/format.ts'

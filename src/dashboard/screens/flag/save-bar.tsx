@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
+import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { Problem } from '../../api/client.ts'
 import type { Flag, Warning } from '../../api/types.ts'

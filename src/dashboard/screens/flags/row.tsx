@@ -1,4 +1,4 @@
-import { describeAudience } from '../../../evaluation/model/description/settings-text.ts'
+import { describeAudience } from '../../../authoring/description/settings-text.ts'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { now } from '../../components/format.ts'

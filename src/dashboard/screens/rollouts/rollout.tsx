@@ -1,6 +1,6 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
-import { describeShares } from '../../../evaluation/model/description/settings-text.ts'
+import { describeShares } from '../../../authoring/description/settings-text.ts'
 import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'

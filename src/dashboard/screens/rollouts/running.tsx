@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { describeShares } from '../../../evaluation/model/description/settings-text.ts'
+import { describeShares } from '../../../authoring/description/settings-text.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { type Running, weightsOf } from '../../../evaluation/model/served.ts'
 import type { ScheduleStep, Weight } from '../../api/types.ts'

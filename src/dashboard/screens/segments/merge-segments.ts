@@ -1,4 +1,4 @@
-import { merged } from '../../../evaluation/model/edits/merge-edits.ts'
+import { merged } from '../../../authoring/edits/merge-edits.ts'
 import type { SegmentDefinition } from '../../api/types.ts'
 
 type Edited = Partial<SegmentDefinition>

@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'preact/hooks'
+import { findJoined } from '../../../authoring/warnings/value-warnings.ts'
 import { findColumnName } from '../../../base/text/column-name.ts'
 import { formatList, parseList } from '../../../base/text/list-text.ts'
 import { findDecimalId, findRoundedId } from '../../../base/text/rounded-id.ts'
-import { findJoined } from '../../../evaluation/model/warnings/value-warnings.ts'
 import { ListField } from '../../components/list-field.tsx'
 import { texts } from '../../texts.ts'
 

@@ -1,4 +1,4 @@
-import { rangeOf, stepPlace, stepWords } from '../../../evaluation/compile/explain/step-words.ts'
+import { rangeOf, stepPlace, stepWords } from '../../../authoring/description/step-words.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { ask } from '../../api/client.ts'

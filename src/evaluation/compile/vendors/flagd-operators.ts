@@ -3,8 +3,8 @@ import coerce from 'semver/functions/coerce.js'
 import compare from 'semver/functions/compare.js'
 import parse from 'semver/functions/parse.js'
 import { murmur32 } from '../../../base/hashing/hash.ts'
-import type { flagdOperatorNames } from '../../model/warnings/json-logic-check.ts'
 import { scaleHash } from './flagd-buckets.ts'
+import type { flagdOperatorNames } from './json-logic-check.ts'
 
 /** The data of an expression: the context with flagd's properties, or the current item in a loop. */
 type Data = Readonly<Record<string, unknown>> | null | undefined

@@ -1,9 +1,9 @@
 import { LogicEngine } from 'json-logic-engine'
 import { jsonLogicStepsMax } from '../../../base/limits.ts'
 import type { EvaluationContext, Json } from '../../model/model.ts'
-import { checkJsonLogic } from '../../model/warnings/json-logic-check.ts'
 import { type Compilation, CompileError, EvaluationError, noteClock } from '../compilation.ts'
 import { flagdOperators } from './flagd-operators.ts'
+import { checkJsonLogic } from './json-logic-check.ts'
 import { mayInherit, ownVar } from './own-var.ts'
 
 /** A compiled JsonLogic expression with the semantics of flagd. */

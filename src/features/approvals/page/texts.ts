@@ -1,5 +1,5 @@
+import { counted } from '../../../authoring/description/words.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import { counted } from '../../../evaluation/model/description/words.ts'
 
 /** Changes that other people must approve. */
 export const proposalTexts = {

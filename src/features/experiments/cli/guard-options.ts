@@ -1,13 +1,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { unreportedEventText } from '../../../authoring/description/guard-text.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { environmentNames, unknownEnvironmentText } from '../../../cli/connection/read-environments.ts'
 import { readOptional } from '../../../cli/connection/read-optional.ts'
 import type { Session } from '../../../cli/connection/session.ts'
-import { unreportedEventText } from '../../../evaluation/model/description/guard-text.ts'
-import type { GuardRequest } from '../../../evaluation/model/edits/plan-release.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Guard } from '../../../evaluation/model/model.ts'
 import { parsePercentage, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
+import type { GuardRequest } from '../model/release/plan-release.ts'
 import type { EventsResponse } from '../schemas.ts'
 
 export interface GuardOptions {

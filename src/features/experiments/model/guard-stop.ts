@@ -1,6 +1,6 @@
+import { describeRates } from '../../../authoring/description/guard-text.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { describeRates } from '../../../evaluation/model/description/guard-text.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'

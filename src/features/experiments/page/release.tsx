@@ -1,4 +1,6 @@
 import { useState } from 'preact/hooks'
+import { lateApprovalText } from '../../../authoring/description/schedule-lines.ts'
+import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
@@ -16,8 +18,8 @@ import { showProblem } from '../../../dashboard/state/toast.ts'
 import { showWritten } from '../../../dashboard/state/undo.ts'
 import { unlessForbidden, useAudit } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
-import { intervalText, lateApprovalText, planLines } from '../../../evaluation/model/description/release-text.ts'
-import { environmentsAffected } from '../../../evaluation/model/edits/affected.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
 import {
   currentPercentage,
   defaultPace,
@@ -27,10 +29,9 @@ import {
   ReleaseError,
   type ReleasePlan,
   type ReleaseRequest,
-} from '../../../evaluation/model/edits/plan-release.ts'
-import { paceEntries } from '../../../evaluation/model/edits/release-pace.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
-import { mainVariation, parsePercentage } from '../../../evaluation/model/values/percentage.ts'
+} from '../model/release/plan-release.ts'
+import { paceEntries } from '../model/release/release-pace.ts'
+import { intervalText, planLines } from '../model/release/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
 

@@ -1,4 +1,4 @@
-import { capitalized, counted } from '../../../evaluation/model/description/words.ts'
+import { capitalized, counted } from '../../../authoring/description/words.ts'
 
 /** Experiments and their results. */
 export const experimentTexts = {

@@ -1,9 +1,9 @@
 import { z } from 'zod'
+import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
-import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { type Expected, readVendor } from '../../../formats/read-vendor.ts'
 
 const json = z.unknown() as z.ZodType<Json>

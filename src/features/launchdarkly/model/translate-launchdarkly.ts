@@ -1,3 +1,4 @@
+import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
 import type {
   EnvironmentSettings,
@@ -10,7 +11,6 @@ import type {
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { digitsOf } from '../../../evaluation/model/values/whole-numbers.ts'
-import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { independent } from '../../../formats/independent-settings.ts'
 import { allOf } from '../../../formats/join-conditions.ts'
 import type { Translated, TranslatedDocument } from '../../../formats/read-vendor.ts'

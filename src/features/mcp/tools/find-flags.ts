@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { describeSettings } from '../../../evaluation/model/description/settings-text.ts'
+import { describeSettings } from '../../../authoring/description/settings-text.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { namespace, readingTool } from '../tool.ts'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
+import { changeText, describeChanges } from '../../../authoring/description/describe-changes.ts'
 import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
-import { changeText, describeChanges } from '../../../evaluation/model/description/describe-changes.ts'
 import { key, namespace, readingTool } from '../tool.ts'
 
 /** An entry of `GET /audit`, with the definition before the change. */

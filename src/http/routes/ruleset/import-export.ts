@@ -173,5 +173,6 @@ async function readDocument(
   if (format === 'flags') return { document: withoutEmpty(wholeDocument(body)) }
   // Loaded on demand, because few nodes need it and it takes 2 MB.
   const { vendorSteps } = await import('../../../formats/vendor-import.ts')
-  return yieldEvery(vendorSteps(format, body, namespace, { skipInvalid }))
+  const { importers } = await import('../../../features/importers.ts')
+  return yieldEvery(vendorSteps(importers, format, body, namespace, { skipInvalid }))
 }

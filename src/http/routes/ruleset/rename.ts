@@ -1,7 +1,7 @@
 import { z } from 'zod'
+import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { flagKeySchema } from '../../../evaluation/model/schema.ts'
-import type { Warning } from '../../../evaluation/model/warnings/warning.ts'
 import { renamedResponse } from '../../../schemas/renamed.ts'
 import { writing } from '../../access/access.ts'
 import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { FlagDefinition, Rollout, Rule } from '../../../../src/evaluation/model/model.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 import { rulesetOf } from '../../testbed.ts'
 
 const targeting = {

@@ -1,8 +1,8 @@
 import { FlagdCore } from '@openfeature/flagd-core'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../../../src/evaluation/ruleset/ruleset.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 
 /** The result of an evaluation: a variation with its value, nothing (the caller's default applies), or an error. */
 export type Outcome = { readonly variation: string; readonly value: unknown } | 'nothing' | 'error'

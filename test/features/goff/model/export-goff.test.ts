@@ -4,10 +4,10 @@ import { expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { exportGoff } from '../../../../src/features/goff/model/export-goff.ts'
 import type { GoffFlag } from '../../../../src/features/goff/model/goff-document.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { queryLimits } from '../../../conformance/contracts/go-feature-flag.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 
 const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 25)
 const vectors = JSON.parse(readFileSync(new URL('../../../support/data/goff-vectors.json', import.meta.url), 'utf8'))

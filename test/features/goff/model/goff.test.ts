@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { FlagsError } from '../../../../src/base/errors.ts'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { detectFormat } from '../../../../src/formats/detect-format.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 
 type Context = EvaluationContext & { readonly gofeatureflag: { readonly currentDateTime: string } }
 type Results = Readonly<Record<string, readonly (string | null)[]>>

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { FlagsError } from '../../../../src/base/errors.ts'
 import { detectFormat } from '../../../../src/formats/detect-format.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 
 const clause = { contextKind: 'user', attribute: 'plan', op: 'in', values: ['pro'], negate: false }
 const inBeta = { attribute: '', op: 'segmentMatch', values: ['beta'], negate: false }

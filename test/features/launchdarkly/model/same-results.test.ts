@@ -2,9 +2,9 @@ import type { LDContext } from '@launchdarkly/node-server-sdk'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
-import { vendorToDocument } from '../../../../src/formats/vendor-import.ts'
 import { createMemorySdk, type MemorySdk } from '../../../conformance/launchdarkly/memory-sdk.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
+import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 import { context, environment } from './launchdarkly-arbitraries.ts'
 
 let original: MemorySdk

@@ -1,4 +1,4 @@
-import { withWeeklyHours } from '../../../../evaluation/model/edits/weekly-hours.ts'
+import { withWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Rule, TimeWindow } from '../../../../evaluation/model/model.ts'
 import { hoursWords } from '../../../changes/sentences.ts'

@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks'
+import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import {
   assignedAttribute,
   isForExisting,
   loseVariation,
   rulesForExisting,
-} from '../../../../evaluation/model/edits/existing-users.ts'
-import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+} from '../../../../evaluation/model/existing-users.ts'
 import { servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag } from '../../../api/types.ts'
 import { SelectField, TextField } from '../../../components/fields.tsx'

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { withoutEnvironment } from '../../../../evaluation/model/description/part-labels.ts'
+import { withoutEnvironment } from '../../../../authoring/description/part-labels.ts'
 import { issueWords } from '../../../changes/issue-words.ts'
 import { verdict } from '../../../state/drafts.ts'
 import { may } from '../../../state/scope.ts'

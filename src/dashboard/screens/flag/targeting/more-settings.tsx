@@ -1,4 +1,4 @@
-import { weeklyHours } from '../../../../evaluation/model/edits/weekly-hours.ts'
+import { weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../api/types.ts'
 import { Button } from '../../../components/button.tsx'

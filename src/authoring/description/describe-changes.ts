@@ -1,0 +1,155 @@
+import type {
+  Condition,
+  Experiment,
+  Overrides,
+  Prerequisite,
+  Rule,
+  Serve,
+  SwitchStep,
+} from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
+import { conditionText, experimentLines, ruleText, serveLines, type TimeText } from './definition-text.ts'
+import { nameText, valueText } from './value-text.ts'
+
+/** A changed setting. Its lines contain everything that differs, so that people can approve what they read. */
+export interface ChangedSetting {
+  /** `rules`, or `environments.production.rules`. */
+  readonly path: string
+  /** Undefined for settings that the environments share or inherit. */
+  readonly environment: string | undefined
+  /** `rules` */
+  readonly name: string
+  readonly removed: readonly string[]
+  readonly added: readonly string[]
+}
+
+const storedTime: TimeText = (at) => at
+
+/**
+ * Describes the difference between two versions of a flag or segment. Null is a missing one. Two different changes of a
+ * definition have different descriptions. Compares missing settings of an environment with those that it inherits.
+ */
+export function describeChanges(
+  before: object | null,
+  after: object | null,
+  time: TimeText = storedTime,
+): readonly ChangedSetting[] {
+  const [left, right] = [partsOf(before), partsOf(after)]
+  return changedParts(before, after).map(({ path, ...own }) => {
+    const { environment, name } = placeOf(path)
+    // Null is a setting that an environment did not have, although it could inherit one now.
+    const inherits = (value: unknown, top: unknown) =>
+      environment !== undefined && value === undefined && top !== undefined
+    const inheritsBefore = inherits(own.before, left.get(name))
+    const inheritsAfter = inherits(own.after, right.get(name))
+    const values = {
+      before: inheritsBefore ? left.get(name) : (own.before ?? undefined),
+      after: inheritsAfter ? right.get(name) : own.after,
+    }
+    const { removed, added } = linesOf(name, values.before, values.after, time)
+    const marked = (lines: readonly string[], isInherited: boolean) =>
+      isInherited ? lines.map((line) => `${line} (inherited)`) : lines
+    return { path, environment, name, removed: marked(removed, inheritsBefore), added: marked(added, inheritsAfter) }
+  })
+}
+
+/** Joins the lines of a changed setting: `enabled: false -> true`. */
+export function changeText({ path, removed, added }: ChangedSetting): string {
+  return `${path}: ${removed.join('; ') || 'nothing'} -> ${added.join('; ') || 'nothing'}`
+}
+
+interface Lines {
+  readonly removed: readonly string[]
+  readonly added: readonly string[]
+}
+
+/** Returns the lines that differ, or all of them if only their order does. */
+function linesOf(name: string, before: unknown, after: unknown, time: TimeText): Lines {
+  let lines: Lines
+  try {
+    lines = name === 'rules' ? changedRules(before, after, time) : changedLines(name, before, after, time)
+  } catch {
+    // Drafts on the page can have any structure.
+    lines = { removed: [], added: [] }
+  }
+  if (lines.removed.length + lines.added.length > 0) return lines
+  if (sameJson(before, after)) {
+    // The environment starts or ends to have a value of its own, which equals the inherited one.
+    const all = changedLines(name, before, undefined, time).removed
+    if (all.length > 0) return { removed: all, added: all }
+  }
+  const json = (value: unknown) => (value === undefined ? [] : [valueText(value)])
+  return { removed: json(before), added: json(after) }
+}
+
+function changedLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {
+  const texts = (value: unknown, former: unknown) => (value === undefined ? [] : textsOf(name, value, former, time))
+  const [left, right] = [texts(before, after), texts(after, before)]
+  const [wasThere, isThere] = [new Set(left), new Set(right)]
+  return { removed: left.filter((line) => !isThere.has(line)), added: right.filter((line) => !wasThere.has(line)) }
+}
+
+function textsOf(name: string, value: unknown, former: unknown, time: TimeText): readonly string[] {
+  switch (name) {
+    case 'switchSchedule':
+      return (value as readonly SwitchStep[]).map(({ at, enabled }) => `${time(at)}: ${enabled ? 'on' : 'off'}`)
+    case 'rules':
+      return (value as readonly Rule[]).map((rule, index) => `${index + 1}. ${ruleText(rule, time)}`)
+    case 'if':
+      return [conditionText(value as Condition, time, former as Condition | undefined)]
+    case 'fallthrough':
+      return serveLines(value as Serve, time)
+    case 'overrides':
+      return Object.entries(value as Overrides).flatMap(([attribute, variations]) =>
+        Object.entries(variations).map(
+          ([one, variation]) => `${nameText(attribute)} ${valueText(one)}: ${nameText(variation)}`,
+        ),
+      )
+    case 'variations':
+    case 'metadata':
+      return Object.entries(value as object).map(([one, content]) => `${nameText(one)}: ${valueText(content)}`)
+    case 'experiment':
+      return experimentLines(value as Experiment)
+    case 'prerequisites':
+      return (value as readonly Prerequisite[]).map(
+        ({ flag, variations, enabled }) =>
+          `${valueText(flag)} serves ${variations.map(nameText).join(' or ')}${enabled ? ' and is on' : ''}`,
+      )
+    case 'offVariation':
+      return [nameText(value as string)]
+    default:
+      return Array.isArray(value) && value.length > 0 ? value.map(valueText) : [valueText(value)]
+  }
+}
+
+/** Returns the changed rules with their positions, because the first matching rule decides. */
+function changedRules(before: unknown, after: unknown, time: TimeText): Lines {
+  const [left, right] = [(before ?? []) as readonly Rule[], (after ?? []) as readonly Rule[]]
+  const kept = keptItems(left, right)
+  const gone = [...left.entries()].filter(([index]) => !kept.before.has(index))
+  const come = [...right.entries()].filter(([index]) => !kept.after.has(index))
+  // A rule replaces the one with the same id, or the one at its place if neither has an id.
+  const text =
+    (others: typeof gone) =>
+    ([index, rule]: readonly [number, Rule], order: number) => {
+      const found = rule.id === undefined ? others[order] : others.find(([, other]) => other.id === rule.id)
+      const former = found?.[1].id === rule.id ? found?.[1] : undefined
+      return `${index + 1}. ${ruleText(rule, time, former)}`
+    }
+  return { removed: gone.map(text(come)), added: come.map(text(gone)) }
+}
+
+/** Returns the positions of items that both lists have in the same order. */
+function keptItems(left: readonly unknown[], right: readonly unknown[]) {
+  const [before, after] = [new Set<number>(), new Set<number>()]
+  let next = 0
+  for (const [index, item] of left.entries()) {
+    const found = right.findIndex((other, at) => at >= next && sameJson(item, other))
+    if (found < 0) continue
+    before.add(index)
+    after.add(found)
+    next = found + 1
+  }
+  return { before, after }
+}

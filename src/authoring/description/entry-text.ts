@@ -1,0 +1,124 @@
+import { firstNames } from '../../base/text/list-text.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { type LoggedStop, loggedStopTexts } from '../../evaluation/model/stop.ts'
+import type { TimeText } from './definition-text.ts'
+import { describeSettings } from './settings-text.ts'
+import { summarizeChanges } from './summarize-changes.ts'
+import { counted } from './words.ts'
+
+/** The parts of an entry of the audit log that say what happened. */
+export interface LoggedChange {
+  readonly kind: string
+  readonly namespace?: string | undefined
+  readonly key: string
+  readonly change: 'created' | 'updated' | 'deleted' | 'rolledBack' | 'imported'
+  readonly beforeVersion: string | null
+  readonly before: object | null
+  readonly after: object | null
+  /** Set for changes of protected environments, and for a proposal that was applied. */
+  readonly approval?: object | undefined
+}
+
+/** What the log stores of a proposal. A decision has only `agrees`, and a deletion nothing. */
+interface LoggedProposal {
+  readonly changes?: readonly { readonly key: string }[]
+  readonly agrees?: boolean
+}
+
+/** What the log stores of approvals, freezes and the settings of namespaces, which share the kind `protection`. */
+interface Protection {
+  readonly approvals?: number
+  readonly frozen?: { readonly from: string; readonly until: string }
+  readonly keyPattern?: string
+  readonly defaultAlgorithm?: string
+}
+
+const verbs = {
+  created: 'created',
+  updated: 'changed',
+  deleted: 'deleted',
+  rolledBack: 'rolled back',
+  imported: 'imported',
+}
+
+/** Names a change in one or two words. An undo restores a deleted flag, and deletes a created one. */
+export function changeVerb({ change, beforeVersion, after }: LoggedChange): string {
+  if (change !== 'rolledBack') return verbs[change]
+  return after === null ? verbs.deleted : beforeVersion === null ? 'restored' : verbs.rolledBack
+}
+
+/** Names what has happened to a proposal, of which the log knows only that it was changed or deleted. */
+export function proposalVerb(entry: LoggedChange): string {
+  if (entry.change === 'deleted') return entry.approval ? 'applied' : 'withdrawn'
+  const { agrees } = (entry.after ?? {}) as LoggedProposal
+  return agrees === undefined ? changeVerb(entry) : agrees ? 'approved' : 'declined'
+}
+
+/** Names the flags and segments that a proposal changes: `pay and 2 more`. Undefined if the entry lacks them. */
+export function proposedKeys({ before, after }: LoggedChange): string | undefined {
+  const { changes = [] } = (after ?? before ?? {}) as LoggedProposal
+  return (
+    firstNames(
+      changes.map(({ key }) => key),
+      1,
+    ) || undefined
+  )
+}
+
+/** Returns the environment of an entry about its approvals, its freeze or its existence. Undefined for others. */
+export function environmentOfEntry({ kind, namespace, key }: LoggedChange): string | undefined {
+  // The key of a setting of a namespace is that namespace.
+  return (kind === 'protection' || kind === 'environment') && namespace ? key : undefined
+}
+
+/** Returns a sentence such as `production now requires 1 approval`, or undefined for other kinds of entries. */
+export function environmentSentence(entry: LoggedChange, time: TimeText): string | undefined {
+  if (entry.kind !== 'protection' && entry.kind !== 'environment') return undefined
+  const environment = environmentOfEntry(entry)
+  const place = entry.namespace === 'default' ? environment : `${environment} of ${entry.namespace}`
+  if (entry.kind === 'environment') return `Environment ${place} ${changeVerb(entry)}`
+  const { approvals, frozen, keyPattern, defaultAlgorithm } = (entry.after ?? {}) as Protection
+  if (defaultAlgorithm) return `New percentages in ${entry.key} use the algorithm ${defaultAlgorithm}`
+  if (environment === undefined)
+    return `New keys in ${entry.key} ${keyPattern === undefined ? 'need no pattern' : `must match ${keyPattern}`}`
+  if (frozen) return `${place} is frozen from ${time(frozen.from)} until ${time(frozen.until)}`
+  if (approvals !== undefined) return `${place} now requires ${counted(approvals, 'approval')}`
+  const former = (entry.before ?? {}) as Protection
+  if (former.frozen) return `${place} is no longer frozen`
+  return former.approvals === undefined ? `A restriction of ${place} ended` : `${place} no longer requires approval`
+}
+
+/** Describes what a step of a schedule has changed, by environment. Returns none for other entries. */
+export function scheduledSentences(entry: LoggedChange & { readonly version: string; readonly at: string }) {
+  if (entry.kind !== 'flag' || entry.version !== entry.beforeVersion || !entry.after) return []
+  const [flag, atMs] = [entry.after as FlagDefinition, Date.parse(entry.at)]
+  return [undefined, ...Object.keys(flag.environments ?? {})].flatMap((environment) => {
+    const [was, is] = [atMs - 1, atMs].map((ms) => describeSettings(flag, environment ?? defaultEnvironment, ms))
+    return was === is ? [] : { environment, summary: `${was} → ${is}` }
+  })
+}
+
+/** Says what an entry has changed: a text for each environment, such as `[qa] Switch: on → off`, and its stops. */
+export function entrySummaries(
+  entry: LoggedChange & {
+    readonly version: string
+    readonly at: string
+    readonly stops?: readonly LoggedStop[] | undefined
+  },
+  time: TimeText,
+): readonly string[] {
+  const { before, after, at, stops } = entry
+  if (entry.kind === 'proposal') {
+    const keys = proposedKeys(entry)
+    return [`Proposal ${keys ? `for ${keys} ` : ''}${proposalVerb(entry)}`]
+  }
+  const sentence = environmentSentence(entry, time)
+  if (sentence !== undefined) return [sentence]
+  const changes = before && after ? summarizeChanges(before, after, { atMs: Date.parse(at), time }) : []
+  const byEnvironment = Map.groupBy([...changes, ...scheduledSentences(entry)], ({ environment }) => environment)
+  const summaries = [...byEnvironment].map(
+    ([environment, own]) => `${environment ? `[${environment}] ` : ''}${own.map(({ summary }) => summary).join('. ')}`,
+  )
+  return [...summaries, ...loggedStopTexts(stops, changes.length > 0)]
+}

@@ -1,0 +1,103 @@
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition as Flag, Serve, Weight } from '../../evaluation/model/model.ts'
+import { bucketsCount } from '../../evaluation/model/names.ts'
+import { servedIn, stepsMs } from '../../evaluation/model/served.ts'
+import { toPercent } from '../../evaluation/model/values/percentage.ts'
+import type { TimeText } from './definition-text.ts'
+import { counted } from './words.ts'
+
+/** Maximum characters of a value in a summary. Longer ones have only the name of their variation. */
+const valueCharactersMax = 16
+
+/**
+ * Summarizes what users get in an environment at a time: `Off`, `On for everyone`, `On for 25%`, `On: large (40)` or
+ * `On: 2 rules, otherwise off`. The page, the command line and agents all use these words.
+ */
+export function describeSettings(flag: Flag, environment: string, atMs: number): string {
+  if (!servedIn(flag, environment, atMs).enabled) return 'Off'
+  const { text, isShare } = audienceOf(flag, environment, atMs)
+  return isShare ? `On for ${text}` : `On: ${text}`
+}
+
+/** Returns the summary of a flag that is on, for places that show its switch: `25%`, or `2 rules, then 25%`. */
+export function describeAudience(flag: Flag, environment: string, atMs: number): string {
+  return audienceOf(flag, environment, atMs).text
+}
+
+/** Describes the next scheduled step, such as `50% from Mon 09:00`. Returns undefined if none changes the summary. */
+export function describeNextStep(flag: Flag, environment: string, nowMs: number, time: TimeText): string | undefined {
+  const current = describeSettings(flag, environment, nowMs)
+  const atMs = stepsMs(flag, environment).find(
+    (stepMs) => stepMs > nowMs && describeSettings(flag, environment, stepMs) !== current,
+  )
+  if (atMs === undefined) return undefined
+  const [was, is] = [servedIn(flag, environment, nowMs), servedIn(flag, environment, atMs)]
+  const state = !is.enabled ? 'off' : was.enabled ? describeShares(flag, is.weights) : 'on'
+  return `${state} from ${time(new Date(atMs).toISOString())}`
+}
+
+/** Describes weights: `25%` for on and off, `large (40)` for one variation, and `40% a, 60% b` for others. */
+export function describeShares(flag: Pick<Flag, 'variations'>, weights: readonly Weight[]): string {
+  const share = shareOfOn(flag, weights)
+  if (share !== undefined) return percentText(share)
+  const served = weights.filter(({ weight }) => weight > 0)
+  const [only] = served
+  if (only?.weight === bucketsCount) return variationText(flag, only.variation)
+  return served.map(({ variation, weight }) => `${percentText(weight)} ${variation}`).join(', ')
+}
+
+/** Formats basis points: `25%`, `0.5%`. */
+export function percentText(basisPoints: number): string {
+  return `${toPercent(basisPoints)}%`
+}
+
+/** Names what a percentage counts: `users`, or `companies` for a split by `company` or `companyId`. */
+export function subjectsText(serve: Serve | undefined): string {
+  const [attribute = 'targetingKey'] = [serve && 'rollout' in serve ? (serve.rollout.bucketBy ?? []) : []].flat()
+  if (attribute === 'targetingKey') return 'users'
+  const [, noun] = /^([a-z]{3,}?)(?:[._-](?:id|key)|Id|ID|Key)?$/.exec(attribute) ?? []
+  if (noun === undefined) return `the values of ${attribute}`
+  return /(?:s|x|ch|sh)$/.test(noun) ? `${noun}es` : `${noun.replace(/(?<=[^aeou])y$/, 'ie')}s`
+}
+
+/** `isShare` is true if the text only says how many users have the flag on. */
+function audienceOf(flag: Flag, environment: string, atMs: number) {
+  const { fallthrough, rules = [], overrides = {}, prerequisites = [] } = settingsIn(flag, environment).targeting
+  const { weights } = servedIn(flag, environment, atMs)
+  const share = shareOfOn(flag, weights)
+  const targets = Object.values(overrides).reduce((sum, values) => sum + Object.keys(values).length, 0)
+  const counts = { prerequisite: prerequisites.length, target: targets, rule: rules.length }
+  const [first, second] = Object.entries(counts).filter(([, count]) => count > 0)
+  const rest = restText(flag, fallthrough, weights)
+  if (!first) return { text: rest, isShare: share !== undefined }
+  // Lists have space for one number.
+  const before = second
+    ? counted(prerequisites.length + targets + rules.length, 'condition')
+    : counted(first[1], first[0])
+  return { text: `${before}, ${share === 0 ? 'otherwise off' : `then ${rest}`}`, isShare: false }
+}
+
+/** Describes what users without a matching rule get. */
+function restText(flag: Flag, fallthrough: Serve | undefined, weights: readonly Weight[]): string {
+  if (weights.length === 0) return fallthrough ? 'a computed value' : 'no value'
+  const share = shareOfOn(flag, weights)
+  if (share === bucketsCount) return 'everyone'
+  if (share === 0) return 'no one'
+  const subjects = subjectsText(fallthrough)
+  const isSplit = weights.filter(({ weight }) => weight > 0).length > 1
+  return describeShares(flag, weights) + (isSplit && subjects !== 'users' ? ` of ${subjects}` : '')
+}
+
+/** Returns the basis points that get `true`, or undefined unless the flag has only the values true and false. */
+function shareOfOn({ variations }: Pick<Flag, 'variations'>, weights: readonly Weight[]): number | undefined {
+  const values = Object.values(variations)
+  if (weights.length === 0 || values.length > 2 || values.some((value) => typeof value !== 'boolean')) return undefined
+  return weights.reduce((sum, { variation, weight }) => sum + (variations[variation] === true ? weight : 0), 0)
+}
+
+/** Adds a short value to the name of its variation. */
+function variationText({ variations }: Pick<Flag, 'variations'>, name: string): string {
+  const value = variations[name]
+  const text = typeof value === 'object' || value === undefined ? '' : String(value)
+  return text === '' || text === name || text.length > valueCharactersMax ? name : `${name} (${text})`
+}

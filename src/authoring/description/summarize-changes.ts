@@ -1,0 +1,162 @@
+import type { Experiment, FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../../evaluation/model/model.ts'
+import { bucketsCount } from '../../evaluation/model/names.ts'
+import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { partsOf } from '../edits/parts.ts'
+import { serveLines, type TimeText, weightsText } from './definition-text.ts'
+import { type ChangedSetting, describeChanges } from './describe-changes.ts'
+import { describeGuard } from './guard-text.ts'
+import { fallthroughLabel, partLabel } from './part-labels.ts'
+import { describeShares } from './settings-text.ts'
+import { nameText } from './value-text.ts'
+import { listed } from './words.ts'
+
+/** A changed setting in the words of users. */
+export interface SummarizedChange extends ChangedSetting {
+  readonly label: string
+  /** One or a few sentences. Only `removed` and `added` have every detail. */
+  readonly summary: string
+}
+
+export interface SummaryOptions {
+  /** The time of the change, which decides the percentages of a schedule. */
+  readonly atMs: number
+  readonly time: TimeText
+  /** Formats the times in `removed` and `added`, which must differ for different times. Default: `time`. */
+  readonly lineTime?: TimeText
+  /** Wraps text that can contain words of users. Default: keeps it. */
+  readonly isolate?: (text: string) => string
+}
+
+/** Lines of a part, or steps of a schedule, in a summary. */
+const summarizedMax = 3
+
+/** Summarizes each setting that differs between two versions of a flag or segment. Null is a missing one. */
+export function summarizeChanges(
+  before: object | null,
+  after: object | null,
+  options: SummaryOptions,
+): readonly SummarizedChange[] {
+  const [left, right] = [partsOf(before), partsOf(after)]
+  return describeChanges(before, after, options.lineTime ?? options.time).map((stored) => {
+    const { path, name, environment } = stored
+    const change = name === 'enabled' ? withSwitchWords(stored) : stored
+    const flag = (after ?? before) as FlagDefinition
+    const label = name === 'fallthrough' ? attempt(() => fallthroughLabel(flag, environment)) : undefined
+    const named = { ...change, label: label ?? partLabel(name) }
+    const values = [left, right].map((parts) => parts.get(path) ?? parts.get(name))
+    const sentences = attempt(() => {
+      if (name === 'fallthrough') {
+        const isOn = (version: object | null) =>
+          servedIn(version as FlagDefinition, environment ?? 'default', options.atMs).enabled
+        const goesOn = before !== null && after !== null && !isOn(before) && isOn(after)
+        return serveSentences(flag, { label: named.label, goesOn }, values as (Serve | undefined)[], options)
+      }
+      if (name === 'experiment') return experimentSentences(values as (Experiment | undefined)[], options)
+      return name === 'rules' ? ruleSentences(change, options) : []
+    })
+    return { ...named, summary: sentences?.join('. ') || linesSummary(named, options) }
+  })
+}
+
+/** Drafts on the page can have any structure. */
+function attempt<Result>(describe: () => Result): Result | undefined {
+  try {
+    return describe()
+  } catch {
+    return undefined
+  }
+}
+
+function withSwitchWords(change: ChangedSetting): ChangedSetting {
+  const words = (line: string) => line.replace(/^true/, 'on').replace(/^false/, 'off')
+  return { ...change, removed: change.removed.map(words), added: change.added.map(words) }
+}
+
+/** `Owner: "web" → "payments"` */
+function linesSummary({ label, removed, added }: Omit<SummarizedChange, 'summary'>, { isolate }: SummaryOptions) {
+  const [left, right] = [removed, added].map((lines) => (isolate ?? String)(shortened(lines).join(', ')))
+  if (left && right) return `${label}: ${left} → ${right}`
+  return right ? `${label}: added ${right}` : left ? `${label}: removed ${left}` : label
+}
+
+function shortened(lines: readonly string[]): readonly string[] {
+  return lines.length > summarizedMax ? [...lines.slice(0, summarizedMax), '…'] : lines
+}
+
+/** `Added rule 2: if country is one of "DE", serve on`. Returns none if a line is no numbered rule. */
+function ruleSentences({ removed, added }: ChangedSetting, { isolate = String }: SummaryOptions): readonly string[] {
+  const byNumber = (lines: readonly string[]) =>
+    new Map(
+      lines.map((line) => /^(\d+)\. (.*?)(?: \(inherited\))?$/s.exec(line)).map((found) => [found?.[1], found?.[2]]),
+    )
+  const [gone, come] = [byNumber(removed), byNumber(added)]
+  const numbers = [...new Set([...gone.keys(), ...come.keys()])]
+  if (numbers.some((number) => gone.get(number) === come.get(number))) return []
+  const sentences = numbers.map((number) => {
+    const [was, is] = [gone.get(number), come.get(number)].map((text) => text && isolate(text))
+    if (was && is) return `Changed rule ${number}: ${was} → ${is}`
+    return is ? `Added rule ${number}: ${is}` : `Removed rule ${number}: ${was}`
+  })
+  return shortened(sentences)
+}
+
+function experimentSentences(
+  [before, after]: readonly (Experiment | undefined)[],
+  { isolate = String }: SummaryOptions,
+) {
+  if (!after) return ['Ended the experiment']
+  const events = isolate(listed(after.events.map(({ name }) => nameText(name))))
+  return [
+    `${before ? 'Changed the' : 'Started an'} experiment: it measures ${events}, compared with ${isolate(nameText(after.control))}`,
+  ]
+}
+
+/**
+ * Describes what changes immediately, then the schedule, the guards and the other settings of a rollout. If the flag
+ * goes on, no user had the former percentages, so the sentence leaves them out.
+ */
+function serveSentences(
+  flag: FlagDefinition,
+  { label, goesOn }: { readonly label: string; readonly goesOn: boolean },
+  [before, after]: readonly (Serve | undefined)[],
+  options: SummaryOptions,
+): readonly string[] {
+  if (!before || !after) return []
+  const { atMs, time, isolate = String } = options
+  const [was, is] = [before, after].map((serve) => isolate(currentText(serve, atMs, time)))
+  const [former, next] = [before, after].map((serve): Partial<Rollout> => ('rollout' in serve ? serve.rollout : {}))
+  const pending = ({ schedule = [] }: Partial<Rollout> = {}) => schedule.filter(({ at }) => Date.parse(at) > atMs)
+  const steps = (all: readonly ScheduleStep[]) => {
+    const shares = all.map(({ weights }) => isolate(describeShares(flag, weights)))
+    const first = time(all[0]?.at ?? '')
+    if (all.length === 1) return `${shares[0]} for ${first}`
+    const named = all.length > summarizedMax ? [...shares.slice(0, summarizedMax - 1), '…', shares.at(-1)] : shares
+    return `${all.length} steps (${named.join(' → ')}), starting ${first}`
+  }
+  const [canceled, scheduled] = [without(pending(former), pending(next)), without(pending(next), pending(former))]
+  const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
+    without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
+  return [
+    ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
+    ...(canceled.length > 0 ? [`Canceled ${steps(canceled)}`] : []),
+    ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
+    ...guards('Removed', former?.guards, next?.guards),
+    ...guards('Added', next?.guards, former?.guards),
+  ]
+}
+
+/** Describes a serve at a time, without its schedule and its guards: `25% on and 75% off, split by company`. */
+function currentText(serve: Serve, atMs: number, time: TimeText): string {
+  if (!('rollout' in serve)) return serveLines(serve, time).join(', ')
+  const { schedule: _schedule, guards: _guards, bandit, ...rollout } = serve.rollout
+  const weights = weightsOf(serve, atMs)
+  const whole = weights.find(({ weight }) => weight === bucketsCount)
+  const [, ...settings] = serveLines({ rollout }, time)
+  const automatic = bandit ? [`set by a bandit for ${nameText(bandit.event)}`] : []
+  return [whole ? nameText(whole.variation) : weightsText(weights), ...settings, ...automatic].join(', ')
+}
+
+function without<Item>(items: readonly Item[], others: readonly Item[]): readonly Item[] {
+  return items.filter((item) => !others.some((other) => sameJson(item, other)))
+}

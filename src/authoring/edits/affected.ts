@@ -1,0 +1,31 @@
+import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+
+/** Properties that all environments share and that affect evaluations. */
+const shared = [
+  'type',
+  'variations',
+  'metadata',
+  'availableTo',
+  'experiment',
+] as const satisfies readonly (keyof FlagDefinition)[]
+
+/**
+ * Returns the environments, of those in `known`, in which a change has an effect. Environments without settings of
+ * their own inherit those of `default`.
+ */
+export function environmentsAffected(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  known: readonly string[],
+): readonly string[] {
+  if (shared.some((name) => !sameJson(before[name], after[name]))) return known
+  return known.filter((name) => !sameJson(inForce(before, name), inForce(after, name)))
+}
+
+function inForce(flag: FlagDefinition, environment: string): object {
+  const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
+  const { offVariation, overrides, rules, fallthrough, prerequisites } = targeting
+  return { enabled, switchSchedule, offVariation, overrides, rules, fallthrough, prerequisites }
+}

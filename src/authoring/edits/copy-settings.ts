@@ -1,0 +1,61 @@
+import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { createMergePatch, withPart } from './merge-edits.ts'
+
+/** Returns the flag with all settings of one environment copied to the other. */
+export function withSettings<T extends FlagDefinition>(flag: T, from: string, to: string): T {
+  const [source, target] = [settingsIn(flag, from), settingsIn(flag, to)]
+  const { enabled, switchSchedule } = source
+  // An environment with its own switch does not inherit the schedule of `default`, and an empty one is invalid.
+  const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)
+  const switches = { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined }
+  const held = targetingOf(target) as Readonly<Record<string, unknown>>
+  const targeting = Object.entries(targetingOf(source)).filter(([name, value]) => !sameJson(value, held[name]))
+  const prefix = to === 'default' ? '' : `environments.${to}.`
+  return [...(isSwitchSame ? [] : Object.entries(switches)), ...targeting].reduce(
+    (document, [name, value]) => withPart(document, prefix + name, value),
+    flag,
+  )
+}
+
+function targetingOf({ targeting }: EffectiveSettings) {
+  const { overrides = {}, rules = [], prerequisites = [], fallthrough, offVariation } = targeting
+  return { overrides, rules, prerequisites, fallthrough, offVariation }
+}
+
+/** Copies the settings to an environment that may be new. */
+export function copied(flag: FlagDefinition, from: string, to: string, isNew: boolean): FlagDefinition {
+  if (!isNew) return withSettings(flag, from, to)
+  return { ...flag, environments: { ...flag.environments, [to]: firstSettings(flag, from) } }
+}
+
+/** Returns the merge patch that copies all settings of one environment to the other. */
+export function copyPatch(flag: FlagDefinition, from: string, to: string): object {
+  return createMergePatch(flag, withSettings(flag, from, to)) as object
+}
+
+/**
+ * Returns the first settings of a flag in a new environment: those of `from`, or off. The flag gets a switch of its own
+ * there, so that later changes of `default` do not turn it on.
+ */
+export function firstSettings(flag: FlagDefinition, from: string | undefined): object {
+  // A former key is always on, and serves what its flag serves.
+  if (from === undefined) return { enabled: renamedTo(flag) !== undefined }
+  const { enabled, switchSchedule } = settingsIn(flag, from)
+  return { ...flag.environments?.[from], enabled, ...(switchSchedule.length > 0 && { switchSchedule }) }
+}
+
+/**
+ * Disables a flag in the environments in which flags start disabled, unless it has a switch there. A former key is
+ * enabled there, because its switch-off would pass to the renamed flag.
+ */
+export function withOwnSwitches(flag: FlagDefinition, startingOff: readonly string[]): FlagDefinition {
+  const { environments = {} } = flag
+  const missing = startingOff.filter((name) => environments[name]?.enabled === undefined)
+  if (missing.length === 0) return flag
+  const enabled = renamedTo(flag) !== undefined
+  const added = missing.map((name) => [name, { enabled, ...environments[name] }] as const)
+  return { ...flag, environments: { ...environments, ...Object.fromEntries(added) } }
+}

@@ -1,0 +1,24 @@
+import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+
+/** The keys of the flags that change for the programs of an environment when it is removed. */
+export interface RemovalEffect {
+  /** Turned on or off. */
+  readonly switched: readonly string[]
+  /** Still on, but with the rules or percentages of `default`. */
+  readonly retargeted: readonly string[]
+}
+
+/** Returns what changes for the programs of an environment that then get the settings of `default`. */
+export function effectOfRemoval(flags: Iterable<FlagDefinition>, environment: string): RemovalEffect {
+  const [switched, retargeted]: [string[], string[]] = [[], []]
+  for (const flag of flags) {
+    const [own, next] = [settingsIn(flag, environment), settingsIn(flag, defaultEnvironment)]
+    const servedBy = ({ switchSchedule, targeting }: typeof own) => ({ switchSchedule, ...pickTargeting(targeting) })
+    const isOn = own.enabled || [...own.switchSchedule, ...next.switchSchedule].some((step) => step.enabled)
+    if (own.enabled !== next.enabled) switched.push(flag.key)
+    else if (isOn && !sameJson(servedBy(own), servedBy(next))) retargeted.push(flag.key)
+  }
+  return { switched, retargeted }
+}

@@ -1,0 +1,82 @@
+import type { FlagDefinition, Rule, Serve, Targeting, Weight } from './model.ts'
+
+/** The attribute with the variations that the application stored for a user, such as `new-checkout=on`. */
+export const assignedAttribute = 'assigned'
+
+/** Keys of flags never contain `=`. */
+export function assignedText(flagKey: string, variation: string): string {
+  return `${flagKey}=${variation}`
+}
+
+/** Returns whether `rulesForExisting` created a rule. */
+export function isForExisting({ id = '' }: Rule): boolean {
+  return id.startsWith('keep-') || id.startsWith('before-')
+}
+
+/** The targeting of a flag before its rollout changes. */
+export interface FormerRollout {
+  readonly flag: Pick<FlagDefinition, 'key' | 'experiment'>
+  readonly targeting: Targeting
+  /** The weights in force. */
+  readonly weights: readonly Weight[]
+}
+
+/** Only experiments keep the off variation, because a release has to reach the users who have it. */
+function isKept({ flag, targeting }: FormerRollout, variation: string): boolean {
+  return flag.experiment !== undefined || variation !== (targeting.offVariation ?? 'off')
+}
+
+/** Returns whether users lose a variation with the new weights: their buckets no longer belong to it. */
+export function loseVariation(former: FormerRollout, weights: readonly Weight[]): boolean {
+  const next = rangesOf(weights)
+  return rangesOf(former.weights).some(({ variation, start, end }) => {
+    const isCovered = next.some((one) => one.variation === variation && one.start <= start && one.end >= end)
+    return end > start && isKept(former, variation) && !isCovered
+  })
+}
+
+function rangesOf(weights: readonly Weight[]) {
+  let end = 0
+  return weights.map(({ variation, weight }) => {
+    const start = end
+    end += weight
+    return { variation, start, end }
+  })
+}
+
+/**
+ * Returns the rules of a flag and new ones under which existing users keep their variation. With `assigned`, these are
+ * the users with a variation that the application stored. Every other attribute is a date, and those before `now` keep
+ * the former rollout.
+ */
+export function rulesForExisting(former: FormerRollout, attribute: string, now: string): readonly Rule[] {
+  const { flag, weights } = former
+  const { rules = [], fallthrough } = former.targeting
+  if (!fallthrough) return rules
+  if (attribute !== assignedAttribute) {
+    const condition = { attribute, op: 'before', values: [now] } as const
+    return [...rules, { id: `before-${now}`, if: condition, serve: constant(fallthrough, weights) }]
+  }
+  const added = weights
+    .filter(({ variation, weight }) => weight > 0 && isKept(former, variation))
+    .map(({ variation }): Rule => {
+      const values = [assignedText(flag.key, variation)]
+      return { id: `keep-${variation}`, if: { attribute, op: 'eq', values }, serve: { variation } }
+    })
+  return [...rules, ...added.filter(({ id }) => !rules.some((rule) => rule.id === id))]
+}
+
+/** Returns a rollout with constant weights. Only the fallthrough can have guards and bandits. */
+function constant(serve: Serve, weights: readonly Weight[]): Serve {
+  if (!('rollout' in serve)) return serve
+  const { schedule: _s, curve: _c, guards: _g, bandit: _b, ...rollout } = serve.rollout
+  return { rollout: { ...rollout, weights } }
+}
+
+/** Returns the position of a new rule: the end, but before the rules for existing users, which would overrule it. */
+export function placeOfNewRule(rules: readonly Rule[]): number {
+  const isGenerated = ({ id = '', if: condition }: Rule) =>
+    /^before-\d{4}-\d\d-\d\dT/.test(id) ||
+    (id.startsWith('keep-') && 'attribute' in condition && condition.attribute === assignedAttribute)
+  return rules.findLastIndex((rule) => !isGenerated(rule)) + 1
+}

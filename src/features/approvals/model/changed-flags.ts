@@ -1,0 +1,22 @@
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+
+/** Changes of flags and segments, with the environments that they affect, such as a proposal. */
+interface ScopedChanges {
+  readonly changes: readonly {
+    readonly kind: string
+    readonly namespace: string
+    readonly before?: object | null | undefined
+    readonly after?: object | null | undefined
+  }[]
+  readonly environments: readonly { readonly namespace: string; readonly environment: string }[]
+}
+
+/** Returns each created or updated flag once for each affected environment of its namespace. */
+export function changedFlags({ changes, environments }: ScopedChanges) {
+  return changes.flatMap(({ kind, namespace, ...change }) => {
+    if (kind !== 'flag' || !change.after) return []
+    const [before, after] = [(change.before ?? undefined) as FlagDefinition | undefined, change.after as FlagDefinition]
+    const affected = environments.filter((scope) => scope.namespace === namespace)
+    return affected.map(({ environment }) => ({ namespace, environment, before, after }))
+  })
+}

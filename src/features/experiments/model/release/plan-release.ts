@@ -1,0 +1,185 @@
+import { defaultControl } from '../../../../authoring/edits/default-control.ts'
+import { withSettingsIn } from '../../../../authoring/edits/with-settings.ts'
+import { patchIn, settingsIn } from '../../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, Guard, Rollout, Weight } from '../../../../evaluation/model/model.ts'
+import { bucketsCount } from '../../../../evaluation/model/names.ts'
+import { rolloutIn, servedIn, weightsOf } from '../../../../evaluation/model/served.ts'
+import { mainVariation, toBasisPoints } from '../../../../evaluation/model/values/percentage.ts'
+import { areGrowing, formerPace, type LoggedFlag, type Pace, percentageOf, usualPace } from './release-pace.ts'
+
+/** The settings of a guard. It compares with the variation of the other users by default. */
+export type GuardRequest = Omit<Guard, 'against'> & { readonly against?: string | undefined }
+
+export interface ReleaseRequest {
+  readonly environment: string
+  /** Ascending percentages. The first applies immediately. Default: `defaultPace`. */
+  readonly steps?: readonly number[] | undefined
+  /** Default: `defaultPace`. */
+  readonly everyMs?: number | undefined
+  /** The newest entries of the audit log of the flag, to continue its last release. */
+  readonly log?: readonly LoggedFlag[] | undefined
+  /** Default: `defaultVariation`. */
+  readonly variation?: string | undefined
+  /** Replace the guards of the rollout for the same events. The others stay. */
+  readonly guards: readonly GuardRequest[]
+  /** Settings of the split. Those that are missing stay as they are. */
+  readonly split?: Pick<Rollout, 'algorithm' | 'bucketBy'>
+}
+
+export interface ReleasePlan {
+  readonly variation: string
+  /** The variation of the other users. */
+  readonly control: string
+  /** The start, and the times of the later steps. */
+  readonly stepsMs: readonly number[]
+  readonly guards: readonly Guard[]
+  /** The flag after the start. */
+  readonly flag: FlagDefinition
+  /** The merge patch that starts the release. */
+  readonly patch: object
+}
+
+/** A release cannot start as requested. The message has the reason and the next step. */
+export class ReleaseError extends Error {
+  /** The setting of the request that the user has to add or correct. */
+  readonly setting: 'variation' | undefined
+
+  constructor(message: string, setting?: 'variation') {
+    super(message)
+    this.setting = setting
+  }
+}
+
+/**
+ * Plans a release: the flag goes on, and one variation reaches more users with each step. No user who has the variation
+ * loses it, and the other users keep theirs. Throws ReleaseError.
+ */
+export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs: number): ReleasePlan {
+  const { environment, log = [], variation = defaultVariation(flag, environment, nowMs) } = request
+  const names = Object.keys(flag.variations)
+  if (variation === undefined || !names.includes(variation))
+    throw new ReleaseError(`Choose the variation to release. ${flag.key} has ${names.join(', ')}.`, 'variation')
+  const control = controlOf(flag, environment, variation, nowMs)
+  const current = currentPercentage(flag, environment, variation, nowMs)
+  if (current === 100)
+    throw new ReleaseError(`All users of ${flag.key} in ${environment} already have the variation ${variation}.`)
+  const pace = defaultPace(log, environment, variation, current)
+  const { steps = pace.steps, everyMs = pace.everyMs } = request
+  checkSteps(steps, current)
+
+  const held: Partial<Rollout> = rolloutIn(flag, environment) ?? {}
+  const { schedule: _steps, curve: _curve, bandit: _bandit, weights: _weights, guards: formerGuards, ...split } = held
+  const changed = Object.entries(request.split ?? {}).filter(([, value]) => value !== undefined)
+  if (current > 0 && changed.some(([name, value]) => String(value) !== String(split[name as keyof typeof split])))
+    throw new ReleaseError(`${current}% of the users have ${variation}, and another split would take it from them.`)
+  // The order decides which users a percentage includes.
+  const { fallthrough: former } = settingsIn(flag, environment).targeting
+  const isTurned = weightsOf(former, nowMs).filter(({ weight }) => weight > 0)[1]?.variation === variation
+  const weightsAt = (percentage: number): readonly Weight[] => {
+    const weight = toBasisPoints(percentage)
+    const weights = [
+      { variation, weight },
+      { variation: control, weight: bucketsCount - weight },
+    ]
+    return isTurned ? weights.reverse() : weights
+  }
+  // Later steps begin at whole seconds, which people can read.
+  const stepsMs = steps.map((_, index) => (index === 0 ? nowMs : Math.ceil(nowMs / 1_000) * 1_000 + index * everyMs))
+  const [first, ...schedule] = steps.map((percentage, index) => ({
+    at: new Date(stepsMs[index] as number).toISOString(),
+    weights: weightsAt(percentage),
+  }))
+  const kept = formerGuards?.map((guard) => ({ ...guard, against: control }))
+  const guards = withGuards(kept, request.guards, control)
+  const rollout: Rollout = {
+    ...split,
+    ...Object.fromEntries(changed),
+    weights: first?.weights ?? [],
+    ...(schedule.length > 0 && { schedule }),
+    ...(guards.length > 0 && { guards }),
+  }
+  const settings = { enabled: true, switchSchedule: undefined, fallthrough: { rollout } }
+  const fallthrough = {
+    variation: null,
+    jsonLogic: null,
+    rollout: { schedule: null, curve: null, bandit: null, ...rollout },
+  }
+  const patch = patchIn(environment, { enabled: true, fallthrough })
+  return { variation, control, stepsMs, guards, flag: withSettingsIn(flag, environment, settings), patch }
+}
+
+/** Returns the guards with these, which replace those for the same events. */
+export function withGuards(
+  held: readonly Guard[] = [],
+  added: readonly GuardRequest[],
+  control: string,
+): readonly Guard[] {
+  const others = held.filter(({ event }) => !added.some((guard) => guard.event === event))
+  return [...others, ...added.map((guard) => ({ ...guard, against: guard.against ?? control }))]
+}
+
+/** Returns the merge patch that sets the guards of a rollout. It is complete, because an environment can inherit it. */
+export function guardsPatch(rollout: Rollout, environment: string, guards: readonly Guard[]): object {
+  return patchIn(environment, { fallthrough: { rollout: { ...rollout, guards: guards.length > 0 ? guards : null } } })
+}
+
+/** Returns the variation that a new guard compares with: the off variation if it has a share, or else the largest. */
+export function guardControl(flag: FlagDefinition, environment: string, { weights }: Rollout): string {
+  const usual = defaultControl({ ...flag, offVariation: settingsIn(flag, environment).targeting.offVariation })
+  if (weights.some(({ variation }) => variation === usual)) return usual
+  return weights.toSorted((a, b) => b.weight - a.weight)[0]?.variation ?? usual
+}
+
+/** Returns `on`, or the only variation that is new to users or guarded. Returns undefined if the user has to choose. */
+export function defaultVariation(flag: FlagDefinition, environment: string, nowMs: number): string | undefined {
+  const { offVariation } = settingsIn(flag, environment).targeting
+  const others = Object.keys(flag.variations).filter((name) => name !== offVariation)
+  const { enabled, weights } = servedIn(flag, environment, nowMs)
+  const unserved = others.filter(
+    (name) => !(enabled && weights.some((one) => one.variation === name && one.weight > 0)),
+  )
+  const [guard] = rolloutIn(flag, environment)?.guards ?? []
+  const guarded = guard ? weights.map(({ variation }) => variation).filter((name) => name !== guard.against) : []
+  return mainVariation(flag) ?? [others, unserved, guarded].find((names) => names.length === 1)?.[0]
+}
+
+/** Returns the percentage of the rollout that has a variation. It is 0 while the flag is off. */
+export function currentPercentage(flag: FlagDefinition, environment: string, variation: string, nowMs: number): number {
+  if (!servedIn(flag, environment, nowMs).enabled) return 0
+  return percentageOf(weightsOf(settingsIn(flag, environment).targeting.fallthrough, nowMs), variation)
+}
+
+/** Returns the pace of the last release in the log, or else the usual one, from the current percentage on. */
+export function defaultPace(log: readonly LoggedFlag[], environment: string, variation: string, current: number): Pace {
+  const { steps, everyMs } = formerPace(log, environment, variation) ?? usualPace
+  const later = steps.filter((step) => step > current)
+  return { steps: current === 0 ? later : [current, ...later], everyMs }
+}
+
+function checkSteps(steps: readonly number[], current: number): void {
+  const [first] = steps
+  if (first === undefined || !areGrowing(steps))
+    throw new ReleaseError(`The steps must grow, such as ${usualPace.steps.join(' ')}.`)
+  if (first < current)
+    throw new ReleaseError(
+      `The rollout is at ${current}%, so users would lose the feature. Begin with ${current} or more.`,
+    )
+}
+
+/** Returns the variation that the other users have now. Throws ReleaseError if they have several. */
+function controlOf(flag: FlagDefinition, environment: string, variation: string, nowMs: number): string {
+  const { enabled } = servedIn(flag, environment, nowMs)
+  const { fallthrough, offVariation } = settingsIn(flag, environment).targeting
+  const served = enabled ? weightsOf(fallthrough, nowMs).filter(({ weight }) => weight > 0) : []
+  const current = new Set(served.map((one) => one.variation).filter((name) => name !== variation))
+  if (current.size > 1 || (enabled && fallthrough && 'jsonLogic' in fallthrough))
+    throw new ReleaseError(
+      `A release compares two variations, but ${flag.key} can serve more in ${environment}. Schedule its percentages instead.`,
+    )
+  const others = Object.keys(flag.variations).filter((name) => name !== variation)
+  const control = [...current, offVariation, 'off'].find((name) => name !== undefined && others.includes(name))
+  if (control !== undefined || others.length === 1) return control ?? (others[0] as string)
+  throw new ReleaseError(
+    `${flag.key} needs an off variation other than ${variation}, for the users outside the release.`,
+  )
+}

@@ -1,0 +1,55 @@
+import type { FlagDefinition, Rollout, Weight } from '../../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../../evaluation/model/served.ts'
+import { toPercent } from '../../../../evaluation/model/values/percentage.ts'
+
+/** The percentages of a release, and the time between them. */
+export interface Pace {
+  readonly steps: readonly number[]
+  readonly everyMs: number
+}
+
+/** An entry of the audit log. A segment can have the key of the flag. */
+export interface LoggedFlag {
+  readonly kind: string
+  readonly at: string
+  readonly after: object | null
+}
+
+/** Entries of the audit log in which callers look for the last release. */
+export const paceEntries = 50
+
+const minuteMs = 60_000
+
+export const usualPace: Pace = { steps: [5, 25, 50, 100], everyMs: 60 * minuteMs }
+
+/**
+ * Returns the pace of the last release of a variation, from the newest entries of the audit log. A stop removes the
+ * remaining steps from the flag, so only the log has them. Uneven steps get their longest interval.
+ */
+export function formerPace(log: readonly LoggedFlag[], environment: string, variation: string): Pace | undefined {
+  let start: { readonly at: string; readonly rollout: Rollout } | undefined
+  for (const { at, after } of log.filter(({ kind }) => kind === 'flag')) {
+    const rollout = after && rolloutIn(after as FlagDefinition, environment)
+    if (!rollout || (start && !leadsTo(rollout, start.rollout))) break
+    if (rollout.schedule?.length) start = { at, rollout }
+  }
+  if (!start) return undefined
+  const all = [{ at: start.at, weights: start.rollout.weights }, ...(start.rollout.schedule ?? [])]
+  const steps = all.map(({ weights }) => percentageOf(weights, variation))
+  const timesMs = all.map(({ at }) => Date.parse(at))
+  const longestMs = Math.max(minuteMs, ...timesMs.slice(1).map((ms, index) => ms - (timesMs[index] as number)))
+  return areGrowing(steps) ? { steps, everyMs: Math.round(longestMs / minuteMs) * minuteMs } : undefined
+}
+
+/** True if the earlier rollout has all steps of the later one, as before a user has run a step early. */
+function leadsTo(earlier: Rollout, { schedule = [] }: Rollout): boolean {
+  return schedule.every(({ at }) => earlier.schedule?.some((step) => step.at === at))
+}
+
+export function percentageOf(weights: readonly Weight[], variation: string): number {
+  return toPercent(weights.reduce((sum, share) => sum + (share.variation === variation ? share.weight : 0), 0))
+}
+
+export function areGrowing(steps: readonly number[]): boolean {
+  return steps.every((step, index) => step > (steps[index - 1] ?? -1))
+}
