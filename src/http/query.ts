@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { FlagsError } from '../base/errors.ts'
-import type { Scope } from './schemas.ts'
+import type { Scope } from '../base/scope.ts'
 
 /** Query parameters as the parser returns them: a repeated name is a list. */
 export type Query = Readonly<Record<string, string | readonly string[]>>

@@ -84,7 +84,6 @@ export type WriteQuery = z.infer<typeof writeQuery>
 export const scopeFields = { namespace, environment }
 /** Query parameters of a read that depends on the environment. */
 export const scopeQuery = z.strictObject(scopeFields)
-export type Scope = z.infer<typeof scopeQuery>
 
 /** Query parameters of an evaluation by GET. Only for the API document, because `contextFromQuery` parses them. */
 export const contextQuery = z

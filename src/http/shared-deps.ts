@@ -2,17 +2,22 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import manifest from '../../package.json' with { type: 'json' }
 import { nodeTime } from '../base/node-time.ts'
+import { yieldEvery } from '../base/pauses/yield-every.ts'
+import { createWarningCollector } from '../catalog/warnings/change-warnings.ts'
 import type { EvaluationCounter } from '../counters/evaluations/evaluation-counter.ts'
+import { AnonymousRequests } from '../counters/metering/anonymous-requests.ts'
+import { createEvaluationMeter } from '../counters/metering/evaluation-meter.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
+import { ConnectedClients } from '../receipts/connected-clients.ts'
+import { FlagTimes } from '../receipts/flag-times.ts'
+import { receiptHere } from '../receipts/receipt.ts'
+import { SdkUses } from '../translation/sdk-uses.ts'
+import { createTranslations } from '../translation/translations.ts'
 import { type Callers, createCallers, type RateLimitOf } from './access/callers.ts'
 import { createLogins } from './access/logins.ts'
-import { AnonymousRequests } from './compat/anonymous-requests.ts'
-import { SdkUses } from './compat/sdk-uses.ts'
-import { createTranslations } from './compat/translations.ts'
 import { createFreshness } from './evaluation/freshness.ts'
+import { ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
-import { createEvaluationMeter } from './metering/evaluation-meter.ts'
-import { ReportedSequences } from './metering/repeated-reports.ts'
 import { createRegistry } from './metrics.ts'
 import { neighbours } from './neighbours.ts'
 import { peerAgreement } from './peer-agreement.ts'
@@ -21,10 +26,7 @@ import type { ErrorLog } from './server/error-log.ts'
 import { createResponseCache } from './server/response-cache.ts'
 import type { NodeApi, RouteServices } from './services.ts'
 import { ChangeRounds } from './stream/change-rounds.ts'
-import { ConnectedClients } from './stream/clients.ts'
-import { FlagTimes } from './stream/flag-times.ts'
 import { createFrames } from './stream/frames.ts'
-import { receiptHere } from './stream/receipt.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
@@ -33,7 +35,6 @@ import type { ConnectionCuts } from './transport/http-server.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
 import { limitsFor, memoryBytes } from './transport/memory.ts'
 import { RelayedStreams } from './workers/relayed-streams.ts'
-import { createWarningCollector } from './writes/change-warnings.ts'
 
 export interface AppDeps extends NodeApi {
   readonly logger: Logger
@@ -88,9 +89,10 @@ export function createSharedDeps(
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
-  const translations = createTranslations(catalog.ruleset, formats)
+  const limits = limitsFor(memoryBytes())
+  const translations = createTranslations(catalog.ruleset, formats, limits.translatedFlags)
   const sdkUses = new SdkUses(deps.keyUses, translations)
-  const anonymous = new AnonymousRequests()
+  const anonymous = new AnonymousRequests(() => nodeTime.wallMs())
   const stopReviewing = catalog.keys.onChange(() => streams.review())
   return {
     ...deps,
@@ -102,7 +104,7 @@ export function createSharedDeps(
     changes,
     clients: reachParts.clients,
     reachHere: (question) => receiptHere(question, reachParts),
-    documents: createResponseCache(budgets.documents, limitsFor(memoryBytes()).documents),
+    documents: createResponseCache(budgets.documents, limits.documents),
     frames: createFrames(catalog, recent),
     freshness: createFreshness({ catalog, recent, requestSync }),
     logError,
@@ -117,7 +119,9 @@ export function createSharedDeps(
     anonymous,
     translations,
     warningCollector: createWarningCollector({
-      catalog,
+      ruleset: catalog.ruleset,
+      wallMs: () => nodeTime.wallMs(),
+      yieldEvery,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
       ofClients: (flag, view, result) => [
         ...sdkUses.warningsOf(flag, view, result),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { ProgramStreams } from '../../src/http/stream/program-streams.ts'
-import { StreamClient } from '../../src/http/stream/stream-client.ts'
+import { ProgramStreams } from '../../src/receipts/program-streams.ts'
+import { StreamClient } from '../../src/receipts/stream-client.ts'
 
 const description = { namespace: 'default', environment: 'default', name: 'shop', address: '10.0.0.1' }
 const connections = [{}, {}, {}, {}]

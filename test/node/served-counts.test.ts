@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { joinClientLabel } from '../../src/counters/metering/client-label.ts'
+import { createEnrollment } from '../../src/counters/metering/enrollment.ts'
 import { parseFlag } from '../../src/evaluation/compile/check/parse.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
-import { joinClientLabel } from '../../src/http/metering/client-label.ts'
-import { createEnrollment } from '../../src/http/metering/enrollment.ts'
 import { ServedCounts } from '../../src/node/workers/served-counts.ts'
 
 test('the report of a worker names a service that evaluates rarely, among many versions of a browser', () => {

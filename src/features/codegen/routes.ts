@@ -10,12 +10,12 @@ import { addWarning } from '../../http/add-warning.ts'
 import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
-import type { SdkTranslator } from '../../http/compat/sdk-format.ts'
-import type { Translation } from '../../http/compat/translation.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { key } from '../../http/schemas.ts'
 import { jsonParts } from '../../http/server/response-cache.ts'
 import type { App } from '../../http/types.ts'
+import type { SdkTranslator } from '../../translation/sdk-format.ts'
+import type { Translation } from '../../translation/translation.ts'
 
 export type ManifestDeps = Pick<PolledDeps, 'documents' | 'logger' | 'translations'> & CountDeps
 

@@ -1,4 +1,4 @@
-import { RecentBatches } from '../../http/metering/repeated-reports.ts'
+import { RecentBatches } from '../../http/evaluation/repeated-reports.ts'
 import type { Feature, NodeServices } from '../../node/feature.ts'
 import type { Usage } from '../usage/model/usage.ts'
 import { createComparisonData, hintOf } from './comparison-data.ts'

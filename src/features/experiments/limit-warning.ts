@@ -1,6 +1,6 @@
 import { sampledVariationsMax } from '../../base/limits.ts'
+import type { Warn } from '../../catalog/warnings/change-warnings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
-import type { Warn } from '../../http/writes/change-warnings.ts'
 import { mayCompare } from './model/comparisons-in-force.ts'
 import type { Samples } from './model/samples.ts'
 

@@ -1,7 +1,7 @@
+import type { Warn } from '../../catalog/warnings/change-warnings.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Warn } from '../../http/writes/change-warnings.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
 
 /** Warns of a change after which the subjects of an experiment no longer count. */

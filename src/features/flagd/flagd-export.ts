@@ -10,7 +10,7 @@ import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
 import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch } from '../../http/server/etag.ts'
+import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
 import type { SendExport } from '../../http/services.ts'
 import { shareConditions } from './model/share-conditions.ts'
@@ -47,7 +47,8 @@ export function createFlagdExport({
     const userAgent = request.headers['user-agent'] ?? ''
     const [, language] = strictProviders.exec(userAgent) ?? []
     const translation = await translations.in(language ? shortFlagdFormat : flagdFormat).of(scope)
-    const { items, environment, etag } = translation
+    const { items, environment } = translation
+    const etag = weakEtagOf(translation.state)
     reply.header('etag', etag).header('cache-control', revalidated)
     if (!userAgent.endsWith(preparation)) addWarning(reply, reportOmitted(scope, translation))
     if (matchesIfNoneMatch(request, etag)) return reply.code(304).send()

@@ -1,5 +1,5 @@
 import { conditionText } from '../../formats/json-logic/flag-logic.ts'
-import type { SdkFormat } from '../../http/compat/sdk-format.ts'
+import type { SdkFormat } from '../../translation/sdk-format.ts'
 import { type ExportedFlagd, exportFlagd } from './model/export-flagd.ts'
 import { messageTextMax } from './model/share-conditions.ts'
 

@@ -37,7 +37,7 @@ export function configurationRoute(app: App, { documents, logger, node, sdkUses,
       const translation = await translations.in(goffFormat).of(scope)
       const wanted = request.body?.flags?.length ? [...new Set(request.body.flags)].sort() : undefined
       const selection = wanted ? hash('sha256', JSON.stringify(wanted), 'base64url').slice(0, 22) : ''
-      const etag = wanted ? weakEtagOf(`${translation.etag.replace(/^W\/|"/g, '')}-${selection}`) : translation.etag
+      const etag = wanted ? weakEtagOf(`${translation.state}-${selection}`) : weakEtagOf(translation.state)
       // One provider removes its flags after a 304 without an entity tag.
       reply.header('etag', etag).header('cache-control', revalidated)
       addWarning(reply, reportOmitted(scope, translation))

@@ -1,4 +1,4 @@
-import type { SdkFormat } from '../../http/compat/sdk-format.ts'
+import type { SdkFormat } from '../../translation/sdk-format.ts'
 import { exportGoff } from './model/export-goff.ts'
 import type { GoffFlag } from './model/goff-document.ts'
 

@@ -1,4 +1,4 @@
-import { noSegments, type SdkFormat, type SegmentTexts } from '../../http/compat/sdk-format.ts'
+import { noSegments, type SdkFormat, type SegmentTexts } from '../../translation/sdk-format.ts'
 import type { ExportedSegment } from './model/export-document.ts'
 import { exportFlag } from './model/export-flag.ts'
 

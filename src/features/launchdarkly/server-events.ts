@@ -1,6 +1,6 @@
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
-import type { Translation, TranslationChanges } from '../../http/compat/translation.ts'
 import { frameParts, frameText } from '../../http/stream/sse.ts'
+import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import { type ServerFlag, versioned } from './launchdarkly-format.ts'
 
 let lastVersion = 0

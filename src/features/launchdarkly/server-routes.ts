@@ -10,7 +10,7 @@ import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { updatesBy } from '../../http/compat/shared-frames.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch } from '../../http/server/etag.ts'
+import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
 import { launchDarklyFormat, versioned } from './launchdarkly-format.ts'
@@ -52,9 +52,9 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
       const all = await cache.of(scope)
-      reply.header('etag', all.etag).header('cache-control', revalidated)
+      reply.header('etag', weakEtagOf(all.state)).header('cache-control', revalidated)
       addWarning(reply, reportOmitted(scope, all))
-      if (matchesIfNoneMatch(request, all.etag)) return reply.code(304).send()
+      if (matchesIfNoneMatch(request, weakEtagOf(all.state))) return reply.code(304).send()
       const name = `launchdarkly ${scope.namespace} ${all.environment}`
       return documents.send(request, reply, { name, version: all.state, parts: () => documentParts(all) })
     },

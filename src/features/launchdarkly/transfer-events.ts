@@ -1,7 +1,7 @@
 import type { Update } from '../../http/compat/follow-state.ts'
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
-import type { Translation } from '../../http/compat/translation.ts'
 import { frameText } from '../../http/stream/sse.ts'
+import type { Translation } from '../../translation/translation.ts'
 import { type ServerFlag, versioned } from './launchdarkly-format.ts'
 import { type Change, inOrder, versionOf } from './server-events.ts'
 

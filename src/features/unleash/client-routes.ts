@@ -7,7 +7,6 @@ import { type FollowDeps, followTranslation } from '../../http/compat/follow-sta
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { updatesBy } from '../../http/compat/shared-frames.ts'
-import type { Translation } from '../../http/compat/translation.ts'
 import { notePoll, whenReady } from '../../http/evaluation/all-flags.ts'
 import type {
   ClientRequest,
@@ -19,11 +18,12 @@ import type {
 import { addClientRoutes } from '../../http/evaluation/client-route.ts'
 import { scopeWarning } from '../../http/evaluation/warnings.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
-import { matchesIfNoneMatch } from '../../http/server/etag.ts'
+import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import type { Packed } from '../../http/server/response-cache.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendJson } from '../../http/writes/writing.ts'
+import type { Translation } from '../../translation/translation.ts'
 import { deltaParts, featuresParts, frameSince } from './feature-events.ts'
 import { inlineUnleashFormat, unleashFormat } from './sdk-format.ts'
 
@@ -62,10 +62,10 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
       const startedMs = performance.now()
       const cache = cacheFor(headers)
       const known = cache.known(scope)
-      if (known && matchesIfNoneMatch(request, known.etag)) return respond(request, known, null, startedMs)
+      if (known && matchesIfNoneMatch(request, weakEtagOf(known.state))) return respond(request, known, null, startedMs)
       return async () => {
         const all = await cache.of(scope)
-        if (matchesIfNoneMatch(request, all.etag)) return respond(request, all, null, startedMs)
+        if (matchesIfNoneMatch(request, weakEtagOf(all.state))) return respond(request, all, null, startedMs)
         const name = `unleash ${url} ${all.segments.size > 0} ${scope.namespace} ${all.environment}`
         const wanted = { name, version: all.state, parts: () => partsOf(all) }
         return respond(request, all, await documents.pack({ headers, caller, ip }, wanted), startedMs)
@@ -84,7 +84,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   ): ClientResponse {
     const { scope } = request
     const headers: Record<string, string> = {
-      etag: all.etag,
+      etag: weakEtagOf(all.state),
       'cache-control': revalidated,
       'unleash-client-spec': specification,
     }

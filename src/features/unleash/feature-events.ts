@@ -1,8 +1,8 @@
 import { unleashHydrationBytesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { sharedFrames } from '../../http/compat/shared-frames.ts'
-import type { Translation, TranslationChanges } from '../../http/compat/translation.ts'
 import { frameText } from '../../http/stream/sse.ts'
+import type { Translation, TranslationChanges } from '../../translation/translation.ts'
 import type { ServerFeature } from './sdk-format.ts'
 
 type Features = Translation<ServerFeature>

@@ -1,12 +1,13 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { countOf } from '../../counters/metering/anonymous-count.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
 import { scopeOfRequest } from '../../http/access/scope.ts'
+import { askerOf } from '../../http/access/sender.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import type { ClientServices } from '../../http/evaluation/client-route.ts'
 import { addClientRoutes, toClientRequest } from '../../http/evaluation/client-route.ts'
-import { countOf } from '../../http/metering/anonymous-count.ts'
 import type { Query } from '../../http/query.ts'
 import type { App } from '../../http/types.ts'
 import { contextIn, frontendConfig, toggleOf, unleashAppRoutes, withEnvironmentAsField } from './app-routes.ts'
@@ -41,7 +42,7 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
       const nowMs = nodeTime.wallMs()
       anonymous.add(scope, countOf(context), nowMs)
       const evaluation = flag.evaluate(context, nowMs)
-      meter.count(flag, evaluation, { context, nowMs, ...meter.askerOf(request) })
+      meter.count(flag, evaluation, { context, nowMs, ...askerOf(request) })
       return reply.send(toggleOf(name, evaluation, ruleset.flag(scope.namespace, name)?.tags))
     },
   })

@@ -1,4 +1,4 @@
-import { noSegments, type SdkFormat, type SegmentTexts } from '../../http/compat/sdk-format.ts'
+import { noSegments, type SdkFormat, type SegmentTexts } from '../../translation/sdk-format.ts'
 import { type ExportedFeature, exportFeature } from './model/export-feature.ts'
 import { SharedLists } from './model/shared-lists.ts'
 

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { keyCharactersMax, reportedCountsMax, reportedTimesMax } from '../../base/limits.ts'
 import { evaluating } from '../../http/access/access.ts'
-import { clientLabel } from '../../http/metering/client-label.ts'
+import { clientLabel } from '../../http/access/sender.ts'
 import { newFlag } from '../../http/openapi/examples.ts'
 import { instant, scopeQuery } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'

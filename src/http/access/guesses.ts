@@ -1,7 +1,7 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { failingNetworksMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../base/limits.ts'
-import { networkOf } from '../transport/network-of.ts'
+import { networkOf } from '../../base/network-of.ts'
 import { RateWindows } from './rate-limit.ts'
 
 /**

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyRequest } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
+import type { Scope } from '../../base/scope.ts'
 import type { Confinement } from '../../catalog/ports.ts'
 import { type Query, scopeHeader, single } from '../query.ts'
-import type { Scope } from '../schemas.ts'
 import type { Access, ScopeSource } from './access.ts'
 
 interface ScopeSources {

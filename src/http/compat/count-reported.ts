@@ -1,5 +1,5 @@
+import type { Scope } from '../../base/scope.ts'
 import type { Json } from '../../evaluation/model/model.ts'
-import type { Scope } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
 
 export type CountDeps = Pick<RouteServices, 'catalog' | 'meter'>

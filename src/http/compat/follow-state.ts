@@ -1,13 +1,14 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { networkOf } from '../../base/network-of.ts'
+import type { StreamClient } from '../../receipts/stream-client.ts'
+import type { Translation } from '../../translation/translation.ts'
+import type { TranslationCache } from '../../translation/translation-cache.ts'
 import { scopeOfRequest } from '../access/scope.ts'
 import type { RouteServices } from '../services.ts'
+import { noteStream } from '../stream/note-clients.ts'
 import type { EventStream } from '../stream/sse.ts'
 import { startEventStream } from '../stream/start-event-stream.ts'
-import type { StreamClient } from '../stream/stream-client.ts'
-import { networkOf } from '../transport/network-of.ts'
 import { onClose } from '../transport/on-close.ts'
-import type { Translation } from './translation.ts'
-import type { TranslationCache } from './translation-cache.ts'
 
 export type FollowDeps = Pick<RouteServices, 'changes' | 'clients' | 'isAdmitted' | 'streams'>
 
@@ -88,7 +89,7 @@ export async function followState(
         return undefined
       },
     })
-    client = kind && clients.follow(request, reply.raw, { kind, canAnswer: false })
+    client = kind && noteStream(clients, reply, { kind, canAnswer: false })
     return opened
   }
   onClose(reply.raw, changes.join(update))

@@ -1,5 +1,5 @@
-import type { Scope } from '../schemas.ts'
-import type { Translation } from './translation.ts'
+import type { Scope } from '../../base/scope.ts'
+import type { Translation } from '../../translation/translation.ts'
 
 /** Maximum flags in the header. The log contains up to 100. */
 const namedMax = 10

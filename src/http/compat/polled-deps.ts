@@ -1,8 +1,8 @@
 import type { Logger } from 'pino'
+import type { SdkUses } from '../../translation/sdk-uses.ts'
+import type { Translations } from '../../translation/translations.ts'
 import type { NodeView } from '../ports.ts'
 import type { ResponseCache } from '../server/response-cache.ts'
-import type { SdkUses } from './sdk-uses.ts'
-import type { Translations } from './translations.ts'
 
 /** Dependencies of the documents that providers poll. */
 export interface PolledDeps {

@@ -1,6 +1,6 @@
+import { changesSince, type Translation, type TranslationChanges } from '../../translation/translation.ts'
 import { bytesOf } from '../server/response-cache.ts'
 import type { FollowedTranslation } from './follow-state.ts'
-import { changesSince, type Translation, type TranslationChanges } from './translation.ts'
 
 /** Returns the frame for a stream that has last received the state `sent`, or '' for none. null if nothing changed. */
 export type FrameSince<Item> = (translation: Translation<Item>, sent: string) => Promise<Buffer | null>

@@ -1,9 +1,9 @@
 import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { parseInstant } from '../../evaluation/compile/time/instant.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { inEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag, Rollout, Serve } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import { inEnvironment } from '../views/environment-view.ts'
 
 /** A schedule that changes the responses of a flag. */
 interface Course {

@@ -4,12 +4,14 @@ import type { InputIssue } from '../../base/errors.ts'
 import { keyCharactersMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
+import type { Scope } from '../../base/scope.ts'
 import type { Catalog } from '../../catalog/ports.ts'
+import type { EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
+import { countsIn, mayReport } from '../../counters/metering/page-subjects.ts'
 import type { OutcomeObserver, Tracked, TrackedOutcome } from '../../counters/outcome-observer.ts'
-import type { EvaluationMeter } from '../metering/evaluation-meter.ts'
-import { countsIn, mayReport } from '../metering/page-subjects.ts'
+import { askerOf } from '../access/sender.ts'
 import type { EventSink } from '../ports.ts'
-import { context, type Scope } from '../schemas.ts'
+import { context } from '../schemas.ts'
 import { toFlagsError } from '../server/problem.ts'
 import { parsed } from '../server/zod-validator.ts'
 import { checkContext } from './context.ts'
@@ -39,7 +41,7 @@ export type SentOutcome = Omit<TrackedOutcome, 'namespace' | 'environment'>
 export interface OutcomeDeps {
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly events?: EventSink | undefined
-  readonly meter: Pick<EvaluationMeter, 'askerOf' | 'weightOf'>
+  readonly meter: Pick<EvaluationMeter, 'weightOf'>
   readonly outcomes: OutcomeObserver
 }
 
@@ -54,7 +56,7 @@ export function prepareOutcomes(
   sent: readonly SentOutcome[],
 ): () => Promise<Record<Tracked, number>> {
   const tracked = sent.map((event) => ({ ...event, namespace, environment }))
-  const { trust } = meter.askerOf(request)
+  const { trust } = askerOf(request)
   const isCounted = countsIn(trust, catalog.ruleset.environment(namespace, environment))
   function track(outcome: TrackedOutcome, nowMs: number): Tracked {
     if (!isCounted || !mayReport(trust, outcome.event)) return 'unknownEvent'

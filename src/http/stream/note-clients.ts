@@ -1,7 +1,32 @@
+import type { IncomingHttpHeaders } from 'node:http'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { murmur32 } from '../../base/hashing/hash.ts'
+import type { Scope } from '../../base/scope.ts'
+import type { ClientDescription, ClientKind, Poll } from '../../receipts/client.ts'
+import { pollerOf } from '../../receipts/client.ts'
+import type { ConnectedClients } from '../../receipts/connected-clients.ts'
+import { StreamClient } from '../../receipts/stream-client.ts'
+import type { NodeReceipt } from '../../schemas/receipt.ts'
+import type { Caller } from '../access/authenticator.ts'
+import { scopeOfRequest } from '../access/scope.ts'
+import { onClose } from '../transport/on-close.ts'
 import type { App } from '../types.ts'
-import { contactOf } from './client.ts'
-import type { ConnectedClients } from './clients.ts'
-import { pollOf } from './poll.ts'
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** The kind of client that keeps its flags current with the route, or reports there. */
+    client?: ClientKind
+    /** True for reports, which show that a client has read its stream. */
+    reports?: true
+  }
+  interface FastifyInstance {
+    readonly clients: ConnectedClients
+    /** Returns what `GET /flags/:key/reach` at another node reports about this one. */
+    answerNode(question: unknown): Promise<NodeReceipt | undefined>
+  }
+}
+
+const nameCharactersMax = 64
 
 /** Notes polls and reports of clients at the routes that state a `client`. See `ConnectedClients`. */
 export function noteClients(app: App, clients: ConnectedClients): void {
@@ -13,7 +38,7 @@ export function noteClients(app: App, clients: ConnectedClients): void {
     route.onResponse.push((request, reply, done) => {
       const isUnchanged = reply.statusCode === 304
       const isStream = reply.getHeader('content-type') === 'text/event-stream'
-      if (reports) clients.reported(request)
+      if (reports) clients.reported(programOf(request), request.socket)
       else if (!isStream && (isUnchanged || reply.statusCode === 200)) {
         const startedMs = performance.now() - reply.elapsedTime
         const poll = pollOf(contactOf(request), { kind, isEvaluated, isUnchanged, startedMs })
@@ -22,4 +47,90 @@ export function noteClients(app: App, clients: ConnectedClients): void {
       done()
     })
   })
+}
+
+/** Notes the client of a stream until its response ends. `canAnswer` is true if its protocol has confirmations. */
+export function noteStream(
+  clients: ConnectedClients,
+  { request, raw }: FastifyReply,
+  { kind, canAnswer }: { readonly kind: ClientKind; readonly canAnswer: boolean },
+): StreamClient {
+  const stream = new StreamClient(describe(contactOf(request), kind), canAnswer)
+  onClose(raw, clients.addStream(stream, programOf(request)))
+  return stream
+}
+
+/** The response to a client that asked for all flags. */
+export interface PollResult {
+  readonly kind: ClientKind
+  /** True if the node evaluates the flags for a user. */
+  readonly isEvaluated: boolean
+  /** True if the client already had the current flags. */
+  readonly isUnchanged: boolean
+  readonly startedMs: number
+}
+
+/** Returns undefined for programs that evaluate for many users. They send no entity tag, and keep no responses. */
+export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: PollResult): Poll | undefined {
+  if (isEvaluated && contact.headers['if-none-match'] === undefined) return undefined
+  const program = programOf(contact)
+  const poller = pollerOf(contact, program)
+  return {
+    id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
+    description: describe(contact, kind),
+    loadedBy: isUnchanged ? undefined : program,
+    statedIntervalMs: statedIntervalIn(contact.headers),
+    startedMs,
+  }
+}
+
+/** Returns the milliseconds between polls that an SDK states. */
+function statedIntervalIn(headers: IncomingHttpHeaders): number | undefined {
+  const stated = Number(headers['unleash-interval'])
+  return stated > 0 ? stated : undefined
+}
+
+/** A request of a client. */
+export interface Contact extends Scope {
+  readonly headers: IncomingHttpHeaders
+  readonly ip: string
+  readonly caller: Pick<Caller, 'id' | 'name'> | null
+  /** Distinguishes browsers with the same address by their users. */
+  readonly asked: unknown
+}
+
+/** Describes a request that Fastify has parsed. */
+function contactOf(request: FastifyRequest): Contact {
+  const { headers, ip, caller, params, body } = request
+  return { ...scopeOfRequest(request), headers, ip, caller, asked: [params, body] }
+}
+
+function describe({ namespace, environment, headers, ip, caller }: Contact, kind: ClientKind): ClientDescription {
+  const [, application] = /application-id\/(\S+)/.exec(String(headers['x-launchdarkly-tags'])) ?? []
+  const name = short(headers['unleash-appname'] ?? application) ?? caller?.name
+  return { namespace, environment, kind, name, instance: instanceIn(headers), address: ip }
+}
+
+/**
+ * Identifies a program by the id that its SDK generates. All other properties can be equal for several programs, so
+ * they count together. Users choose the instance id of Unleash, and its SDK for Python 5 has a constant one.
+ */
+function programOf({ headers, ip, caller }: Pick<Contact, 'headers' | 'ip' | 'caller'>): string {
+  const id = generatedIdIn(headers)
+  if (id !== undefined) return id
+  const instance = instanceIn(headers)
+  return `${ip} ${caller?.id} ${short(headers['unleash-appname'])} ${instance ?? short(headers['user-agent'])}`
+}
+
+function generatedIdIn(headers: IncomingHttpHeaders): string | undefined {
+  return short(headers['x-launchdarkly-instance-id'] ?? headers['unleash-connection-id'])
+}
+
+function instanceIn(headers: IncomingHttpHeaders): string | undefined {
+  return short(headers['flags-instance'] ?? headers['unleash-instanceid'])
+}
+
+/** Returns undefined for an empty text. */
+function short(text: string | readonly string[] | undefined): string | undefined {
+  return text ? String(text).slice(0, nameCharactersMax) : undefined
 }

@@ -1,9 +1,9 @@
+import type { Scope } from '../../base/scope.ts'
 import { isForPages } from '../../evaluation/model/available-to.ts'
 import { referencesOf } from '../../evaluation/model/dependents.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { flagReferences, segmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Scope } from '../schemas.ts'
 
 /** Flags and segments that the hints name. */
 const namedMax = 20

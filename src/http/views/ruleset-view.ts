@@ -1,8 +1,8 @@
+import type { Scope } from '../../base/scope.ts'
+import { type InEnvironment, inEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
-import type { Scope } from '../schemas.ts'
-import { type InEnvironment, inEnvironment } from './environment-view.ts'
 import { readableFlag } from './older-clients.ts'
 import {
   hiddenCondition,

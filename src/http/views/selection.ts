@@ -1,9 +1,9 @@
 import { z } from 'zod'
+import type { Scope } from '../../base/scope.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import { hasTag } from '../../evaluation/model/tags.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
-import type { Scope } from '../schemas.ts'
 
 /** Query parameters that select flags, as in `GET /flags`. A flag must match all of them. */
 export const selectionFields = {

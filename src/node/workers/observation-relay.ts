@@ -1,8 +1,8 @@
+import type { Expose } from '../../counters/metering/enrollment.ts'
 import type { Weights } from '../../evaluation/compile/serve/split.ts'
 import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
-import type { Expose } from '../../http/metering/enrollment.ts'
-import type { Poll } from '../../http/stream/poll.ts'
 import type { Exposures, Observations } from '../../http/workers/worker-api.ts'
+import type { Poll } from '../../receipts/client.ts'
 
 /** Milliseconds for which observations wait. Waking the main thread takes longer than an evaluation. */
 const waitMs = 10

@@ -1,16 +1,16 @@
+import type { Scope } from '../../base/scope.ts'
 import {
   type AnonymousCount,
   type AnonymousCounter,
   addCount,
   noRequests,
-} from '../../http/metering/anonymous-count.ts'
-import { BufferedCounts } from '../../http/metering/buffered-counts.ts'
-import type { CountedEvaluation, Enrollment } from '../../http/metering/enrollment.ts'
-import { counting, type EvaluationMeter } from '../../http/metering/evaluation-meter.ts'
-import { nameOf } from '../../http/metering/flag-tallies.ts'
-import type { CountedFlag } from '../../http/metering/flag-tally.ts'
-import { RecentClients } from '../../http/metering/recent-clients.ts'
-import type { Scope } from '../../http/schemas.ts'
+} from '../../counters/metering/anonymous-count.ts'
+import { BufferedCounts } from '../../counters/metering/buffered-counts.ts'
+import type { CountedEvaluation, Enrollment } from '../../counters/metering/enrollment.ts'
+import { counting, type EvaluationMeter } from '../../counters/metering/evaluation-meter.ts'
+import { nameOf } from '../../counters/metering/flag-tallies.ts'
+import type { CountedFlag } from '../../counters/metering/flag-tally.ts'
+import { RecentClients } from '../../counters/metering/recent-clients.ts'
 import type { ConnectionCuts } from '../../http/transport/http-server.ts'
 import type { Served } from '../../http/workers/worker-api.ts'
 

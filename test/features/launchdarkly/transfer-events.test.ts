@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdarkly-format.ts'
 import { transferUpdate } from '../../../src/features/launchdarkly/transfer-events.ts'
-import { TranslationCache } from '../../../src/http/compat/translation-cache.ts'
+import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { frameSince } from '../../../src/features/unleash/feature-events.ts'
 import { unleashFormat } from '../../../src/features/unleash/sdk-format.ts'
-import { TranslationCache } from '../../../src/http/compat/translation-cache.ts'
+import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 
 const options = { actor: { id: 'test', name: 'test', from: '' } }

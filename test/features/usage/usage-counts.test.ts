@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { clientFamily } from '../../../src/http/metering/flag-tally.ts'
-import { FrequentNames } from '../../../src/http/metering/frequent-names.ts'
+import { clientFamily } from '../../../src/counters/metering/flag-tally.ts'
+import { FrequentNames } from '../../../src/counters/metering/frequent-names.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 

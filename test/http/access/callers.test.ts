@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { authenticatedKeysMax, failuresPerMinuteMax, rejectedSecretsMax } from '../../../src/base/limits.ts'
+import { networkOf } from '../../../src/base/network-of.ts'
 import type { CallerKey } from '../../../src/catalog/access/api-keys.ts'
 import { createCallers } from '../../../src/http/access/callers.ts'
 import { createLogins } from '../../../src/http/access/logins.ts'
-import { networkOf } from '../../../src/http/transport/network-of.ts'
 
 const now = Date.parse('2030-01-01T00:00:00Z')
 const adminKey = 'an-admin-key-for-tests'

@@ -13,6 +13,7 @@ const layers: readonly (readonly string[])[] = [
   ['replica', 'formats', 'sdk'],
   ['catalog', 'counters'],
   ['schemas'],
+  ['receipts', 'translation'],
   ['mesh', 'storage', 'http', 'dashboard'],
   ['config'],
   ['node'],
@@ -44,7 +45,6 @@ const layersWithin: Readonly<Record<string, readonly string[]>> = {
   mesh: ['transport', 'diagnosis', 'discovery', 'distance', 'membership', 'mesh.ts'],
   http: [
     'transport',
-    'metering',
     'access',
     'openapi',
     'server',
@@ -67,6 +67,7 @@ const toleratedIn: Readonly<Record<string, readonly string[]>> = {
   base: ['process.getBuiltinModule'],
   evaluation: ['Date.parse', 'Date.UTC'],
   authoring: ['Date.parse'],
+  features: ['Date.parse'],
 }
 /** The only files below the adapters that read clocks. Pure modules and the catalog cannot import them. */
 const clockFiles = new Set(['base/node-time.ts', 'base/pauses/yield-every.ts'])
@@ -145,7 +146,9 @@ function checkPurity(path: string, { imports, impurities }: SourceFacts): string
   const used = isPure ? impurities.filter(({ what }) => !toleratedIn[moduleName]?.includes(what)) : []
   // The time of the node can be better than that of the system clock.
   const systemTime =
-    moduleName === 'http' || /routes?\.ts$/.test(path) ? impurities.filter(({ what }) => what === 'Date.now') : []
+    ['http', 'receipts', 'translation'].includes(moduleName) || /routes?\.ts$/.test(path)
+      ? impurities.filter(({ what }) => what === 'Date.now')
+      : []
   const clocks =
     isPure || moduleName === 'catalog' ? resolveLocal(path, imports).filter((target) => clockFiles.has(target)) : []
   return [

@@ -6,12 +6,12 @@ import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { inEnvironment, ownSettings } from '../../../evaluation/model/environment-view.ts'
 import type { EnvironmentSettings, Flag } from '../../../evaluation/model/model.ts'
 import { canonicalJson } from '../../../evaluation/model/values/canonical-json.ts'
 import { overviewing } from '../../access/access.ts'
 import { instant, key } from '../../schemas.ts'
 import type { App } from '../../types.ts'
-import { inEnvironment, ownSettings } from '../../views/environment-view.ts'
 import { summaryOf } from '../../views/log-entry-view.ts'
 
 const someNamespace = key.optional().describe('Default: all namespaces')

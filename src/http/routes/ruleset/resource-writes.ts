@@ -2,6 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { segmentBodyBytesMax } from '../../../base/limits.ts'
 import type { ResourceStore } from '../../../catalog/ports.ts'
+import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
 import { flagDocumentSchema, segmentDocumentSchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -9,7 +10,6 @@ import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operatio
 import { keyParams, writeQuery } from '../../schemas.ts'
 import { etagOf } from '../../server/etag.ts'
 import type { App } from '../../types.ts'
-import type { Warn } from '../../writes/change-warnings.ts'
 import { sendWritten, tellReplicated, writeOptions } from '../../writes/writing.ts'
 
 interface Resource {

@@ -1,0 +1,5 @@
+/** The flags that a client means. */
+export interface Scope {
+  readonly namespace: string
+  readonly environment: string
+}

@@ -1,0 +1,137 @@
+import { FlagsError } from '../../base/errors.ts'
+import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
+import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { inEnvironment } from '../../evaluation/model/environment-view.ts'
+import { assignedAttribute, loseVariation, rulesForExisting } from '../../evaluation/model/existing-users.ts'
+import type { Flag, RolloutAlgorithm, Serve, Targeting, Weight } from '../../evaluation/model/model.ts'
+import { bucketsCount } from '../../evaluation/model/names.ts'
+import {
+  fallthroughPatch,
+  isInHundredths,
+  mainVariation,
+  percentageServe,
+  weightsServe,
+  withPercentage,
+} from '../../evaluation/model/values/percentage.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
+
+export interface RolloutRequest {
+  /** 0 to 100 in steps of 0.01. */
+  readonly percentage?: number
+  readonly variation?: string
+  /** The weights of all variations. Required without a percentage. */
+  readonly weights?: readonly Weight[]
+  /** The time of the change, as RFC 3339. Default: now. */
+  readonly at?: string
+  readonly environment: string
+  /** The attribute by which existing users keep their variation. See `existing-users.ts`. */
+  readonly keepExisting?: string
+  /** The attributes that decide. A rollout keeps its own by default. */
+  readonly bucketBy?: string | readonly string[]
+  /** The hash that assigns subjects. A rollout keeps its own. */
+  readonly algorithm?: RolloutAlgorithm
+}
+
+/**
+ * Returns the merge patch that serves `variation` to `percentage` of the subjects that match no rule, or all variations
+ * by `weights`. Ends a schedule and a bandit. With `at`, it adds a step to the schedule instead. A split between the
+ * same two variations keeps its order, so that all included subjects stay included when the percentage grows. Throws
+ * INVALID.
+ */
+export function rolloutPatch(flag: Flag, request: RolloutRequest, nowMs: number): object {
+  const { environment, keepExisting, algorithm, bucketBy, weights, at } = request
+  const targeting = inEnvironment(flag, environment)
+  const atMs = at === undefined ? nowMs : Date.parse(at)
+  const serve = weights ? weightsServe(weights, targeting.fallthrough) : serveOf(flag, request, targeting, atMs)
+  const split = bucketBy === undefined ? serve : withAttribute(serve, bucketBy, at && targeting.fallthrough)
+  const hashed = algorithm === undefined ? split : withAlgorithm(split, algorithm, targeting.fallthrough)
+  const fallthrough = at === undefined ? fallthroughPatch(hashed) : withStep(targeting.fallthrough, hashed, at)
+  const patch: { fallthrough: object; rules?: object } = { fallthrough }
+  if (keepExisting !== undefined) {
+    const former = { flag, targeting, weights: weightsOf(targeting.fallthrough, nowMs) }
+    // The percentages of a flag that is off reach no user. A rule would give them to all existing users later.
+    const isOn = isOnAt(settingsIn(flag, environment), nowMs)
+    // Stored variations can also differ from the current ones, for example after a user signs in.
+    if (keepExisting === assignedAttribute || (isOn && loseVariation(former, weightsOf(serve, nowMs))))
+      patch.rules = rulesForExisting(former, keepExisting, new Date(nowMs).toISOString())
+  }
+  return patchIn(environment, patch)
+}
+
+/** Returns the merge patch that adds a step to the schedule of a fallthrough, or replaces the one at the same time. */
+function withStep(held: Serve | undefined, next: Serve, at: string): object {
+  if (!('rollout' in next)) return next
+  const { weights, ...rollout } = next.rollout
+  const former = held && 'rollout' in held ? held.rollout : undefined
+  const steps = (former?.schedule ?? []).filter((step) => Date.parse(step.at) !== Date.parse(at))
+  const schedule = [...steps, { at, weights }].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at))
+  // An environment that inherits the rollout gets a copy, which must serve the same until the new step.
+  const { coverage, curve } = former ?? {}
+  const current = { ...withoutUndefined({ coverage, curve }), weights: former?.weights ?? allTo(held, weights) }
+  return { variation: null, rollout: { ...rollout, ...current, schedule } }
+}
+
+/** Returns weights that serve the variation in force to all, in the order of the next ones. */
+function allTo(held: Serve | undefined, next: readonly Weight[]): readonly Weight[] {
+  const current = held && 'variation' in held ? held.variation : ''
+  const names = new Set([...next.map(({ variation }) => variation), ...(current === '' ? [] : [current])])
+  return [...names].map((variation) => ({ variation, weight: variation === current ? bucketsCount : 0 }))
+}
+
+/** Returns the fallthrough with the requested percentage. Throws INVALID. */
+function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowMs: number): Serve {
+  const { percentage = Number.NaN, variation = mainVariation(flag) } = request
+  if (!(percentage >= 0 && percentage <= 100 && isInHundredths(percentage))) {
+    throw invalid('percentage', 'must be from 0 to 100 in steps of 0.01')
+  }
+  if (variation === undefined) {
+    // A variation that all users have would leave its percentage, and the others would change.
+    const served = weightsOf(targeting.fallthrough, nowMs).filter(({ weight }) => weight > 0)
+    const names = Object.keys(flag.variations).filter((name) => name !== targeting.offVariation)
+    const unserved = names.filter((name) => !served.some((one) => one.variation === name))
+    const advice = unserved.length > 0 ? `. No user gets these yet: ${unserved.join(', ')}` : ''
+    throw invalid('variation', `is required, because the flag has no variation "on"${advice}`)
+  }
+  const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, variation)
+  if (typeof serve !== 'string') return serve
+  // Without an off variation, the other users keep the proportions of the other variations.
+  const isKnown = Object.hasOwn(flag.variations, variation)
+  const weights = isKnown && withPercentage(weightsOf(targeting.fallthrough, nowMs), variation, percentage)
+  if (weights) return weightsServe(weights, targeting.fallthrough)
+  throw invalid(
+    'variation',
+    isKnown ? 'leaves open what the other users get. Set the percentage of each variation (`weights`)' : serve,
+  )
+}
+
+/** Splits by these attributes. Throws INVALID for a later step of a rollout with others, which would change it now. */
+function withAttribute(serve: Serve, bucketBy: string | readonly string[], held: Serve | '' | undefined): Serve {
+  if (!('rollout' in serve)) return serve
+  const current = held && 'rollout' in held ? (held.rollout.bucketBy ?? 'targetingKey') : bucketBy
+  if (!sameJson(current, bucketBy)) throw invalid('bucketBy', `must stay ${JSON.stringify(current)} in a schedule`)
+  return { rollout: { ...serve.rollout, bucketBy } }
+}
+
+/** Returns the rollout with this hash. Throws INVALID if the flag already has percentages with another one. */
+function withAlgorithm(serve: Serve, algorithm: RolloutAlgorithm, before: Serve | undefined): Serve {
+  if (!('rollout' in serve)) return serve
+  const held = before && 'rollout' in before ? (before.rollout.algorithm ?? 'flags') : algorithm
+  if (held !== algorithm)
+    throw invalid(
+      'algorithm',
+      `must stay "${held}", because users would otherwise get other variations. To assign them again, set it in the flag: fallthrough.rollout.algorithm`,
+    )
+  return { rollout: { ...serve.rollout, algorithm } }
+}
+
+function weightsOf(serve: Serve | undefined, nowMs: number): readonly Weight[] {
+  if (!serve || 'jsonLogic' in serve) return []
+  return 'variation' in serve
+    ? [{ variation: serve.variation, weight: bucketsCount }]
+    : weightsInForce(serve.rollout, nowMs)
+}
+
+function invalid(path: string, message: string): FlagsError {
+  return new FlagsError('INVALID', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message }] })
+}

@@ -1,0 +1,141 @@
+import { coverageWarnings } from '../../authoring/warnings/coverage-warnings.ts'
+import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
+import { newWarnings } from '../../authoring/warnings/warning.ts'
+import { othersAfter, segmentWarningsOf, type Warning, warningsOf } from '../../authoring/warnings/warnings.ts'
+import { warningsOfCodeMax } from '../../base/limits.ts'
+import type { YieldEvery } from '../../base/pauses/steps.ts'
+import type { Existing } from '../../evaluation/compile/check/check-references.ts'
+import type { Others } from '../../evaluation/model/dependents.ts'
+import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
+import { brokenByAll, placed } from '../model/broken-dependents.ts'
+import type { ResourceChange } from '../model/resource-change.ts'
+import { turnOffWarnings } from './turn-off-warnings.ts'
+
+/** Returns warnings about a resource, and about its change from the former one. */
+export type Warn<T> = (resource: T, view: Permissions, former?: T) => readonly Warning[]
+
+/** Returns warnings about a flag that depend on the clients. `result` has the flags and segments after the write. */
+export type WarnOfClients = (flag: FlagDefinition, view: Permissions, result: Existing) => readonly Warning[]
+
+/** The warnings of all writes, drafts and proposals. */
+export interface WarningCollector {
+  readonly ofFlag: Warn<FlagDefinition>
+  /**
+   * Returns the warnings that the changed flags and segments did not have. Paths start with the key, as in
+   * `flags.KEY.fallthrough`. The changes can be stored already.
+   */
+  ofChanges(changes: readonly ResourceChange[], view: Permissions): Promise<readonly Warning[]>
+}
+
+/** Changes in one write for which the node searches the flags that require a flag. */
+const searchesMax = 100
+
+export interface WarningCollectorDeps {
+  readonly ruleset: Ruleset
+  readonly wallMs: () => number
+  readonly yieldEvery: YieldEvery
+  readonly ofFeatures: readonly Warn<FlagDefinition>[]
+  readonly ofClients: WarnOfClients
+}
+
+export function createWarningCollector({
+  ruleset,
+  wallMs,
+  yieldEvery,
+  ofFeatures,
+  ofClients,
+}: WarningCollectorDeps): WarningCollector {
+  const ofOne = (flag: FlagDefinition, view: Permissions, others: Others, result: Existing) => [
+    ...warningsOf(flag, view.others(others)),
+    ...scheduleWarnings(flag, wallMs()),
+    ...ofClients(flag, view, result),
+  ]
+
+  const ofRollouts: Warn<FlagDefinition> = (flag, view, former) => [
+    ...ofFeatures.flatMap((warn) => warn(flag, view, former)),
+    ...(former ? coverageWarnings(view.flag(former), view.flag(flag)) : []),
+  ]
+
+  const ofTurnOff: Warn<FlagDefinition> = (flag, view, former) =>
+    former ? turnOffWarnings(ruleset, view, { before: former, after: flag }) : []
+
+  function* steps(changes: readonly ResourceChange[], view: Permissions): Generator<undefined, readonly Warning[]> {
+    const found = [...brokenByAll(ruleset, changes, view)]
+    const written = new Map<string, ReadonlyMap<string, FlagDefinition | null>>()
+    const ofChange = (after: FlagDefinition, before: FlagDefinition) => [
+      ...ofRollouts(after, view, before),
+      // Each search for dependents reads all flags.
+      ...(changes.length > searchesMax
+        ? []
+        : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
+    ]
+    yield
+    const result = resultOf(ruleset, changes)
+    yield
+    const others = new Map<string, Others>()
+    for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
+      const flags = own.flatMap(({ kind, key, after }) => (kind === 'flag' ? [[key, after] as const] : []))
+      const byKey = new Map(flags as [string, FlagDefinition | null][])
+      written.set(name, byKey)
+      yield
+      others.set(name, othersAfter(ruleset.others(name), byKey))
+    }
+    for (const { kind, namespace, key, before, after } of changes) {
+      if (after === null) continue
+      yield
+      const around = others.get(namespace) ?? ruleset.others(namespace)
+      const warn = (definition: object) =>
+        kind === 'flag'
+          ? ofOne(view.flag(definition as FlagDefinition), view, around, result)
+          : segmentWarningsOf(definition as SegmentDefinition)
+      if (kind === 'flag' && before)
+        found.push(...placed('flags', key, ofChange(after as FlagDefinition, before as FlagDefinition)))
+      found.push(
+        ...placed(
+          `${kind}s`,
+          key,
+          newWarnings(warn(after), () => (before ? warn(before) : [])),
+        ),
+      )
+    }
+    return found
+  }
+
+  return {
+    ofFlag: (flag, view, former) => [
+      ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset),
+      ...ofRollouts(flag, view, former),
+      ...ofTurnOff(flag, view, former),
+    ],
+    ofChanges: (changes, view) => yieldEvery(steps(changes, view)),
+  }
+}
+
+/** Returns the first warnings of each kind, so that many harmless ones do not hide another one. Counts the others. */
+export function shownWarnings(warnings: readonly Warning[]): readonly Warning[] {
+  const counts = new Map<string, number>()
+  const shown = warnings.filter(({ code }) => {
+    const count = (counts.get(code) ?? 0) + 1
+    counts.set(code, count)
+    return count <= warningsOfCodeMax
+  })
+  const others = warnings.length - shown.length
+  if (others === 0) return shown
+  const message = `${others} more warnings of the same kinds are left out`
+  return [...shown, { code: 'WARNINGS_LEFT_OUT', path: '', message }]
+}
+
+/** Returns the flags and segments after the changes. */
+function resultOf(stored: Existing, changes: readonly ResourceChange[]): Existing {
+  const changed = new Map(changes.map(({ kind, namespace, key, after }) => [`${kind}|${namespace}|${key}`, after]))
+  function find<T extends object>(kind: string, namespace: string, key: string, held: T | undefined): T | undefined {
+    const after = changed.get(`${kind}|${namespace}|${key}`)
+    return after === undefined ? held : ((after ?? undefined) as T | undefined)
+  }
+  return {
+    flag: (namespace, key) => find('flag', namespace, key, stored.flag(namespace, key)),
+    segment: (namespace, key) => find('segment', namespace, key, stored.segment(namespace, key)),
+  }
+}

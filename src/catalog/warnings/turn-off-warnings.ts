@@ -1,0 +1,44 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
+import { firstNames } from '../../base/text/list-text.ts'
+import { flagsThatName } from '../../evaluation/model/dependents.ts'
+import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
+import type { FlagDefinition, Prerequisite } from '../../evaluation/model/model.ts'
+import type { Permissions } from '../audit-log/permissions.ts'
+import type { Catalog } from '../ports.ts'
+
+/** Flags that a warning names. */
+const dependentsNamed = 5
+
+/** Warns about flags that require a variation which a flag no longer serves, because a change turns it off. */
+export function turnOffWarnings(
+  ruleset: Catalog['ruleset'],
+  view: Permissions,
+  { before, after }: { readonly before: FlagDefinition; readonly after: FlagDefinition },
+  /** All flags of the same write, by key. Null means a deletion. The ruleset lacks them during a dry run. */
+  written: ReadonlyMap<string, FlagDefinition | null> = new Map(),
+): readonly Warning[] {
+  const named = new Set([before, after, ...written.values()].flatMap((flag) => Object.keys(flag?.environments ?? {})))
+  const environments = [defaultEnvironment, ...named, ...ruleset.others(after.namespace).environments.keys()]
+  const off = environments.filter(
+    (name) => view.seesEnvironment(name) && settingsIn(before, name).enabled && !settingsIn(after, name).enabled,
+  )
+  if (off.length === 0) return []
+  const unwritten = flagsThatName(ruleset, after.namespace, after.key).filter(({ key }) => !written.has(key))
+  const candidates = [...unwritten, ...written.values().filter((flag) => flag !== null)]
+  const others = candidates.filter((flag) => renamedTo(flag) === undefined)
+  const stopped = others.filter((flag) =>
+    off.some((name) => {
+      const { enabled, targeting } = settingsIn(view.flag(flag), name)
+      const { offVariation = '' } = settingsIn(after, name).targeting
+      const isMet = ({ flag, variations, enabled }: Prerequisite) =>
+        flag !== after.key || (variations.includes(offVariation) && !enabled)
+      return enabled && !(targeting.prerequisites ?? []).every(isMet)
+    }),
+  )
+  if (stopped.length === 0) return []
+  const names = stopped.map(({ key }) => key)
+  const verbs = stopped.length === 1 ? ['requires', 'serves its'] : ['require', 'serve their']
+  const message = `is false, so ${firstNames(names, dependentsNamed)}, which ${verbs[0]} this flag, ${verbs[1]} off variation too`
+  return [{ code: 'DEPENDENTS_OFF', path: 'enabled', message }]
+}

@@ -1,0 +1,146 @@
+import { keyCharactersMax } from '../../base/limits.ts'
+import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
+import { type Cell, missingReason } from '../evaluations/cells.ts'
+import type { OutcomeObserver, Trust } from '../outcome-observer.ts'
+import { BufferedCounts, type ResultCounts } from './buffered-counts.ts'
+import {
+  type CountedEvaluation,
+  createEnrollment,
+  type Enrollment,
+  type EvaluationRequest,
+  type Expose,
+} from './enrollment.ts'
+import type { EvaluationEvents } from './evaluation-events.ts'
+import type { FlagEvaluations } from './flag-series.ts'
+import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
+import type { CountedFlag, Counts } from './flag-tally.ts'
+import { FrequentNames } from './frequent-names.ts'
+import { PageSubjects, type Visitor, visitorOf } from './page-subjects.ts'
+import { UnnamedEnvironments } from './unnamed-environments.ts'
+
+/** Counts evaluations by flag, environment, variation and reason, for the metrics and for the mesh. */
+export interface EvaluationMeter extends Enrollment {
+  /** Returns the weight of a subject in guards and bandits, or undefined for full weight. */
+  weightOf(request: EvaluationRequest): Trust | undefined
+  /**
+   * Counts an evaluation with one lookup and one addition. Also enrolls it. Does both for the flags that it depends
+   * on.
+   */
+  count(flag: CompiledFlag, evaluation: CountedEvaluation, request: EvaluationRequest): void
+  /** Counts evaluations of many flags that record no exposures. `numbers` are indexes into the results of `counts`. */
+  countAll(counts: ResultCounts, numbers: Int32Array, request: EvaluationRequest): void
+  /** Records an exposure, also of another thread. */
+  readonly expose: Expose
+  /** Adds counts of another thread, without exposures. */
+  add(
+    flag: CountedFlag,
+    evaluation: CountedEvaluation,
+    more: { readonly times: number; readonly userAgent: string | undefined },
+  ): void
+  /** Adds evaluations that a client made locally. */
+  countReported(flag: CountedFlag, evaluation: CountedEvaluation, count: number, userAgent?: string): void
+  /** Counts requests for a missing flag. */
+  countMissing(flag: CountedFlag, times?: number): void
+  /** Passes on the counts since the last call. */
+  drain(nowMs: number, take: (cell: Cell, count: number) => void): void
+  totals(): Readonly<Counts>
+  /** Returns the number of requests for missing flags. */
+  missed(): number
+  /** Returns the counts above 0. */
+  byFlag(): readonly FlagEvaluations[]
+  readonly unnamedEnvironments: UnnamedEnvironments
+}
+
+export interface MeterDeps {
+  readonly outcomes: Pick<OutcomeObserver, 'served'>
+  readonly events?: EvaluationEvents | undefined
+  readonly exists: Exists
+}
+
+export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): EvaluationMeter {
+  const flags = new FlagTallies(exists)
+  const missing = new FrequentNames()
+  let missedCount = 0
+
+  const add: EvaluationMeter['add'] = (flag, { variation = '', reason }, { times, userAgent }) => {
+    const tally = flags.of(flag)
+    tally.count(variation, reason, times)
+    if (userAgent !== undefined && userAgent !== tally.userAgent) tally.noteClient(userAgent)
+  }
+  const buffered = new BufferedCounts(add)
+  const pages = new PageSubjects()
+  const trustFor = (visitor: Visitor | undefined, nowMs: number) =>
+    visitor && { decides: pages.admit(...visitor, nowMs) }
+  const expose: Expose = (flag, assignment, nowMs, visitor) =>
+    outcomes.served(flag, assignment, nowMs, trustFor(visitor, nowMs))
+  const { enroll, enrollAll } = createEnrollment(expose, events)
+
+  return {
+    add,
+    weightOf: ({ trust, context, nowMs }) => trustFor(visitorOf(trust, context), nowMs),
+    expose,
+    count: counting(add, enroll),
+    enroll,
+    enrollAll,
+
+    countAll(counts, numbers, request) {
+      buffered.count(counts, numbers, request.userAgent)
+      enrollAll(counts, numbers, request)
+    },
+
+    countReported(flag, { variation = '', reason }, count, userAgent) {
+      const tally = flags.of(flag)
+      tally.addReported(variation, reason, count)
+      if (userAgent !== undefined) tally.noteClient(userAgent)
+    },
+
+    countMissing({ namespace, environment, key }, times = 1) {
+      missedCount += times
+      const isName = [namespace, environment, key].every((name) => name.length <= keyCharactersMax)
+      missing.add(isName ? nameOf({ namespace, environment, key }) : '', times)
+    },
+
+    drain(nowMs, take) {
+      buffered.flush()
+      const tallies = flags.all()
+      for (const tally of tallies) tally.drain(take)
+      // Last, so that the frequent counters have consecutive numbers. This reduces the size of a slice to a third.
+      for (const tally of tallies) tally.drainClients(nowMs, take)
+      flags.drainMarks(take)
+      missing.drain((name, count) => take(missingCell(name), count))
+      flags.endDeleted()
+    },
+
+    unnamedEnvironments: new UnnamedEnvironments(),
+    missed: () => missedCount,
+
+    totals() {
+      buffered.flush()
+      return flags.totals()
+    },
+
+    byFlag() {
+      buffered.flush()
+      return flags.byFlag()
+    },
+  }
+}
+
+/** Returns a function that counts and enrolls an evaluation, and those of the flags that it depends on. */
+export function counting(add: EvaluationMeter['add'], enroll: EvaluationMeter['enroll']): EvaluationMeter['count'] {
+  return (flag, evaluation, request) => {
+    const { context, nowMs, userAgent, isBulk } = request
+    add(flag, evaluation, { times: 1, userAgent })
+    enroll(flag, evaluation, request)
+    if (!flag.asksFlags || isBulk) return
+    for (const asked of flag.askedFlags(context, nowMs)) {
+      add(asked.flag, asked.evaluation, { times: 1, userAgent })
+      enroll(asked.flag, asked.evaluation, request)
+    }
+  }
+}
+
+function missingCell(name: string): Cell {
+  const [namespace = '', environment = '', flag = ''] = name.split('|')
+  return { namespace, environment, flag, variation: '', reason: missingReason }
+}

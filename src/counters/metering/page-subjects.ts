@@ -1,0 +1,77 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
+import { hash } from '../../base/hashing/node-crypto.ts'
+import { networkOf } from '../../base/network-of.ts'
+import type { EvaluationContext } from '../../evaluation/model/model.ts'
+import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
+
+/** Subjects per client address and hour: enough for a household, too few to invent the users that a guard needs. */
+export const pageSubjectsPerHourMax = 3
+/** Maximum remembered client addresses: about 10 MB. Beyond it, the node forgets the oldest unused ones. */
+export const pageNetworksMax = 50_000
+/** Pages cannot report events with this prefix, so a flag that names one in a guard or bandit excludes page events. */
+const serverEventPrefix = 'server:'
+const hourMs = 3_600_000
+
+/**
+ * Limits what visitors of a page can do to guards and bandits, which change flags. Every visitor can read the API key
+ * of the page and invent users. So guards and bandits count only a few subjects per client address and hour.
+ */
+export class PageSubjects {
+  #hour = 0
+  readonly #subjects = new BoundedCache<string, Set<string>>(pageNetworksMax)
+
+  /** True if the subject is one of the first of its network in this hour. */
+  admit(address: string, subject: string, nowMs: number): boolean {
+    const hour = Math.floor(nowMs / hourMs)
+    if (hour !== this.#hour) this.#subjects.clear()
+    this.#hour = hour
+    const network = networkOf(address)
+    const known = this.#subjects.get(network) ?? new Set()
+    if (known.has(subject)) return true
+    if (known.size >= pageSubjectsPerHourMax) return false
+    this.#subjects.set(network, known.add(subject))
+    return true
+  }
+}
+
+/** A visitor of a page: the address, and a hash of the context. */
+export type Visitor = readonly [address: string, subject: string]
+
+/** The last context and its hash, because a bulk evaluation asks once for each compared flag. */
+let last: { readonly context: EvaluationContext; readonly subject: string } | undefined
+
+/** Returns undefined for callers without a browser key. */
+export function visitorOf(trust: ReporterTrust | undefined, context: EvaluationContext): Visitor | undefined {
+  if (trust?.pageAddress === undefined) return undefined
+  // Uses the whole context, because a rollout can split by any attribute.
+  if (last?.context !== context)
+    last = { context, subject: hash('sha256', canonicalJson(context), 'base64url').slice(0, 16) }
+  return [trust.pageAddress, last.subject]
+}
+
+/** The weight of evaluations and events from a caller. */
+export interface ReporterTrust {
+  /** The address of a client with a browser key. undefined for other keys. */
+  readonly pageAddress: string | undefined
+  /** The environments of the key. undefined for all. */
+  readonly environments: readonly string[] | undefined
+}
+
+/** Returns the trust in a caller, or undefined if everything counts. */
+export function trustIn(
+  caller: { readonly browser?: boolean | undefined; readonly environments?: readonly string[] | undefined } | null,
+  address: string,
+): ReporterTrust | undefined {
+  if (!caller?.browser && !caller?.environments) return undefined
+  return { pageAddress: caller.browser ? address : undefined, environments: caller.environments }
+}
+
+/** True if the key can access the environment of a count. */
+export function countsIn(trust: ReporterTrust | undefined, environment: string): boolean {
+  return trust?.environments?.includes(environment) ?? true
+}
+
+/** True if the caller may report the event. */
+export function mayReport(trust: ReporterTrust | undefined, event: string): boolean {
+  return trust?.pageAddress === undefined || !event.startsWith(serverEventPrefix)
+}

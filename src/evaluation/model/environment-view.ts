@@ -1,0 +1,18 @@
+import type { EnvironmentSettings, Flag } from './model.ts'
+
+/** A flag in one environment: with the settings of that environment at the top level, and without the others. */
+export type InEnvironment<T> = Omit<T, 'environments'> & { readonly environment: string }
+
+export function inEnvironment<T extends Pick<Flag, 'environments'>>(flag: T, environment: string): InEnvironment<T> {
+  const { environments, ...base } = flag
+  const own = ownSettings(environments, environment)
+  const hasSwitch = own.enabled !== undefined || own.switchSchedule !== undefined
+  return { ...base, ...(hasSwitch && { switchSchedule: undefined }), ...own, environment }
+}
+
+/**
+ * Returns the settings that an environment overrides. Empty for `default`, whose settings are those of the flag itself.
+ */
+export function ownSettings(environments: Flag['environments'], environment: string): EnvironmentSettings {
+  return environments && Object.hasOwn(environments, environment) ? (environments[environment] ?? {}) : {}
+}

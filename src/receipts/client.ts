@@ -1,0 +1,43 @@
+import type { Scope } from '../base/scope.ts'
+import type { ClientScope } from '../counters/client-census.ts'
+
+export type ClientKind =
+  | 'FlagsClient'
+  | 'OpenFeature'
+  | 'Unleash SDK'
+  | 'LaunchDarkly SDK'
+  | 'GO Feature Flag'
+  | 'flagd provider'
+
+export interface ClientDescription extends Scope {
+  readonly kind: ClientKind
+  readonly name: string | undefined
+  /** The name of the machine or process, if the client sends one. */
+  readonly instance?: string | undefined
+  readonly address: string
+}
+
+/** A program that keeps flags in memory. */
+export interface Client {
+  readonly description: ClientDescription
+  /** Monotonic time of the last contact. */
+  seenMs: number
+  /** The client has the flags of this monotonic time, or later ones. */
+  currentMs: number
+}
+
+/** What the node keeps of a poll. Plain data, so that worker threads can pass it on. */
+export interface Poll {
+  /** Identifies the client among those that poll. */
+  readonly id: string
+  readonly description: ClientDescription
+  /** The program, if it has received flags. It may also have a stream. */
+  readonly loadedBy: string | undefined
+  readonly statedIntervalMs: number | undefined
+  readonly startedMs: number
+}
+
+/** Identifies a polling client. A program has one for each environment that it polls. */
+export function pollerOf({ namespace, environment }: ClientScope, program: string): string {
+  return `${namespace} ${environment} ${program}`
+}

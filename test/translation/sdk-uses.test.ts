@@ -1,0 +1,78 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { prepareFlagd } from '../../src/features/flagd/prepare-flagd.ts'
+import { createNewTestbed } from '../http/testbed.ts'
+
+const fetches = [
+  ['unleash', 'GET', '/api/client/features', 'Unleash'],
+  ['launchdarkly', 'GET', '/ld/sdk/latest-all', 'LaunchDarkly'],
+  ['goff', 'POST', '/v1/flag/configuration', 'GO Feature Flag'],
+  ['flagd', 'GET', '/export?format=flagd', 'flagd'],
+] as const
+
+test.each(fetches)(
+  'a percentage that SDKs of %s cannot evaluate comes with a warning and its solution',
+  async (algorithm, method, path, server) => {
+    const node = await createNewTestbed()
+    const warningsOf = async (request: Parameters<typeof node.send>) => {
+      const { json } = await node.send(...request)
+      const { warnings = [] } = json as {
+        readonly warnings?: readonly { code: string; path: string; message: string }[]
+      }
+      return warnings.filter(({ code }) => code === 'SDK_UNSUPPORTED').map(({ path, message }) => `${path} ${message}`)
+    }
+    await node.send('POST', '/flags', { key: 'checkout', enabled: true })
+    const rollout = (key: string, percentage: number): Parameters<typeof node.send> => [
+      'POST',
+      `/flags/${key}/rollout`,
+      { percentage },
+    ]
+    // Without such an SDK, the algorithm does not matter.
+    expect(await warningsOf(rollout('checkout', 20))).toEqual([])
+    expect((await node.send(method, path, method === 'POST' ? {} : undefined)).status).toBe(200)
+    // The flag is still off, so these SDKs would receive it.
+    await node.send('POST', '/flags', { key: 'search' })
+    const [warning, ...others] = await warningsOf(rollout('search', 20))
+    expect(others).toEqual([])
+    expect(warning).toMatch(`fallthrough Services with the SDKs of ${server} will not receive search in default`)
+    expect(warning).toContain(`use the algorithm "${algorithm}"`)
+    const draft = { key: 'checkout', patch: { description: 'x' }, contexts: [] }
+    expect(await warningsOf(['POST', '/whatif', draft])).toHaveLength(1)
+    // A later change of the percentage does not repeat the warning, and the solution ends it.
+    expect(await warningsOf(rollout('search', 30))).toEqual([])
+    const solution = { fallthrough: { rollout: { algorithm } } }
+    expect(await warningsOf(['PATCH', '/flags/search', solution])).toEqual([])
+    expect(await warningsOf(['POST', '/whatif', { key: 'search', patch: {}, contexts: [] }])).toEqual([])
+  },
+)
+
+test('a stale flag names providers of flagd as its clients, because they do not report evaluations', async () => {
+  const { send } = await createNewTestbed()
+  for (const namespace of ['shop', 'ops'])
+    await send('POST', `/flags?namespace=${namespace}`, { key: 'sale', expectedUntil: '2026-01-31T00:00:00Z' })
+  await send('GET', '/export?format=flagd&namespace=shop')
+  const { json } = await send('GET', '/reports/stale')
+  const { flags } = json as { readonly flags: readonly { namespace: string; blockedBy: { clients: string[] } }[] }
+  const clientsOf = (name: string) => flags.find(({ namespace }) => namespace === name)?.blockedBy.clients
+  expect(clientsOf('shop')).toEqual(['providers of flagd (not counted)'])
+  expect(clientsOf('ops')).toEqual([])
+})
+
+test('two kinds of SDKs cause one warning, which recommends no algorithm that breaks the other kind', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  for (const path of ['/api/client/features', '/ld/sdk/latest-all']) await send('GET', path)
+  const message = expect.stringMatching(/No algorithm for percentages serves the SDKs of Unleash and LaunchDarkly/)
+  const warnings = [{ code: 'SDK_UNSUPPORTED', path: 'fallthrough', message }]
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toHaveProperty('warnings', warnings)
+  const forOne = await send('PATCH', '/flags/pay', { fallthrough: { rollout: { algorithm: 'launchdarkly' } } })
+  expect(forOne.json).toHaveProperty('warnings', warnings)
+})
+
+test('the requests with which a node prepares flags for flagd do not count as a provider', async () => {
+  const { app, catalog, send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  const inject = vi.spyOn(app, 'inject')
+  onTestFinished(prepareFlagd(app, { catalog, adminKey: undefined }))
+  await expect.poll(() => inject.mock.calls.length).toBeGreaterThan(1)
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).not.toHaveProperty('warnings')
+})
