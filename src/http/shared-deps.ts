@@ -69,6 +69,7 @@ export function createSharedDeps(
     outcomes,
     events: deps.events,
     exists: (namespace, key) => catalog.ruleset.flag(namespace, key) !== undefined,
+    ruleset: catalog.ruleset,
   })
   const counted = { meter, reports: new ReportedSequences(deps.claim) }
   deps.evaluations.feedFrom(meter.drain)

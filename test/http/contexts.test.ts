@@ -333,3 +333,19 @@ test('an import and its dry run warn of the same, by the key of the flag', async
     ])
   }
 })
+
+test('a typo has a hint in each namespace and a series, after any number of previews that were evaluated early', async () => {
+  const { send } = await createNewTestbed()
+  for (const namespace of ['default', 'shop']) await send('POST', `/flags?namespace=${namespace}`, { key: 'f' })
+  for (let i = 0; i < 25; i++) {
+    await send('GET', `/flags/f/evaluate?environment=preview-${i}`)
+    await send('PATCH', `/flags/f?environment=preview-${i}`, { enabled: false })
+  }
+  for (const namespace of ['default', 'shop'])
+    await send('GET', `/flags/f/evaluate?namespace=${namespace}&environment=prodution`)
+  expect((await send('GET', '/mesh')).text.match(/no flag[^,]*/g)).toEqual([
+    'no flag has the environment prodution',
+    'no flag of the namespace shop has the environment prodution',
+  ])
+  expect((await send('GET', '/metrics')).text).toContain('flags_unnamed_environment_total{environment="prodution"} 2')
+})

@@ -1,5 +1,5 @@
 import { keyCharactersMax } from '../../base/limits.ts'
-import type { CompiledFlag } from '../../evaluation/ruleset/ruleset.ts'
+import type { CompiledFlag, Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Cell, missingReason } from '../evaluations/cells.ts'
 import type { OutcomeObserver, Trust } from '../outcome-observer.ts'
 import { BufferedCounts, type ResultCounts } from './buffered-counts.ts'
@@ -12,7 +12,8 @@ import {
 } from './enrollment.ts'
 import type { EvaluationEvents } from './evaluation-events.ts'
 import type { FlagEvaluations } from './flag-series.ts'
-import { type Exists, FlagTallies, nameOf } from './flag-tallies.ts'
+import type { Exists } from './flag-tallies.ts'
+import { FlagTallies, nameOf } from './flag-tallies.ts'
 import type { CountedFlag, Counts } from './flag-tally.ts'
 import { FrequentNames } from './frequent-names.ts'
 import { PageSubjects, type Visitor, visitorOf } from './page-subjects.ts'
@@ -55,9 +56,10 @@ export interface MeterDeps {
   readonly outcomes: Pick<OutcomeObserver, 'served'>
   readonly events?: EvaluationEvents | undefined
   readonly exists: Exists
+  readonly ruleset: Pick<Ruleset, 'environment'>
 }
 
-export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): EvaluationMeter {
+export function createEvaluationMeter({ outcomes, events, exists, ruleset }: MeterDeps): EvaluationMeter {
   const flags = new FlagTallies(exists)
   const missing = new FrequentNames()
   let missedCount = 0
@@ -111,7 +113,7 @@ export function createEvaluationMeter({ outcomes, events, exists }: MeterDeps): 
       flags.endDeleted()
     },
 
-    unnamedEnvironments: new UnnamedEnvironments(),
+    unnamedEnvironments: new UnnamedEnvironments(ruleset),
     missed: () => missedCount,
 
     totals() {

@@ -9,7 +9,11 @@ import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 test('evaluations that are counted together are reported once, with their clients', () => {
   const flag = createRuleset().draft(parseFlag('default', { key: 'f', enabled: false }), 'default')
   const counts = new ResultCounts(new BulkTable([flag]).answers)
-  const meter = createEvaluationMeter({ outcomes: { served: () => undefined }, exists: () => true })
+  const meter = createEvaluationMeter({
+    outcomes: { served: () => undefined },
+    ruleset: createRuleset(),
+    exists: () => true,
+  })
   const flushed = () => {
     const cells: string[] = []
     meter.drain(0, ({ variation, reason }, count) => cells.push(`${variation} ${reason} ${count}`))

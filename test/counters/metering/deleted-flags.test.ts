@@ -2,11 +2,16 @@ import { expect, test } from 'vitest'
 import { meteredFlagsMax, usageFlagsMax } from '../../../src/base/limits.ts'
 import { clientReason } from '../../../src/counters/evaluations/cells.ts'
 import { createEvaluationMeter } from '../../../src/counters/metering/evaluation-meter.ts'
+import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 
 /** Counts evaluations of flags in one namespace. `existing` has the keys of the flags that are not deleted. */
 function meterOf() {
   const existing = new Set<string>()
-  const meter = createEvaluationMeter({ outcomes: { served: () => undefined }, exists: (_, key) => existing.has(key) })
+  const meter = createEvaluationMeter({
+    outcomes: { served: () => undefined },
+    ruleset: createRuleset(),
+    exists: (_, key) => existing.has(key),
+  })
   const compiled = new Map<string, { namespace: string; environment: string; key: string }>()
   const evaluate = (key: string, times = 1, userAgent?: string) => {
     const flag = compiled.get(key) ?? { namespace: 'n', environment: 'default', key }
