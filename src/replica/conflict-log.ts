@@ -1,3 +1,4 @@
+import { BoundedCache } from '../base/cache/bounded-cache.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { Counters } from './counters.ts'
 import type { Effects } from './ports.ts'
@@ -9,7 +10,7 @@ const rememberedMax = 1_024
 export class ConflictLog {
   readonly #effects: Effects
   readonly #counters: Counters
-  readonly #reported = new Set<string>()
+  readonly #reported = new BoundedCache<string, true>(rememberedMax)
 
   constructor(effects: Effects, counters: Counters) {
     this.#effects = effects
@@ -19,11 +20,7 @@ export class ConflictLog {
   report({ winner, loser }: { readonly winner: RegisterRecord; readonly loser: RegisterRecord }): void {
     const name = `${loser.stamp}${loser.key}`
     if (this.#reported.has(name)) return
-    this.#reported.add(name)
-    if (this.#reported.size > rememberedMax) {
-      const [oldest] = this.#reported
-      this.#reported.delete(oldest as string)
-    }
+    this.#reported.set(name, true)
     this.#counters.add('conflicts')
     this.#effects.emit({ type: 'conflict', winner, loser })
   }

@@ -24,9 +24,15 @@ export class BoundedCache<Key, Value> {
     return slot.value
   }
 
+  /** Replacing a value counts as a use. */
   set(key: Key, value: Value): void {
-    if (this.#slots.size >= this.#sizeMax && !this.#slots.has(key)) this.#dropOne()
-    this.#slots.set(key, { value, isUsed: false })
+    const isUsed = this.#slots.has(key)
+    if (!isUsed && this.#slots.size >= this.#sizeMax) this.#dropOne()
+    this.#slots.set(key, { value, isUsed })
+  }
+
+  get size(): number {
+    return this.#slots.size
   }
 
   has(key: Key): boolean {
@@ -35,6 +41,16 @@ export class BoundedCache<Key, Value> {
 
   delete(key: Key): void {
     this.#slots.delete(key)
+    // An idle iterator keeps all earlier tables of its map in memory.
+    this.#hand = undefined
+  }
+
+  keys(): Iterable<Key> {
+    return this.#slots.keys()
+  }
+
+  *[Symbol.iterator](): Iterator<readonly [Key, Value]> {
+    for (const [key, { value }] of this.#slots) yield [key, value]
   }
 
   *values(): Iterable<Value> {

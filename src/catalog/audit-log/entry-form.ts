@@ -1,6 +1,5 @@
 import { registerValueBytesMax } from '../../base/limits.ts'
 import { stampWallMsMax } from '../../crdt/stamp.ts'
-import { createShortDeflate, shortCharactersMax } from './short-deflate.ts'
 
 /**
  * Deflate (RFC 1951) with a dictionary. The composition root provides it, because this folder does not import Node.js
@@ -54,11 +53,8 @@ const dictionary = encoder.encode(
   ].join(''),
 )
 
-const deflateShort = createShortDeflate(dictionary)
-
 export function packEntry(atMs: number, text: string, { deflate }: Compression): Uint8Array {
-  const isShort = text.length <= shortCharactersMax
-  const body = isShort ? deflateShort(text) : deflate(encoder.encode(text), dictionary)
+  const body = deflate(encoder.encode(text), dictionary)
   const value = new Uint8Array(headerBytes + body.length)
   value[0] = packed
   const view = new DataView(value.buffer)

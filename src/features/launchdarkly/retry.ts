@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { keyIdOf, secretOf } from '../../http/access/guard.ts'
 import type { NodeView } from '../../http/ports.ts'
@@ -18,16 +19,13 @@ const unknownKeysMax = 1_000
  */
 export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isolated'>): void {
   /** Unknown keys -> first use in monotonic milliseconds. */
-  const firstUses = new Map<string, number>()
+  const firstUses = new BoundedCache<string, number>(unknownKeysMax)
 
   function mayReplicate(secret: string): boolean {
     if (!keyPattern.test(secret)) return false
     const nowMs = performance.now()
     const firstMs = firstUses.get(secret) ?? nowMs
-    if (!firstUses.has(secret)) {
-      if (firstUses.size >= unknownKeysMax) firstUses.delete(firstUses.keys().next().value as string)
-      firstUses.set(secret, firstMs)
-    }
+    firstUses.set(secret, firstMs)
     return nowMs - firstMs < replicationMs || node.isolated()
   }
 

@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { batchesRememberedMax } from '../../base/limits.ts'
 
 /**
@@ -5,7 +6,7 @@ import { batchesRememberedMax } from '../../base/limits.ts'
  * Other nodes know that the batch was accepted, but not the result.
  */
 export class RecentBatches<Result> {
-  readonly #results = new Map<string, Promise<Result>>()
+  readonly #results = new BoundedCache<string, Promise<Result>>(batchesRememberedMax)
 
   /** Processes a new batch. Returns the earlier result for a repeated name. */
   once(name: string, take: () => Promise<Result>): Promise<Result> {
@@ -13,8 +14,6 @@ export class RecentBatches<Result> {
     if (held) return held
     const result = take()
     this.#results.set(name, result)
-    const [oldest] = this.#results.keys()
-    if (this.#results.size > batchesRememberedMax && oldest !== undefined) this.#results.delete(oldest)
     return result
   }
 }
@@ -29,7 +28,7 @@ export type Claim = (name: string, number: number) => Promise<boolean>
 export class ReportedSequences {
   readonly taken = { counted: 0, repeated: 0 }
   readonly #claim: Claim
-  readonly #last = new Map<string, number>()
+  readonly #last = new BoundedCache<string, number>(rememberedMax)
 
   constructor(claim: Claim) {
     this.#claim = claim
@@ -45,9 +44,7 @@ export class ReportedSequences {
   #isNewHere(client: string, sequence: number): boolean {
     const last = this.#last.get(client)
     if (last !== undefined && sequence <= last) return false
-    this.#last.delete(client)
     this.#last.set(client, sequence)
-    if (this.#last.size > rememberedMax) this.#last.delete(this.#last.keys().next().value as string)
     return true
   }
 }

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { BlockList, isIPv4, isIPv6, SocketAddress } from 'node:net'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { memoize } from '../../base/cache/memoize.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import type { Network } from './limits.ts'
@@ -21,7 +22,7 @@ export class ClientAddresses {
   readonly #isListed: (address: string) => boolean
   readonly #isBehindWorkers: boolean
   /** Maps addresses whose header the node ignored to the last time, by the monotonic clock. */
-  readonly #unlisted = new Map<string, number>()
+  readonly #unlisted = new BoundedCache<string, number>(unlistedMax)
 
   constructor(trusted: readonly Network[], isBehindWorkers: boolean) {
     this.#isBehindWorkers = isBehindWorkers
@@ -75,9 +76,6 @@ export class ClientAddresses {
 
   #noteUnlisted(address: string): void {
     if (address === '') return
-    // The least recent address comes first.
-    this.#unlisted.delete(address)
-    if (this.#unlisted.size >= unlistedMax) this.#unlisted.delete(this.#unlisted.keys().next().value as string)
     this.#unlisted.set(address, performance.now())
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { candidatesMax } from '../../base/limits.ts'
 import type { Address } from '../../replica/ports.ts'
 
@@ -6,14 +7,14 @@ const samplesMax = 5
 
 /** Measures the round trips to peers with the probes that membership sends anyway. */
 export class RoundTrips {
-  /** The start of unanswered probes by receiver and number, the oldest first. */
-  readonly #sentMs = new Map<string, number>()
+  /** The start of unanswered probes by receiver and number. */
+  readonly #sentMs = new BoundedCache<string, number>(candidatesMax)
   readonly #samples = new Map<Address, number[]>()
 
   onProbe(to: Address, seq: number, nowMs: number): void {
     // A repeated proof has the same number. Its answer can belong to the first one.
-    this.#sentMs.getOrInsert(`${to} ${seq}`, nowMs)
-    if (this.#sentMs.size > candidatesMax) this.#sentMs.delete(this.#sentMs.keys().next().value as string)
+    const probe = `${to} ${seq}`
+    if (!this.#sentMs.has(probe)) this.#sentMs.set(probe, nowMs)
   }
 
   /** Returns the round trip of an answered probe, or undefined if this node has not sent it. */

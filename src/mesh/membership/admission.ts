@@ -1,4 +1,5 @@
 import type { SwimUpdate } from 'swim'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { candidatesMax } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
@@ -33,8 +34,8 @@ export class Admission {
   readonly #proof: AddressProof
   readonly #ask: (address: Address, cookie: number) => void
   readonly #budget = new Budget(asksPerSecond, asksPerSecond)
-  readonly #candidates = new Map<Address, Asked>()
-  readonly #provenMs = new Map<Address, number>()
+  readonly #candidates = new BoundedCache<Address, Asked>(candidatesMax)
+  readonly #provenMs = new BoundedCache<Address, number>(candidatesMax)
 
   /** `ask` sends a probe with this number and without other content. */
   constructor(random: Random, ask: (address: Address, cookie: number) => void) {
@@ -55,13 +56,11 @@ export class Admission {
     const isDue = held === undefined || nowMs - held.askedMs >= askEveryMs
     const asks = isDue && this.#budget.take(nowMs)
     const askedMs = asks ? nowMs : (held?.askedMs ?? Number.NEGATIVE_INFINITY)
-    this.#candidates.delete(address)
     this.#candidates.set(address, {
       update: newest ?? null,
       wantsSync: wantsSync || (held?.wantsSync ?? false),
       askedMs,
     })
-    dropOldest(this.#candidates)
     if (asks) this.#ask(address, this.#proof.cookieFor(address, nowMs))
   }
 
@@ -73,18 +72,7 @@ export class Admission {
     if (!this.#proof.isProof(address, seq, nowMs)) return null
     const candidate = this.#candidates.get(address) ?? { update: null, wantsSync: false }
     this.#candidates.delete(address)
-    this.#provenMs.delete(address)
     this.#provenMs.set(address, nowMs)
-    dropOldest(this.#provenMs)
     return candidate
-  }
-}
-
-/** A Map keeps the order of insertion. */
-function dropOldest(map: Map<Address, unknown>): void {
-  if (map.size <= candidatesMax) return
-  for (const oldest of map.keys()) {
-    map.delete(oldest)
-    return
   }
 }

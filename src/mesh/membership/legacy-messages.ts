@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import type { Address } from '../../replica/ports.ts'
 import { withoutName } from '../discovery/hello.ts'
 import { withoutNames } from './swim-messages.ts'
@@ -10,7 +11,7 @@ const peersMax = 10_000
  * and nodes of the following version those without one. Each peer gets the form that it sends.
  */
 export class LegacyMessages {
-  readonly #readsNames = new Map<Address, boolean>()
+  readonly #readsNames = new BoundedCache<Address, boolean>(peersMax)
   #hasMetNameless = false
 
   /** False for a peer that has not sent a message with a name. */
@@ -21,9 +22,7 @@ export class LegacyMessages {
   /** `hasName` is true if the hello or update of `peer` contains a name. */
   learn(peer: Address, hasName: boolean): void {
     this.#hasMetNameless ||= !hasName
-    this.#readsNames.delete(peer)
     this.#readsNames.set(peer, hasName)
-    if (this.#readsNames.size > peersMax) this.#readsNames.delete(this.#readsNames.keys().next().value as Address)
   }
 
   /** Forgets the form, because the next node at this address can have another version. */

@@ -134,10 +134,14 @@ test('a token opens streams for the key that it was made for, and ends with it o
 
 test.each([
   ['10.1.2.3', '10.1.2.3'],
-  ['::ffff:10.1.2.3', '::ffff:10.1.2.3'],
-  ['2001:db8:1:2:3:4:5:6', '2001:db8:1:2'],
-  ['2001:db8::1', '2001:db8'],
-  ['::1', ''],
+  ['::ffff:10.1.2.3', '10.1.2.3'],
+  ['2001:db8:1:2:3:4:5:6', '2001:db8:1:2::/64'],
+  ['2001:db8::1', '2001:db8::/64'],
+  ['2001:0DB8:0:0:1::', '2001:db8::/64'],
+  ['2001::5:1:2:3:4', '2001:0:0:5::/64'],
+  ['fe80::1%eth0', 'fe80::/64'],
+  ['::1', '::/64'],
+  ['', ''],
 ])('guesses from %s count for %s', (address, network) => {
   expect(networkOf(address)).toBe(network)
 })

@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import { conditionsMax } from '../../../base/limits.ts'
 import type { Condition } from '../../model/model.ts'
 import { conditionsOf } from '../../model/walk-conditions.ts'
@@ -31,9 +32,9 @@ const knownMax = 2_000
 const charactersMax = 500
 
 /** By the JSON of the condition. */
-const sharedTests = new Map<string, Test>()
+const sharedTests = new BoundedCache<string, Test>(knownMax)
 /** By the path of the condition and its JSON. */
-const known = new Map<string, KnownCondition>()
+const known = new BoundedCache<string, KnownCondition>(knownMax)
 
 /** Compiles the condition of a rule once for all flags with the same condition at the same path. Never throws. */
 export function compileSharedCondition(condition: Condition, at: string, compilation: Compilation): CompiledCondition {
@@ -65,14 +66,7 @@ function findKnown(condition: Condition, at: string): KnownCondition | undefined
   const shared = sharedTests.get(text) ?? keepOutcome(test)
   const { conditions, changesAnytime } = alone
   const compiled = { test, shared, gate: gateOf(condition), conditions, changesAnytime }
-  remember(sharedTests, text, shared)
-  remember(known, place, compiled)
+  sharedTests.set(text, shared)
+  known.set(place, compiled)
   return compiled
-}
-
-/** Drops the oldest entry, which does not affect flags that already use it. */
-function remember<Value>(values: Map<string, Value>, key: string, value: Value): void {
-  values.delete(key)
-  if (values.size >= knownMax) values.delete(values.keys().next().value as string)
-  values.set(key, value)
 }

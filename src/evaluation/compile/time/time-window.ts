@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import type { TimeWindow } from '../../model/model.ts'
 import { weekdays } from '../../model/names.ts'
 import { CompileError } from '../compilation.ts'
@@ -84,8 +85,7 @@ function clockChange(clock: LocalClock, fromMinute: number): number | undefined 
 }
 
 /** The last results of `windowChanges` by window, because many flags have the same office hours. */
-const knownChanges = new Map<string, { readonly fromMs: number; readonly changes: readonly number[] }>()
-const knownChangesMax = 1_000
+const knownChanges = new BoundedCache<string, { readonly fromMs: number; readonly changes: readonly number[] }>(1_000)
 
 /**
  * Returns the next times at which the window begins or ends, in ascending order: those of a week or, without any, of
@@ -97,8 +97,6 @@ export function windowChanges(window: TimeWindow, nowMs: number): readonly numbe
   if (known && known.fromMs <= nowMs && nowMs < (known.changes[0] ?? 0)) return known.changes
   const ofWeek = changesWithin(8, window, nowMs)
   const changes = ofWeek.length > 0 ? ofWeek : changesWithin(15, window, nowMs)
-  knownChanges.delete(name)
-  if (knownChanges.size >= knownChangesMax) knownChanges.delete(knownChanges.keys().next().value as string)
   knownChanges.set(name, { fromMs: nowMs, changes })
   return changes
 }

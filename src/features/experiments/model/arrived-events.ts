@@ -1,3 +1,4 @@
+import { BoundedCache } from '../../../base/cache/bounded-cache.ts'
 import type { RegisterChange } from '../../../base/register.ts'
 import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
 import { readJson, writeJson } from '../../../counters/json-value.ts'
@@ -14,8 +15,8 @@ const namesMax = 500
  */
 export class ArrivedEvents implements CounterSource {
   #run: RunId
-  /** Maps names at this node to the last hour since 1970. The most recent name is the last. */
-  readonly #own = new Map<string, number>()
+  /** Maps names at this node to the last hour since 1970. */
+  readonly #own = new BoundedCache<string, number>(namesMax)
   readonly #others = new Map<RunId, ReadonlySet<string>>()
   #isChanged = false
 
@@ -27,10 +28,7 @@ export class ArrivedEvents implements CounterSource {
     const name = nameOf(namespace, environment, event)
     const hour = Math.floor(nowMs / hourMs)
     if (this.#own.get(name) === hour) return
-    this.#own.delete(name)
     this.#own.set(name, hour)
-    const [oldest] = this.#own.keys()
-    if (this.#own.size > namesMax && oldest !== undefined) this.#own.delete(oldest)
     this.#isChanged = true
   }
 
