@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { conditionOf } from '../../src/cli/output/condition-text.ts'
+import { conditionOf } from '../../src/cli/input/parse-condition.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 
 const rules = [{ if: { all: [{ attribute: 'account', op: 'eq', values: ['17'] }] } }]

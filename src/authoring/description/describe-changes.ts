@@ -9,7 +9,8 @@ import type {
 } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { changedParts, partsOf, placeOf } from '../edits/parts.ts'
-import { conditionText, experimentLines, ruleText, serveLines, type TimeText } from './definition-text.ts'
+import { experimentLines, serveLines, type TimeText } from './definition-text.ts'
+import { describeCondition, describeRule, joinPieces } from './describe-rule.ts'
 import { nameText, valueText } from './value-text.ts'
 
 /** A changed setting. Its lines contain everything that differs, so that people can approve what they read. */
@@ -95,9 +96,11 @@ function textsOf(name: string, value: unknown, former: unknown, time: TimeText):
     case 'switchSchedule':
       return (value as readonly SwitchStep[]).map(({ at, enabled }) => `${time(at)}: ${enabled ? 'on' : 'off'}`)
     case 'rules':
-      return (value as readonly Rule[]).map((rule, index) => `${index + 1}. ${ruleText(rule, time)}`)
+      return (value as readonly Rule[]).map(
+        (rule, index) => `${index + 1}. ${joinPieces(describeRule(rule, { time }))}`,
+      )
     case 'if':
-      return [conditionText(value as Condition, time, former as Condition | undefined)]
+      return [joinPieces(describeCondition(value as Condition, { time }, former))]
     case 'fallthrough':
       return serveLines(value as Serve, time)
     case 'overrides':
@@ -135,7 +138,7 @@ function changedRules(before: unknown, after: unknown, time: TimeText): Lines {
     ([index, rule]: readonly [number, Rule], order: number) => {
       const found = rule.id === undefined ? others[order] : others.find(([, other]) => other.id === rule.id)
       const former = found?.[1].id === rule.id ? found?.[1] : undefined
-      return `${index + 1}. ${ruleText(rule, time, former)}`
+      return `${index + 1}. ${joinPieces(describeRule(rule, { time }, former))}`
     }
   return { removed: gone.map(text(come)), added: come.map(text(gone)) }
 }

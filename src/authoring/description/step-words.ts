@@ -1,15 +1,14 @@
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import type { Condition } from '../../evaluation/model/model.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
-import { conditionText } from './definition-text.ts'
-import { operatorWords } from './operator-words.ts'
+import { describeCondition, describeOperator, joinPieces, subjectName } from './describe-rule.ts'
 import { pathLabel } from './part-labels.ts'
 
 /** Describes a step of an evaluation: `country (DE) is one of DE, AT`. Returns '' if its place says everything. */
 export function stepWords(step: Step): string {
   const { kind, subject = '', op, actual, expected, others = 0, details } = step
   const more = others > 0 ? ` and ${others} more` : ''
-  const condition = (value: unknown) => conditionText(value as Condition, String)
+  const condition = (value: unknown) => joinPieces(describeCondition(value as Condition, { time: String }))
   switch (kind) {
     case 'rollout':
       return rolloutWords(step)
@@ -26,10 +25,9 @@ export function stepWords(step: Step): string {
   }
   if (op === 'bucket') return `in the first ${toPercent((expected as { readonly below: number }).below)}%`
   if (op === 'during' || op === 'jsonLogic') return condition({ [op]: expected })
-  const name = subject === 'targetingKey' ? 'user' : subject
+  const name = subjectName(subject)
   const value = actual === undefined ? '' : name === '' ? shown(actual) : `(${shown(actual)})`
-  const isList = op === 'eq' && Array.isArray(expected) && expected.length + others > 1
-  const operator = (operatorWords as Readonly<Record<string, string>>)[isList ? 'in' : (op ?? '')] ?? op
+  const operator = op && describeOperator(op, Array.isArray(expected) ? expected.length + others : 1)
   const compared = expected === undefined ? '' : list(expected) + more
   return [[name, value, operator, compared].filter(Boolean).join(' '), details].filter(Boolean).join(': ')
 }

@@ -1,8 +1,11 @@
 import { type ChangedSetting, changeText, describeChanges } from '../../authoring/description/describe-changes.ts'
+import { summarizeChanges } from '../../authoring/description/summarize-changes.ts'
 import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
+import { utcTime } from './ago.ts'
 import { formatTable } from './table.ts'
+import type { Terminal } from './terminal.ts'
 import { warningLines } from './warnings-of.ts'
 
 type Counts = Readonly<Record<'created' | 'updated' | 'unchanged' | 'deleted', number>>
@@ -77,8 +80,11 @@ export function differenceOf(whole: ImportReport, part: ImportReport): ImportRep
   return { ...whole, flags, segments, ...(changes && { changes, changesLeftOut: total - changes.length }) }
 }
 
-/** Formats the changes with their differences, the warnings, the skipped parts and the totals. */
-export function describeReport(report: ImportReport): string {
+/**
+ * Formats the changes with their differences, the warnings, the skipped parts and the totals. People at a terminal read
+ * the words of the page. Files and pipes receive the paths of the settings, which programs read.
+ */
+export function describeReport(report: ImportReport, { columns }: Pick<Terminal, 'columns'>): string {
   const { flags, segments, changes = [], changesLeftOut = 0, skipped = [], warnings = [], approvals = [] } = report
   const row = (name: string, counts: Counts) => [
     name,
@@ -90,7 +96,7 @@ export function describeReport(report: ImportReport): string {
     row('segments', segments),
   ])
   return [
-    ...changes.map(describeChange),
+    ...changes.map((change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
     warningLines([...warnings, ...approvals.map(needsApproval)]),
     ...skipped.map(({ path, message }) => `skipped: ${printable(`${path} ${message}`)}\n`),
@@ -104,9 +110,9 @@ export function needsApproval({ environment }: { readonly environment: string })
   return { path: joinPath('environments', environment), message }
 }
 
-function describeChange({ kind, key, change, before, after, differs = [] }: Change): string {
+function describeChange({ kind, key, change, before, after, differs = [] }: Change, list: typeof listPaths): string {
   const sign = { created: '+', updated: '~', deleted: '-' }[change]
-  const lines = before && after ? settingLines(describeChanges(before, after)) : summaryOf(differs)
+  const lines = before && after ? list(before, after) : summaryOf(differs)
   return [`${sign} ${kind} ${key}`, ...lines, ''].join('\n')
 }
 
@@ -114,14 +120,28 @@ function describeChange({ kind, key, change, before, after, differs = [] }: Chan
 const lineCharactersMax = 100
 
 /** Returns the lines of changed settings, with everything that differs. */
-function settingLines(changes: readonly ChangedSetting[]): readonly string[] {
-  return changes.flatMap((changed) => {
+function listPaths(before: object, after: object): readonly string[] {
+  return describeChanges(before, after).flatMap((changed) => {
     const { path, removed, added } = changed
     const line = `    ${printable(changeText(changed))}`
     if (removed.length < 2 && added.length < 2 && line.length <= lineCharactersMax) return [line]
-    const signed = (sign: string) => (text: string) => `      ${sign} ${printable(text)}`
-    return [`    ${path}:`, ...removed.map(signed('-')), ...added.map(signed('+'))]
+    return [`    ${path}:`, ...listDetails(changed)]
   })
+}
+
+/** Does the same in sentences. Details follow if a sentence lacks one, because people approve what they read. */
+function listSentences(before: object, after: object): readonly string[] {
+  return summarizeChanges(before, after, { atMs: Date.now(), time: utcTime, lineTime: String }).flatMap((changed) => {
+    const { environment, summary, removed, added } = changed
+    const isComplete = [...removed, ...added].every((line) => summary.includes(line.replace(/^\d+\. /, '')))
+    const line = `    ${printable(environment ? `[${environment}] ${summary}` : summary)}`
+    return isComplete && !summary.includes('…') ? [line] : [line, ...listDetails(changed)]
+  })
+}
+
+function listDetails({ removed, added }: ChangedSetting): readonly string[] {
+  const signed = (sign: string) => (text: string) => `      ${sign} ${printable(text)}`
+  return [...removed.map(signed('-')), ...added.map(signed('+'))]
 }
 
 function summaryOf(differs: readonly Difference[]): readonly string[] {

@@ -1,5 +1,5 @@
+import type { Piece } from '../../authoring/description/describe-rule.ts'
 import type { FlagDefinition } from '../api/types.ts'
-import type { Piece } from '../changes/sentences.ts'
 import { Variation } from './variation.tsx'
 
 interface SentenceProps {

@@ -9,6 +9,7 @@ import { ago, utcTime } from '../../cli/output/ago.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
+import type { Terminal } from '../../cli/output/terminal.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { addedStepsMs } from '../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
@@ -72,9 +73,9 @@ export function addProposalCommands(program: Command, start: Start): void {
     talking(proposals.command(name).description(description).argument('<id>', 'id from flags-mesh proposals list'))
 
   withId('show', 'show the changes and opinions').action(
-    start(async ({ api, print }, id: string) => {
+    start(async ({ api, print, terminal }, id: string) => {
       const proposal = (await api.request({ method: 'GET', path: pathOf('proposals', id) })) as Proposal
-      await print(proposal, () => describeProposal(proposal))
+      await print(proposal, () => describeProposal(proposal, terminal))
     }),
   )
 
@@ -163,7 +164,7 @@ function plansOf(proposal: Proposal): readonly string[] {
   )
 }
 
-function describeProposal(proposal: Proposal): string {
+function describeProposal(proposal: Proposal, terminal: Terminal): string {
   const { url, state, author, reason, changes, warnings, opinions, required } = proposal
   const isByKey = author.id !== '' && !author.id.startsWith(personPrefix)
   const countsOf = (kind: string) => {
@@ -177,12 +178,15 @@ function describeProposal(proposal: Proposal): string {
   return [
     `${url}\n${state}, proposed by ${printable(author.name)}${reason === undefined ? '' : `: ${printable(reason)}`}\n`,
     ...plansOf(proposal),
-    describeReport({
-      flags: countsOf('flag'),
-      segments: countsOf('segment'),
-      changes: changes.map(complete),
-      warnings,
-    }),
+    describeReport(
+      {
+        flags: countsOf('flag'),
+        segments: countsOf('segment'),
+        changes: changes.map(complete),
+        warnings,
+      },
+      terminal,
+    ),
     required === 0
       ? 'needs no approval, because it no longer affects a protected environment\n'
       : `needs ${required === 1 ? '1 approval' : `${required} approvals`}${isByKey ? ', one more because an API key has proposed it' : ''}\n`,

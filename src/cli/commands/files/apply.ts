@@ -36,7 +36,7 @@ export function addApplyCommands(program: Command, start: Start): void {
     .action(
       start(async (session, options: ApplyOptions & { readonly exitCode: number }) => {
         const plan = await planOf(session, await definitionsIn(session, options), options)
-        await session.print(plan, () => describeReport(plan))
+        await session.print(plan, () => describeReport(plan, session.terminal))
         if (changedBy(plan) > 0)
           throw new CommandError(
             `The mesh differs from ${options.file === '-' ? 'standard input' : options.file}.`,
@@ -53,8 +53,9 @@ export function addApplyCommands(program: Command, start: Start): void {
       start(async (session, options: ApplyOptions) => {
         const files = await definitionsIn(session, options)
         const plan = await planOf(session, files, options)
-        if (options.dryRun || changedBy(plan) === 0) return session.print(plan, () => describeReport(plan))
-        session.terminal.err(describeReport(plan))
+        if (options.dryRun || changedBy(plan) === 0)
+          return session.print(plan, () => describeReport(plan, session.terminal))
+        session.terminal.err(describeReport(plan, session.terminal))
         await confirmed('Apply it?', session.terminal, options.yes)
         const written = await post(session, files, { ...options, ifMatch: plan.plan })
         await session.print(written, () => `Applied: ${changedBy(written)} changed.\n`)

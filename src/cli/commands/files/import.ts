@@ -196,8 +196,8 @@ function jsonIssue(text: string): string | undefined {
   }
 }
 
-async function tell({ print, warn }: Session, report: ImportReport): Promise<void> {
-  await print(report, () => describeReport(report))
+async function tell({ print, terminal, warn }: Session, report: ImportReport): Promise<void> {
+  await print(report, () => describeReport(report, terminal))
   const { flags, segments, skipped = [] } = report
   const found = [flags, segments].flatMap(({ created, updated, unchanged }) => [created, updated, unchanged])
   if (found.every((count) => count === 0) && skipped.length === 0)

@@ -98,13 +98,16 @@ export async function copySettings(
   const none = { created: 0, updated: 0, unchanged: 0, deleted: 0 }
   await session.print(report, () =>
     dryRun
-      ? describeReport({
-          flags: report,
-          segments: none,
-          changes,
-          warnings: report.warnings ?? [],
-          approvals: report.approvals ?? [],
-        })
+      ? describeReport(
+          {
+            flags: report,
+            segments: none,
+            changes,
+            warnings: report.warnings ?? [],
+            approvals: report.approvals ?? [],
+          },
+          session.terminal,
+        )
       : `Copied ${keys.join(', ') || 'all flags'} from ${from} to ${to}${created}.\n${warningsOf(report, to)}`,
   )
 }

@@ -5,8 +5,8 @@ import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
+import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
 import { unchangedText } from '../../output/change-text.ts'
-import { conditionMistakes, conditionOf } from '../../output/condition-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
 interface Rule {

@@ -1,9 +1,10 @@
+import { describeCondition, joinPieces } from '../../../authoring/description/describe-rule.ts'
 import { rangeOf, stepPlace, stepWords } from '../../../authoring/description/step-words.ts'
 import type { Step } from '../../../evaluation/compile/explain/trace.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { ask } from '../../api/client.ts'
 import type { Flag, Json } from '../../api/types.ts'
-import { asText, conditionPieces } from '../../changes/sentences.ts'
+import { overviewAt } from '../../changes/lines.ts'
 import { type AskedUser, attributesOf } from '../../state/asked-user.ts'
 import { texts } from '../../texts.ts'
 
@@ -73,7 +74,7 @@ export function reasonOf(flag: Flag, environment: string, result: UserResult): s
   const index = Number(/rules\[(\d{1,4})\]/.exec(rule?.at ?? '')?.[1] ?? -1)
   const condition = settingsIn(flag, environment).targeting.rules?.[index]?.if
   const words = [
-    rule && condition && `${stepPlace(rule, steps)}: ${asText(conditionPieces(condition))}`,
+    rule && condition && `${stepPlace(rule, steps)}: ${joinPieces(describeCondition(condition, overviewAt()))}`,
     split && shareWords(split),
   ]
   return words.filter(Boolean).join('. ') || (t.reasons[reason as keyof typeof t.reasons] ?? reason)

@@ -1,11 +1,11 @@
 import { withWeeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Rule, TimeWindow } from '../../../../evaluation/model/model.ts'
-import { hoursWords } from '../../../changes/sentences.ts'
 import { Button } from '../../../components/button.tsx'
 import { setPart, shown } from '../../../state/drafts.ts'
 import { environment } from '../../../state/scope.ts'
 import { taskTexts } from '../../../texts/tasks.ts'
+import { texts } from '../../../texts.ts'
 import { Line } from '../targeting/line.tsx'
 import { WindowFields } from './window-fields.tsx'
 
@@ -41,4 +41,14 @@ export function setHours(rules: readonly Rule[], next: TimeWindow | undefined): 
   const flag = shown.peek()
   const off = flag && settingsIn(flag, environment.peek()).targeting.offVariation
   if (off !== undefined) setPart('rules', withWeeklyHours(rules, next, off))
+}
+
+/** Describes weekly hours briefly: `Mon–Fri, 09:00–17:00 (Berlin time)`. */
+function hoursWords({ days = [], from = '00:00', to = '24:00', timeZone = 'UTC' }: TimeWindow): string {
+  const all = Object.keys(texts.window.dayNames)
+  const [first = 0, last = 0] = [days[0], days.at(-1)].map((day) => all.indexOf(day ?? ''))
+  const isRange = days.length > 2 && last - first === days.length - 1
+  const names = days.map((day) => texts.window.dayNames[day])
+  const shown = isRange ? `${names[0]}–${names.at(-1)}` : names.join(', ')
+  return `${shown || texts.sentence.everyDay}, ${from}–${to} (${texts.sentence.zone(timeZone)})`
 }

@@ -1,4 +1,5 @@
 import { useId } from 'preact/hooks'
+import { describeOperator } from '../../../../authoring/description/describe-rule.ts'
 import type { Json } from '../../../../evaluation/model/model.ts'
 import { operatorNames } from '../../../../evaluation/model/operator-names.ts'
 import {
@@ -8,7 +9,6 @@ import {
   parseValues,
 } from '../../../../evaluation/model/values/typed-values.ts'
 import type { Condition, Operator } from '../../../api/types.ts'
-import { operatorWords } from '../../../changes/sentences.ts'
 import { RemoveButton } from '../../../components/button.tsx'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'
@@ -117,7 +117,7 @@ function Operators({ names }: { readonly names: readonly Operator[] }) {
   return (
     <>
       {names.map((name) => (
-        <option value={name}>{operatorWords(name, 1)}</option>
+        <option value={name}>{describeOperator(name)}</option>
       ))}
     </>
   )

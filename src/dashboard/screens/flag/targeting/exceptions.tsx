@@ -1,6 +1,7 @@
+import type { Piece } from '../../../../authoring/description/describe-rule.ts'
+import { subjectName } from '../../../../authoring/description/describe-rule.ts'
 import { formatList, parseList } from '../../../../base/text/list-text.ts'
 import type { Flag, Overrides } from '../../../api/types.ts'
-import { type Piece, subjectName } from '../../../changes/sentences.ts'
 import { Button, RemoveButton } from '../../../components/button.tsx'
 import { SelectField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'

@@ -1,11 +1,12 @@
 import { useState } from 'preact/hooks'
+import { describeRule, describeServe } from '../../../../authoring/description/describe-rule.ts'
 import { fallthroughLabel } from '../../../../authoring/description/part-labels.ts'
 import { isHoursRule, weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../../evaluation/model/existing-users.ts'
 import { rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
 import type { Flag, Rule } from '../../../api/types.ts'
-import { ruleSentence, servePieces } from '../../../changes/sentences.ts'
+import { overviewAt } from '../../../changes/lines.ts'
 import { Button } from '../../../components/button.tsx'
 import { now } from '../../../components/format.ts'
 import { Card } from '../../../components/layout.tsx'
@@ -112,7 +113,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
             path={`rules[${index}]`}
             number={index + (hours ? 0 : 1)}
             isNew={added === `rules[${index}]`}
-            sentence={<Sentence flag={flag} pieces={ruleSentence(rule, now.value)} />}
+            sentence={<Sentence flag={flag} pieces={describeRule(rule, overviewAt(now.value))} />}
             editor={
               <RuleEditor
                 flag={flag}
@@ -133,7 +134,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
         sentence={
           <span>
             <span class="kw">{fallthroughLabel(flag, environment.value)}: </span>
-            <Sentence flag={flag} pieces={servePieces(fallthrough, now.value)} />
+            <Sentence flag={flag} pieces={describeServe(fallthrough, overviewAt(now.value))} />
           </span>
         }
         editor={<ServeEditor flag={flag} serve={fallthrough} onChange={(serve) => setPart('fallthrough', serve)} />}
