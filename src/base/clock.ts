@@ -47,7 +47,8 @@ export class Clock {
   }
 
   now(): Now {
-    const [monotonicMs, systemMs] = [this.#system.monotonicMs(), this.#system.wallMs()]
+    const monotonicMs = this.#system.monotonicMs()
+    const systemMs = this.#system.wallMs()
     const { correction } = this.#state
     if (correction === null) return { monotonicMs, wallMs: systemMs }
     return { monotonicMs, wallMs: correctedMs(correction, monotonicMs), systemMs }

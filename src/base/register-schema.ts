@@ -1,7 +1,9 @@
 const decoder = new TextDecoder()
 /** Values start with their envelope in JSON, and this with the schema. */
 const beginning = new TextEncoder().encode('{"schema":')
-const [zero, nine, comma] = [0x30, 0x39, 0x2c]
+const zero = 0x30
+const nine = 0x39
+const comma = 0x2c
 
 /** Returns the schema of a register value, or 0 if it has none. Usually reads only the start. */
 export function registerSchemaOf(value: Uint8Array): number {

@@ -39,7 +39,8 @@ export function createEnvironments(createTable: CreateTable, policies: WritePoli
     async create(place, options) {
       if (place.name === defaultEnvironment)
         throw new FlagsError('INVALID', 'The environment default always exists. Nothing was changed.')
-      const [id, table] = [idOf(place), place.startsOff ? startingOff : inheriting]
+      const id = idOf(place)
+      const table = place.startsOff ? startingOff : inheriting
       if (!place.startsOff && startingOff.get(id)) {
         const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Choose another name.`
         throw new FlagsError('ALREADY_EXISTS', message)

@@ -27,7 +27,8 @@ export function unreachableFamily({
   readonly advertise: string | null
 }): string | undefined {
   if (advertise === null || host === '::') return undefined
-  const [own, peers] = [isIP(host), isIP(advertise)]
+  const own = isIP(host)
+  const peers = isIP(advertise)
   if (own === 0 || peers === 0 || own === peers) return undefined
   return `--advertise ${advertise} is IPv${peers}, but --host ${host} accepts only IPv${own}.`
 }

@@ -106,7 +106,8 @@ export class ConnectedClients {
   /** Asks the clients that may lack the flags of `sinceMs`, and waits for their responses for a moment. */
   async ask(sinceMs: number): Promise<void> {
     const nowMs = performance.now()
-    let [isNew, isRecent] = [false, false]
+    let isNew = false
+    let isRecent = false
     for (const stream of this.#streams.values()) {
       if (!stream.canAnswer || stream.currentMs >= sinceMs) continue
       if (stream.isDue || stream.askedMs > Math.max(sinceMs, nowMs - askAgainMs)) {

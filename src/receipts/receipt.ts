@@ -44,7 +44,8 @@ export async function receiptHere(
   const isReached = hasVersion(catalog, scope.namespace, key, version)
   const sinceMs = isReached ? flagTimes.servedSince(scope.namespace, key, version) : Number.POSITIVE_INFINITY
   if (isReached) await clients.ask(sinceMs)
-  const [flag, wallMs] = [catalog.flags.get(scope.namespace, key), nodeTime.wallMs()]
+  const flag = catalog.flags.get(scope.namespace, key)
+  const wallMs = nodeTime.wallMs()
   const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
   const counts = clients.count(scope, sinceMs, isOnIn)
   const former = census?.beforeStart(scope, wallMs)

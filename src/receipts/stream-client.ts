@@ -2,7 +2,8 @@ import { randomInt } from 'node:crypto'
 import type { Client } from './client.ts'
 
 /** As many ids of 15 digits as `randomInt` allows. A client must not guess the id of another one. */
-const [idMin, idMax] = [1e14, 1e14 + 2 ** 48 - 1]
+const idMin = 1e14
+const idMax = 1e14 + 2 ** 48 - 1
 
 /** The client of a stream, with the state of its question. All times are monotonic. */
 export class StreamClient implements Client {

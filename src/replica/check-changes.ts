@@ -22,7 +22,8 @@ export function checkChanges(changes: readonly RegisterChange[]): ContentHash {
  * write, and the only part that does not depend on the state of the replica.
  */
 export function* checkChangesAhead(changes: readonly RegisterChange[]): Generator<undefined, void> {
-  const [keys, content] = [new Set<string>(), createHash('sha256')]
+  const keys = new Set<string>()
+  const content = createHash('sha256')
   for (const { key, value } of changes) {
     if (!isRegisterKey(key)) {
       const message = `A register key must be well-formed text of 1-${registerKeyBytesMax} bytes.`

@@ -100,7 +100,8 @@ export class NewestWindow {
   }
 
   #swapIfOlder(child: number, parent: number): boolean {
-    const [lower, upper] = [this.#at(child), this.#at(parent)]
+    const lower = this.#at(child)
+    const upper = this.#at(parent)
     if (compareAge(lower, upper) >= 0) return false
     this.#heap[child] = upper
     this.#heap[parent] = lower

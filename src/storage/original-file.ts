@@ -22,7 +22,8 @@ export class OriginalFile {
     try {
       file = await open(this.#path, 'r')
       const content = await file.readFile()
-      const [nonce, tag] = [content.subarray(0, nonceBytes), content.subarray(nonceBytes, nonceBytes + tagBytes)]
+      const nonce = content.subarray(0, nonceBytes)
+      const tag = content.subarray(nonceBytes, nonceBytes + tagBytes)
       const decipher = createDecipheriv(cipher, await keyOf(file), nonce, { authTagLength: tagBytes }).setAuthTag(tag)
       return decipher.update(content.subarray(nonceBytes + tagBytes), undefined, 'utf8') + decipher.final('utf8')
     } catch {

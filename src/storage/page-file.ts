@@ -88,7 +88,8 @@ function committedPages(path: string): ReadonlyMap<number, Buffer> {
 type Sum = readonly [number, number]
 
 function checksum(bytes: Buffer, isBigEndian: boolean, [first, second]: Sum): Sum {
-  let [a, b] = [first, second]
+  let a = first
+  let b = second
   for (let at = 0; at < bytes.length; at += 8) {
     a = (a + (isBigEndian ? bytes.readUInt32BE(at) : bytes.readUInt32LE(at)) + b) >>> 0
     b = (b + (isBigEndian ? bytes.readUInt32BE(at + 4) : bytes.readUInt32LE(at + 4)) + a) >>> 0

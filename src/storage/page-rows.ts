@@ -79,7 +79,8 @@ function plausibleCount(page: Buffer, headerBytes: number, most: number): number
 function addsUp(page: Buffer, rows: readonly (PageRow | null)[]): boolean {
   let bytes = page.readUInt8(7)
   for (const row of rows) bytes += row?.localBytes ?? Number.NaN
-  let [block, blocks] = [page.readUInt16BE(1), 0]
+  let block = page.readUInt16BE(1)
+  let blocks = 0
   while (block > 0 && block <= pageBytes - 4 && blocks++ < pageBytes / 4) {
     bytes += page.readUInt16BE(block + 2)
     block = page.readUInt16BE(block)

@@ -21,7 +21,8 @@ export function oversizedFlags(
   const sizes = Array.from(flags, ([key, size]) => ({ key, size, all: size.own + segmentCharacters(size.segments) }))
   const counted = new Set<string>()
   const oversized: string[] = []
-  let [own, shared] = [0, 0]
+  let own = 0
+  let shared = 0
   for (const { key, size } of sizes.sort((a, b) => a.all - b.all || (a.key < b.key ? -1 : 1))) {
     const more = segmentCharacters(size.segments.filter(([name]) => !counted.has(name)))
     const isTooLong = hasLongLists(size) && own + size.own + shared + more > documentTextMax

@@ -107,8 +107,10 @@ export class TranslatedFlags<Item> {
 
   #takeOutdated(): ReadonlySet<string> {
     const { namespace } = this.#scope
-    const [flags, segments] = [this.#ruleset.flags(namespace), this.#ruleset.segments(namespace)]
-    const [ofFlags, ofSegments] = [changedKeys(this.#flags, flags), changedKeys(this.#segments, segments)]
+    const flags = this.#ruleset.flags(namespace)
+    const segments = this.#ruleset.segments(namespace)
+    const ofFlags = changedKeys(this.#flags, flags)
+    const ofSegments = changedKeys(this.#segments, segments)
     const names = [...ofFlags.map((key) => `flag ${key}`), ...ofSegments.map((key) => `segment ${key}`)]
     if (ofSegments.some((key) => !findSorted(this.#segments, key) || !findSorted(segments, key))) {
       this.#segmentKeys = segments.map(({ key }) => key)

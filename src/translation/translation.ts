@@ -50,7 +50,8 @@ function differences<Value>(
   before: ReadonlyMap<string, Value | undefined>,
   after: ReadonlyMap<string, Value>,
 ): Differences<Value> {
-  const [updated, removed] = [new Map<string, Value>(), new Map<string, Value>()]
+  const updated = new Map<string, Value>()
+  const removed = new Map<string, Value>()
   for (const [key, earlier] of before) {
     const value = after.get(key)
     if (value !== undefined) updated.set(key, value)

@@ -36,7 +36,8 @@ export function describeChanges(
   after: object | null,
   time: TimeText = storedTime,
 ): readonly ChangedSetting[] {
-  const [left, right] = [partsOf(before), partsOf(after)]
+  const left = partsOf(before)
+  const right = partsOf(after)
   return changedParts(before, after).map(({ path, ...own }) => {
     const { environment, name } = placeOf(path)
     // Null is a setting that an environment did not have, although it could inherit one now.
@@ -86,8 +87,10 @@ function linesOf(name: string, before: unknown, after: unknown, time: TimeText):
 
 function changedLines(name: string, before: unknown, after: unknown, time: TimeText): Lines {
   const texts = (value: unknown, former: unknown) => (value === undefined ? [] : textsOf(name, value, former, time))
-  const [left, right] = [texts(before, after), texts(after, before)]
-  const [wasThere, isThere] = [new Set(left), new Set(right)]
+  const left = texts(before, after)
+  const right = texts(after, before)
+  const wasThere = new Set(left)
+  const isThere = new Set(right)
   return { removed: left.filter((line) => !isThere.has(line)), added: right.filter((line) => !wasThere.has(line)) }
 }
 
@@ -128,7 +131,8 @@ function textsOf(name: string, value: unknown, former: unknown, time: TimeText):
 
 /** Returns the changed rules with their positions, because the first matching rule decides. */
 function changedRules(before: unknown, after: unknown, time: TimeText): Lines {
-  const [left, right] = [(before ?? []) as readonly Rule[], (after ?? []) as readonly Rule[]]
+  const left = (before ?? []) as readonly Rule[]
+  const right = (after ?? []) as readonly Rule[]
   const kept = keptItems(left, right)
   const gone = [...left.entries()].filter(([index]) => !kept.before.has(index))
   const come = [...right.entries()].filter(([index]) => !kept.after.has(index))
@@ -145,7 +149,8 @@ function changedRules(before: unknown, after: unknown, time: TimeText): Lines {
 
 /** Returns the positions of items that both lists have in the same order. */
 function keptItems(left: readonly unknown[], right: readonly unknown[]) {
-  const [before, after] = [new Set<number>(), new Set<number>()]
+  const before = new Set<number>()
+  const after = new Set<number>()
   let next = 0
   for (const [index, item] of left.entries()) {
     const found = right.findIndex((other, at) => at >= next && sameJson(item, other))

@@ -92,7 +92,8 @@ export function environmentSentence(entry: LoggedChange, time: TimeText): string
 /** Describes what a step of a schedule has changed, by environment. Returns none for other entries. */
 export function scheduledSentences(entry: LoggedChange & { readonly version: string; readonly at: string }) {
   if (entry.kind !== 'flag' || entry.version !== entry.beforeVersion || !entry.after) return []
-  const [flag, atMs] = [entry.after as FlagDefinition, Date.parse(entry.at)]
+  const flag = entry.after as FlagDefinition
+  const atMs = Date.parse(entry.at)
   return [undefined, ...Object.keys(flag.environments ?? {})].flatMap((environment) => {
     const [was, is] = [atMs - 1, atMs].map((ms) => describeSettings(flag, environment ?? defaultEnvironment, ms))
     return was === is ? [] : { environment, summary: `${was} → ${is}` }

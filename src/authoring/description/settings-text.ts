@@ -31,7 +31,8 @@ export function describeNextStep(flag: Flag, environment: string, nowMs: number,
     (stepMs) => stepMs > nowMs && describeSettings(flag, environment, stepMs) !== current,
   )
   if (atMs === undefined) return undefined
-  const [was, is] = [servedIn(flag, environment, nowMs), servedIn(flag, environment, atMs)]
+  const was = servedIn(flag, environment, nowMs)
+  const is = servedIn(flag, environment, atMs)
   const state = !is.enabled ? 'off' : was.enabled ? describeShares(flag, is.weights) : 'on'
   return `${state} from ${time(new Date(atMs).toISOString())}`
 }

@@ -37,7 +37,8 @@ export function summarizeChanges(
   after: object | null,
   options: SummaryOptions,
 ): readonly SummarizedChange[] {
-  const [left, right] = [partsOf(before), partsOf(after)]
+  const left = partsOf(before)
+  const right = partsOf(after)
   return describeChanges(before, after, options.lineTime ?? options.time).map((stored) => {
     const { path, name, environment } = stored
     const change = name === 'enabled' ? withSwitchWords(stored) : stored
@@ -90,7 +91,8 @@ function ruleSentences({ removed, added }: ChangedSetting, { isolate = String }:
     new Map(
       lines.map((line) => /^(\d+)\. (.*?)(?: \(inherited\))?$/s.exec(line)).map((found) => [found?.[1], found?.[2]]),
     )
-  const [gone, come] = [byNumber(removed), byNumber(added)]
+  const gone = byNumber(removed)
+  const come = byNumber(added)
   const numbers = [...new Set([...gone.keys(), ...come.keys()])]
   if (numbers.some((number) => gone.get(number) === come.get(number))) return []
   const sentences = numbers.map((number) => {
@@ -134,7 +136,8 @@ function serveSentences(
     const named = all.length > summarizedMax ? [...shares.slice(0, summarizedMax - 1), '…', shares.at(-1)] : shares
     return `${all.length} steps (${named.join(' → ')}), starting ${first}`
   }
-  const [canceled, scheduled] = [without(pending(former), pending(next)), without(pending(next), pending(former))]
+  const canceled = without(pending(former), pending(next))
+  const scheduled = without(pending(next), pending(former))
   const guards = (verb: string, own: readonly Guard[] = [], others: readonly Guard[] = []) =>
     without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
   return [

@@ -6,7 +6,8 @@ import { createMergePatch, withPart } from './merge-edits.ts'
 
 /** Returns the flag with all settings of one environment copied to the other. */
 export function withSettings<T extends FlagDefinition>(flag: T, from: string, to: string): T {
-  const [source, target] = [settingsIn(flag, from), settingsIn(flag, to)]
+  const source = settingsIn(flag, from)
+  const target = settingsIn(flag, to)
   const { enabled, switchSchedule } = source
   // An environment with its own switch does not inherit the schedule of `default`, and an empty one is invalid.
   const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)

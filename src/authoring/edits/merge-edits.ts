@@ -28,7 +28,8 @@ export function merged<T extends object>(base: T, mine: T, theirs: T, chosenThei
 /** Removes environments that `mine` no longer has, unless another user changed them. */
 function withoutLeftovers<T extends object>(document: T, base: T, mine: T): T {
   if (!('environments' in document)) return document
-  const [before, after] = [environmentsOf(base), environmentsOf(mine)]
+  const before = environmentsOf(base)
+  const after = environmentsOf(mine)
   const kept = Object.entries(environmentsOf(document)).filter(
     ([name, settings]) => Object.keys(settings).length > 0 || name in after || !(name in before),
   )

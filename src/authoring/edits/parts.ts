@@ -40,7 +40,8 @@ export interface Changed {
 }
 
 export function changedParts(before: object | null, after: object | null): readonly Changed[] {
-  const [left, right] = [partsOf(before), partsOf(after)]
+  const left = partsOf(before)
+  const right = partsOf(after)
   const paths = [...new Set([...left.keys(), ...right.keys()])]
   return paths
     .map((path) => ({ path, before: left.get(path), after: right.get(path) }))
@@ -49,7 +50,8 @@ export function changedParts(before: object | null, after: object | null): reado
 
 /** Returns the environment and the name of a part. The environment of top-level settings is `default`. */
 export function placeOf(path: string): { readonly environment: string | undefined; readonly name: string } {
-  const [start, end] = ['environments.', path.lastIndexOf('.')]
+  const start = 'environments.'
+  const end = path.lastIndexOf('.')
   if (!path.startsWith(start) || end < start.length) return { environment: undefined, name: path }
   // Names of environments can contain dots.
   return { environment: path.slice(start.length, end), name: path.slice(end + 1) }

@@ -12,9 +12,11 @@ export interface RemovalEffect {
 
 /** Returns what changes for the programs of an environment that then get the settings of `default`. */
 export function effectOfRemoval(flags: Iterable<FlagDefinition>, environment: string): RemovalEffect {
-  const [switched, retargeted]: [string[], string[]] = [[], []]
+  const switched: string[] = []
+  const retargeted: string[] = []
   for (const flag of flags) {
-    const [own, next] = [settingsIn(flag, environment), settingsIn(flag, defaultEnvironment)]
+    const own = settingsIn(flag, environment)
+    const next = settingsIn(flag, defaultEnvironment)
     const servedBy = ({ switchSchedule, targeting }: typeof own) => ({ switchSchedule, ...pickTargeting(targeting) })
     const isOn = own.enabled || [...own.switchSchedule, ...next.switchSchedule].some((step) => step.enabled)
     if (own.enabled !== next.enabled) switched.push(flag.key)

@@ -19,7 +19,8 @@ export function coverageWarnings(before: FlagDefinition, after: FlagDefinition):
   const own = Object.entries(after.environments ?? {}).flatMap(([name, { fallthrough }]) => (fallthrough ? name : []))
   return [defaultEnvironment, ...own].flatMap((environment): Warning[] => {
     const { targeting, pathOf } = settingsIn(after, environment)
-    const [former, next] = [rolloutOf(settingsIn(before, environment).targeting), rolloutOf(targeting)]
+    const former = rolloutOf(settingsIn(before, environment).targeting)
+    const next = rolloutOf(targeting)
     if (!former || !next || (former.coverage ?? bucketsCount) === bucketsCount) return []
     const at = `${pathOf('fallthrough')}.rollout`
     if (next.coverage === undefined) {

@@ -204,7 +204,8 @@ const partsByDefault: Readonly<Partial<Record<RolloutAlgorithm, number>>> = { un
 /** A part belongs to one variation: 0.1 % of the hundred parts of Unleash are 1 %. */
 function partsWarning({ algorithm = 'flags', buckets, weights }: Rollout, at: string): Warning[] {
   const parts = buckets ?? partsByDefault[algorithm] ?? bucketsCount
-  let [end, reached] = [0, 0]
+  let end = 0
+  let reached = 0
   for (const { variation, weight } of weights) {
     const start = reached
     end += weight

@@ -39,7 +39,8 @@ interface Progress {
 const nothing: Progress = { hash: 0, block: 0, seen: 0, length: 0 }
 /** The state after the last value of `first`. A request hashes its subject with the salts of many flags. */
 const begun: Progress = { ...nothing }
-let [begunText, begunSeed] = ['', 0]
+let begunText = ''
+let begunSeed = 0
 const whole: Progress = { ...nothing }
 
 /** Appleby's MurmurHash3_x86_32 (SMHasher) of the characters of both texts. Returns -1 if a character is not ASCII. */

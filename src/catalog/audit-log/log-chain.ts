@@ -83,7 +83,8 @@ export function createLogChain({ sha256, read }: LogChainDeps): LogChain {
       })
       const digest = sha256([...hashes].sort().join('\n'))
       const times = entries.map(({ at }) => at).sort()
-      const [from, to] = [times[0], times.at(-1)]
+      const from = times[0]
+      const to = times.at(-1)
       return { entries: records.length, broken, unreadable, digest, ...(from && to && { from, to }) }
     },
   }

@@ -178,7 +178,8 @@ export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
     const conflict = contested.some((name) => (leastSeen.get(name) ?? entry.version) < entry.version && isLost(name))
     for (const name of entry.registers) {
       next.set(name, entry)
-      const [least, seen] = [leastSeen.get(name), seenOf(entry, name)]
+      const least = leastSeen.get(name)
+      const seen = seenOf(entry, name)
       if (least === undefined || seen < least) leastSeen.set(name, seen)
     }
     return conflict ? { ...entry, conflict } : entry

@@ -113,7 +113,8 @@ export function* registersAt<D, T extends D & Stored>(
     yield
   }
   const isLater = ({ at }: LogEntry) => Date.parse(at) > atMs
-  const [then, since] = [history.filter((entry) => !isLater(entry)), history.filter(isLater)]
+  const then = history.filter((entry) => !isLater(entry))
+  const since = history.filter(isLater)
   const isComplete = log.completeSinceMs() <= atMs
   const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))
   if (then.length === 0 && !isUnchanged) {

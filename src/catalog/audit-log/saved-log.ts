@@ -20,7 +20,8 @@ interface Evidence {
  * White space after the first brace of the first and the last line, so that a missing end is found. Earlier releases
  * and other programs ignore it.
  */
-const [beginning, end] = [' ', '\t']
+const beginning = ' '
+const end = '\t'
 
 /**
  * Returns the number of lines of a file as white space for the end of its last line, in binary with a tab for 1. It
@@ -80,7 +81,10 @@ export async function verifySavedLog(
   const changed: number[] = []
   const cut: number[] = []
   const miscounted: number[] = []
-  let [number, linesOfFile, isMarked, isOpen] = [0, 0, false, false]
+  let number = 0
+  let linesOfFile = 0
+  let isMarked = false
+  let isOpen = false
   for await (const line of lines) {
     const [, marks = ''] = /^\{(\s*)/.exec(line) ?? []
     if (marks.startsWith(beginning)) {

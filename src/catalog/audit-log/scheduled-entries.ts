@@ -70,7 +70,8 @@ export function withScheduled(entries: readonly LogEntry[], untilMs: number, rec
   const replacedMs = new Map<string, number>()
   const scheduled = entries.flatMap((entry) => {
     const name = `${entry.namespace}|${entry.kind}|${entry.key}`
-    const [fromMs, toMs] = [Date.parse(entry.at), replacedMs.get(name) ?? untilMs]
+    const fromMs = Date.parse(entry.at)
+    const toMs = replacedMs.get(name) ?? untilMs
     replacedMs.set(name, fromMs)
     if (!hasSchedule(entry)) return []
     const recurringFromMs = recurs ? Math.max(fromMs, untilMs - recurringMs) : untilMs

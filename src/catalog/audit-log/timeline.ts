@@ -68,7 +68,8 @@ export class Timeline {
 
 /** Returns the number of sorted entries before a cursor. */
 function countBelow(places: readonly Place[], cursor: string): number {
-  let [low, high] = [0, places.length]
+  let low = 0
+  let high = places.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (cursorOf(places[middle] as Place) < cursor) low = middle + 1

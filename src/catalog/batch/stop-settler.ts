@@ -68,7 +68,8 @@ export class StopSettler {
     const { ruleset } = this.#deps
     const find = (name: string) => ruleset.flag(namespace, name)
     const id = resourceKey('flag', namespace, key)
-    const [to, known] = [renamedTo(find(key)), this.#seenMarks.get(id)]
+    const to = renamedTo(find(key))
+    const known = this.#seenMarks.get(id)
     if (to === undefined && known === undefined) return undefined
     const { birth } = ruleset.generation('flag', namespace, key)
     const next = to ?? (known?.birth === birth ? known.to : key)
@@ -81,13 +82,15 @@ export class StopSettler {
 
   #forwarding(namespace: string, key: string): FlagDefinition | undefined {
     const { ruleset } = this.#deps
-    const [former, flag] = [ruleset.flag(namespace, key), this.#renamed(namespace, key)]
+    const former = ruleset.flag(namespace, key)
+    const flag = this.#renamed(namespace, key)
     return former && flag && forwarding(former, flag, ruleset.startingOff(namespace))
   }
 
   #isOutdatedName(namespace: string, key: string): boolean {
     const { ruleset } = this.#deps
-    const [held, wanted] = [ruleset.flag(namespace, key), this.#forwarding(namespace, key)]
+    const held = ruleset.flag(namespace, key)
+    const wanted = this.#forwarding(namespace, key)
     if (!held || !wanted) return false
     return ruleset.stops(namespace, key).length > 0 || canonicalJson(withoutProvenance(held)) !== canonicalJson(wanted)
   }

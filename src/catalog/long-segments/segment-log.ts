@@ -45,10 +45,14 @@ function wholeDefinition(definition: unknown, key: string): unknown {
  * first if it changed. With `isExpired`, the log no longer has all previous users.
  */
 function joinChanges(key: string, changes: readonly ChangedDefinitions[], isExpired: boolean): ChangedDefinitions {
-  const [before, after] = [changes.map((one) => one.before), changes.map((one) => one.after)]
-  const [left, right] = [isExpired ? new Set<string>() : usersIn(before), usersIn(after)]
-  const [removed, added] = [[...left.difference(right)], [...right.difference(left)]]
-  const [shownRemoved, shownAdded] = [shortened(removed), shortened(added)]
+  const before = changes.map((one) => one.before)
+  const after = changes.map((one) => one.after)
+  const left = isExpired ? new Set<string>() : usersIn(before)
+  const right = usersIn(after)
+  const removed = [...left.difference(right)]
+  const added = [...right.difference(left)]
+  const shownRemoved = shortened(removed)
+  const shownAdded = shortened(added)
   const usersLeftOut = removed.length - shownRemoved.length + added.length - shownAdded.length
   const withUsers = (definition: unknown, included: readonly string[]) => {
     const whole = wholeDefinition(definition, key)

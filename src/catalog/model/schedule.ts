@@ -48,7 +48,8 @@ type Name = readonly [kind: DueChange['kind'], namespace: string, key: string]
 
 export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onMissed }: ScheduleDeps): Schedule {
   const queue = new ScheduleQueue()
-  let [wakesAtMs, timer] = [Number.POSITIVE_INFINITY, 0]
+  let wakesAtMs = Number.POSITIVE_INFINITY
+  let timer = 0
 
   function find([kind, namespace, key]: Name): Flag | Segment | undefined {
     return kind === 'flag' ? ruleset.flag(namespace, key) : ruleset.segment(namespace, key)
@@ -58,7 +59,9 @@ export function createSchedule({ ruleset, now, delay, yieldEvery, onElapsed, onM
   function* note(names: Iterable<Name>, missed: DueChange[]): Iterable<undefined> {
     const windowsFromMs = now().wallMs - windowsMissedMs
     for (const name of names) {
-      const [kind, resource, nowMs] = [name[0], find(name), now().wallMs]
+      const kind = name[0]
+      const resource = find(name)
+      const nowMs = now().wallMs
       const fixed = queue.set(name.join('|'), resource, nowMs)
       if (resource) {
         const passed = hasMissedWindows(resource, nowMs) ? scheduledInstants(resource, windowsFromMs) : fixed

@@ -86,7 +86,8 @@ export function withOrderedUsers(lists: readonly Users[], users: Users): readonl
   const positions = new Map(users.map((user, index) => [user, index]))
   let end = 0
   const kept = lists.map((list) => {
-    const [start, last] = [end, list.findLast((user) => positions.has(user))]
+    const start = end
+    const last = list.findLast((user) => positions.has(user))
     if (last !== undefined) end = Math.max(end, (positions.get(last) as number) + 1)
     return users.slice(start, end)
   })

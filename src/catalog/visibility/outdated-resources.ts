@@ -56,7 +56,8 @@ export class OutdatedResources {
   /** Returns the values that the ruleset serves for unreadable registers. Rulesets in other threads load them first. */
   fallbacks(): RegisterValue[] {
     return this.list().flatMap(({ kind, namespace, key }) => {
-      const [flag, segment] = [this.#ruleset.flag(namespace, key), this.#ruleset.segment(namespace, key)]
+      const flag = this.#ruleset.flag(namespace, key)
+      const segment = this.#ruleset.segment(namespace, key)
       const readable = kind === 'flag' ? flag && splitFlag(flag, noAuthor) : segment && splitSegment(segment, noAuthor)
       const replaced = (readable ?? []).filter((register) => this.#registers.has(register.key))
       return replaced.map((register) => ({ ...register, stamp: beforeAll }))

@@ -29,7 +29,8 @@ export function revive(
   if (!parseRegisterKey(loser.key)) return undefined
   const kept = open(loser)
   if (!kept) return undefined
-  const [birth, written] = [kept.birth || loser.stamp, kept.written ?? loser.stamp]
+  const birth = kept.birth || loser.stamp
+  const written = kept.written ?? loser.stamp
   if (replaces(winner, { birth, ended: kept.ended, written }, birthOfDeletion)) return undefined
   const value = encoder.encode(JSON.stringify({ ...kept, birth, written }))
   return { key: loser.key, stamp: after(winner.stamp, written), seen: winner.stamp, value }
@@ -56,7 +57,8 @@ function isEarlierWrite(winner: Envelope | undefined, ended: string, written: st
 
 /** Returns the stamp after `stamp`. Later writes get greater stamps here, too. */
 function after(stamp: Stamp, written: string): Stamp {
-  const [wallMs, counter] = [wallMsOf(stamp), counterOf(stamp)]
+  const wallMs = wallMsOf(stamp)
+  const counter = counterOf(stamp)
   const writer = written.slice(0, 16)
   return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
 }

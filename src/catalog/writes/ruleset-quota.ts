@@ -68,7 +68,8 @@ function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): 
   const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
   const bytesMax = rulesetLimitOf(options, bytes)
   if (ruleset.bytes() + bytes <= shareForNew * bytesMax) return undefined
-  let [more, hasNew] = [0, false]
+  let more = 0
+  let hasNew = false
   for (const { key, value } of changes) {
     const name = parseRegisterKey(key)
     if (!name || (name.kind === 'flag' && name.part === 'switch')) continue

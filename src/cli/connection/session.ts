@@ -126,7 +126,8 @@ export async function openSession(
   if (env.FLAGS_URL && options.url === undefined && access.urls !== env.FLAGS_URL)
     warn(`used the URL of the profile ${options.profile}, not FLAGS_URL. --url overrides both`)
   const scopeOf = (name: 'namespace' | 'environment', variable: string) => {
-    const [given, stored] = [env[variable], profile?.[name]]
+    const given = env[variable]
+    const stored = profile?.[name]
     if (isStated && options[name] === undefined && given && stored && given !== stored)
       warn(`used the ${name} ${given} of ${variable}, not ${stored} of the profile. --${name} overrides both`)
     return options[name] ?? given ?? stored

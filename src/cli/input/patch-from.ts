@@ -37,7 +37,8 @@ export function multipleValues(name: string): string {
 /** Splits `name=value`. Blanks around the sign are not part of them, if there are some on both sides. */
 export function splitSetting(setting: string): [name: string, text: string] | undefined {
   const at = setting.indexOf('=')
-  const [name, text] = [setting.slice(0, at), setting.slice(at + 1)]
+  const name = setting.slice(0, at)
+  const text = setting.slice(at + 1)
   if (at < 1 || name.trim() === '') return undefined
   return [name.trim(), name.endsWith(' ') ? text.trimStart() : text]
 }

@@ -47,7 +47,8 @@ export function columnIn(rows: readonly string[], file: string, asked: string | 
   const filled = body.filter((row) => row[at] && !(row.length < names.length && row[0]?.startsWith('#')))
   const values = filled.map((row) => row[at] as string)
   const warnings = index === 0 ? [] : [`skipped ${index} ${index === 1 ? 'row' : 'rows'} above the header`]
-  const [last, label] = [values.at(-1) ?? '', filled.at(-1)?.find((cell) => sumLabel.test(cell))]
+  const last = values.at(-1) ?? ''
+  const label = filled.at(-1)?.find((cell) => sumLabel.test(cell))
   if (label === last) warnings.push(`skipped the last row, because "${values.pop()}" is the label of a sum`)
   else if (label !== undefined)
     warnings.push(`"${last}" is in a row with the label "${label}". Remove it if it is a sum`)

@@ -8,7 +8,8 @@ const titleLinesMax = 10
 
 /** Returns warnings about ids that a spreadsheet or pandas has converted to numbers. */
 export function convertedIdWarnings(users: readonly string[]): readonly string[] {
-  const [rounded, decimal] = [findRoundedId(users), findDecimalId(users)]
+  const rounded = findRoundedId(users)
+  const decimal = findDecimalId(users)
   const advice = 'Format the column as text, and enter the ids again'
   if (rounded !== undefined) return [`${rounded} looks like a number that a spreadsheet rounded. ${advice}`]
   if (decimal === undefined) return []

@@ -20,7 +20,8 @@ export function packedBytes(counts: number, bits: number): number {
 
 /** Writes the counts one after the other, lowest bits first, and fills up the last byte. */
 export function writePacked(into: number[], counts: readonly number[], bits: number): void {
-  let [byte, filled] = [0, 0]
+  let byte = 0
+  let filled = 0
   for (const count of counts) {
     let rest = count - 1
     for (let left = bits; left > 0; ) {
@@ -42,7 +43,8 @@ export function writePacked(into: number[], counts: readonly number[], bits: num
 export function packedAt(bytes: Uint8Array, start: number, bits: number, place: number): number {
   const width = Math.min(bits, bitsMax)
   const end = (place + 1) * width
-  let [value, factor] = [1, 1]
+  let value = 1
+  let factor = 1
   for (let bit = place * width; bit < end; ) {
     const offset = bit & 7
     const taken = Math.min(end - bit, 8 - offset)

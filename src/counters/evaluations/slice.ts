@@ -93,7 +93,8 @@ export function readCounts(
 ): void {
   const reader = new VarintReader(value)
   reader.next()
-  let [next, at] = [0, 0]
+  let next = 0
+  let at = 0
   while (!reader.isAtEnd && at < wanted.length) {
     next += reader.next()
     const end = next + reader.next()

@@ -12,7 +12,8 @@ const requestsMax = 1_000
 /** Time after the last request in which a scope has warnings. */
 const validMs = 86_400_000
 /** Maximum scopes, and flags that a hint names. */
-const [scopesMax, namedMax] = [1_000, 3]
+const scopesMax = 1_000
+const namedMax = 3
 
 interface Requests extends Scope, AnonymousCount {
   lastMs: number

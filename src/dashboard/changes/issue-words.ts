@@ -14,7 +14,8 @@ export function issueWords(issue: InputIssue): string {
   const { path, message } = issue
   if (isSentence(message)) return message
   const { resource = '', key: subject = capitalized(resource), rest } = withoutResource(path)
-  const [{ environment }, name] = [withoutEnvironment(rest), pathLabel(rest)]
+  const { environment } = withoutEnvironment(rest)
+  const name = pathLabel(rest)
   const said = path.endsWith('.segment') && message.startsWith('must be 1-') ? t.noSegment : translated(message)
   const part = [name, environment && t.inEnvironment(environment)].filter(Boolean).join(' ')
   const place = [subject, part].filter(Boolean).join(', ')

@@ -1,7 +1,8 @@
 import type { Day } from '../page-feature.ts'
 import { texts } from '../texts.ts'
 
-const [width, height] = [96, 18]
+const width = 96
+const height = 18
 
 /** Shows the evaluations of a flag in the last day, or nothing until they are loaded. */
 export function DaySpark({ day, flagKey }: { readonly day: Day | undefined; readonly flagKey: string }) {

@@ -71,7 +71,8 @@ const barWidth = 46
 export function Division({ flag, weights }: { readonly flag: Flag; readonly weights: readonly Weight[] }) {
   let at = 0
   const parts = weights.map(({ variation, weight }) => {
-    const [x, width] = [at, (weight / 10_000) * barWidth]
+    const x = at
+    const width = (weight / 10_000) * barWidth
     at += width
     const look = lookOf(flag, variation)
     return (

@@ -49,7 +49,8 @@ let timer: ReturnType<typeof setTimeout> | undefined
 /** True while the timer runs for a change. Further changes do not delay it. */
 let isSoon = false
 /** The number of the last request, and of the request with the state in `mesh`. */
-let [asked, shown] = [0, 0]
+let asked = 0
+let shown = 0
 
 /** Requests the state of the mesh soon, then regularly. */
 export function refreshMesh(): void {

@@ -54,7 +54,8 @@ export const environments = computed<readonly string[]>(() => {
 
 /** The selected environment. Each tab selects one at its start; after that, only the user changes it. */
 export const environment = computed(() => {
-  const [chosen, known] = [chosenEnvironment.value || 'default', environments.value]
+  const chosen = chosenEnvironment.value || 'default'
+  const known = environments.value
   return known.includes(chosen) ? chosen : startEnvironment(known, '')
 })
 

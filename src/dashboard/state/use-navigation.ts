@@ -80,7 +80,8 @@ function titleOf(path: string, environment: string, features: Features): string 
 /** Keeps the namespace and the environment in the URL, so that a reload or a shared link opens the same view. */
 export function useScopeInUrl(): void {
   const { url, route } = useLocation()
-  const [space, env] = [namespace.value, isEnvironmentChosen.value ? environment.value : undefined]
+  const space = namespace.value
+  const env = isEnvironmentChosen.value ? environment.value : undefined
   useLayoutEffect(() => {
     const wanted = withScope(url, space, env)
     if (wanted !== url) route(wanted, true)

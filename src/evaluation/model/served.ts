@@ -43,10 +43,12 @@ export function weightsOf(serve: Serve | undefined, nowMs: number): readonly Wei
  */
 function scheduled({ weights, schedule = [], curve }: Rollout, nowMs: number): readonly Weight[] {
   const index = schedule.findLastIndex(({ at }) => Date.parse(at) <= nowMs)
-  const [step, next] = [schedule[index], schedule[index + 1]]
+  const step = schedule[index]
+  const next = schedule[index + 1]
   if (!step) return weights
   if (curve !== 'linear' || !next) return step.weights
-  const [from, to] = [Date.parse(step.at), Date.parse(next.at)]
+  const from = Date.parse(step.at)
+  const to = Date.parse(next.at)
   const gone = (nowMs - from) / (to - from)
   return step.weights.map(({ variation, weight }, i) => {
     return { variation, weight: Math.round(weight + gone * ((next.weights[i]?.weight ?? weight) - weight)) }

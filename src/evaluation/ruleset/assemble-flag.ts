@@ -126,7 +126,8 @@ export class AssembledFlag implements FlagSource {
    */
   versionOfSettings(environment: string): string {
     const { definition, switches, targetings } = this.#registers
-    const [onOff, targeting] = [this.#held(switches.get(environment)), this.#held(targetings.get(environment))]
+    const onOff = this.#held(switches.get(environment))
+    const targeting = this.#held(targetings.get(environment))
     const shared = environment === defaultEnvironment ? definition.stamp : ''
     return `${shared}${onOff?.stamp ?? ''}${this.overridden.includes(environment) ? '!' : ' '}${targeting?.stamp ?? ''}`
   }

@@ -50,7 +50,8 @@ export function isDefaultPart(name: string): boolean {
  * is ''; default parts with that stamp do not count. Returns '' if nothing remains.
  */
 export function digestOf(stamps: Iterable<readonly [name: string, stamp: string]>): string {
-  let [high, low] = [0, 0]
+  let high = 0
+  let low = 0
   for (const [name, stamp] of stamps) {
     if (stamp === '' && isDefaultPart(name)) continue
     high ^= murmur32Joined(stamp, name, 1)

@@ -9,7 +9,9 @@ import type { RegisterValue } from './versions.ts'
 
 /** Shared by most switches, which saves memory. */
 const none: readonly string[] = []
-const [empty, on, off] = [Object.freeze({}), Object.freeze({ enabled: true }), Object.freeze({ enabled: false })]
+const empty = Object.freeze({})
+const on = Object.freeze({ enabled: true })
+const off = Object.freeze({ enabled: false })
 /** The registers of one write follow each other, and their envelopes have equal texts. */
 const sharedText = memoize(64, (text) => text)
 

@@ -47,7 +47,9 @@ const codes: ReadonlyMap<number, number> = new Map([
   [429, 8],
   [503, 14],
 ])
-const [notFound, exhausted, internal] = [5, 8, 13]
+const notFound = 5
+const exhausted = 8
+const internal = 13
 
 class SyncError extends Error {
   readonly code: number
@@ -134,7 +136,8 @@ class FlagdDefinitions {
     const scope = { namespace: namespace || 'default', environment: environment || 'default' }
     const forget = this.#app.clients.addProvider({ address: addressOf(call), ...scope })
     // The feed outlives the stream that has created it.
-    const [peer, { metadata, request }] = [call.getPeer(), call]
+    const peer = call.getPeer()
+    const { metadata, request } = call
     const read = (known: string) => this.read({ getPeer: () => peer, metadata, request }, known)
     const write = (bytes: Buffer, onSent: () => void) => void call.write(bytes, onSent)
     const leave = this.feeds.add(JSON.stringify([selector, headersOf(call)]), read, { write, fail })

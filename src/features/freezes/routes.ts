@@ -126,7 +126,8 @@ const flagsNamed = 3
 
 /** Returns a warning if schedules change what the environment serves during a freeze, which does not stop them. */
 function plannedSteps(flags: readonly Flag[], { environment, from, until }: Freeze): readonly string[] {
-  const [fromMs, untilMs] = [Date.parse(from), Date.parse(until)]
+  const fromMs = Date.parse(from)
+  const untilMs = Date.parse(until)
   const found = flags.flatMap((flag) => {
     if (!isOnIn(flag, environment)) return []
     const { switchSchedule, targeting } = settingsIn(flag, environment)

@@ -182,7 +182,8 @@ async function moreAbout(
 
 /** Uses the method that OpenID Connect presumes, unless the provider accepts only the other one. */
 function authentication(client: typeof Client, secret: string): Client.ClientAuth {
-  const [basic, post] = [client.ClientSecretBasic(secret), client.ClientSecretPost(secret)]
+  const basic = client.ClientSecretBasic(secret)
+  const post = client.ClientSecretPost(secret)
   return (server, ...rest) => {
     const methods = server.token_endpoint_auth_methods_supported ?? ['client_secret_basic']
     return (methods.includes('client_secret_basic') ? basic : post)(server, ...rest)

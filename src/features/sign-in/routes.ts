@@ -214,7 +214,8 @@ function logoutRoute(app: App, people: People | undefined): void {
 
   /** Limits only invalid tokens, because providers do not repeat a logout that a node has refused. */
   async function end(token: string, request: FastifyRequest): Promise<void> {
-    const [failed, nowMs] = [failures.of(networkOf(request.ip)), nodeTime.wallMs()]
+    const failed = failures.of(networkOf(request.ip))
+    const nowMs = nodeTime.wallMs()
     if (failed.used(nowMs) >= signInsPerMinuteMax)
       throw new FlagsError('RATE_LIMITED', 'Too many invalid logout tokens came from this address.', {
         retryAfterSeconds: failed.secondsLeft(nowMs),

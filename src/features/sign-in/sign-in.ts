@@ -88,7 +88,8 @@ export class SignIn {
   /** `hash` is the SHA-256 of a secret that only the browser knows, as base64url. Returns the URL of the provider. */
   begin(hash: string, prompt: 'none' | 'login' | undefined): Promise<string> {
     const { seals, provider } = this.#deps
-    const [verifier, nonce] = [randomBytes(32).toString('base64url'), randomBytes(16).toString('base64url')]
+    const verifier = randomBytes(32).toString('base64url')
+    const nonce = randomBytes(16).toString('base64url')
     const state = seals.seal('state', { verifier, nonce, hash, untilMs: nodeTime.wallMs() + signInMs } satisfies State)
     return provider.urlFor({ verifier, nonce, state }, prompt)
   }

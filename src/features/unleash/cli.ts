@@ -35,7 +35,8 @@ async function fetchFeatures(from: string, token: string, warn: (message: string
   if (!environments.ok) throw server.refusal('/api/client/features', response.status)
   const all = ((await environments.json()) as { environments: { name: string; enabled: boolean }[] }).environments
   const namesOf = (isEnabled: boolean) => all.filter((one) => one.enabled === isEnabled).map(({ name }) => name)
-  const [names, disabled] = [namesOf(true), namesOf(false)]
+  const names = namesOf(true)
+  const disabled = namesOf(false)
   if (disabled.length > 0) warn(`the import lacks the disabled environments ${disabled.join(', ')}`)
   return { content: JSON.stringify(await exportAll(server, names)), contentType: 'application/json' }
 }

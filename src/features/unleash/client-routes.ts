@@ -48,7 +48,8 @@ const config = { access: readingUnleash, client: 'Unleash SDK', undocumented: 'f
  */
 export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
   const { catalog, meter, documents, logger, sdkUses, translations } = deps
-  const [withSegments, inline] = [translations.in(unleashFormat), translations.in(inlineUnleashFormat)]
+  const withSegments = translations.in(unleashFormat)
+  const inline = translations.in(inlineUnleashFormat)
   const cacheFor = (headers: IncomingHttpHeaders) => (knowsSegments(headers) ? withSegments : inline)
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that unleash SDKs do not support'),

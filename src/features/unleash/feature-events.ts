@@ -90,7 +90,8 @@ function* definitionsOf({ items, segments }: Features): Iterable<Definition> {
 
 /** Splits a list into parts that fit one event each. */
 function* inParts<Item>(items: Iterable<Item>, textOf: (item: Item) => string): Generator<Item[], undefined> {
-  let [part, bytes]: [Item[], number] = [[], 0]
+  let part: Item[] = []
+  let bytes: number = 0
   for (const item of items) {
     // Includes the event around the feature.
     const itemBytes = Buffer.byteLength(textOf(item)) + 100

@@ -17,7 +17,8 @@ import type { Usage } from './model/usage.ts'
 import { allUsageResponse, environmentUsageResponse, flagUsageResponse, staleFlagsResponse } from './schemas.ts'
 import { staleReport } from './stale-report.ts'
 
-const [hourMs, weekMs] = [3_600_000, 604_800_000]
+const hourMs = 3_600_000
+const weekMs = 604_800_000
 
 const environment = key.optional().describe('Default: all')
 

@@ -5,7 +5,9 @@ import type { WebhookFormat } from './webhook-format.ts'
 /** Characters of a text block, in Slack. */
 const textCharactersMax = 3_000
 /** Writes that a summary lists, keys that it names of each, and characters of each line. */
-const [writesMax, keysMax, lineCharactersMax] = [10, 10, 280]
+const writesMax = 10
+const keysMax = 10
+const lineCharactersMax = 280
 const summaryType = 'chat.summary'
 
 interface News {

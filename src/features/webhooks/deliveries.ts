@@ -90,10 +90,10 @@ export class Deliveries {
 
   /** Starts the timer, which runs only while there is something to send or to publish. */
   #wake(): void {
-    if (this.#isRunning) this.#timer ??= setInterval(() => this.#look(), lookEveryMs).unref()
+    if (this.#isRunning) this.#timer ??= setInterval(() => this.#deliverDue(), lookEveryMs).unref()
   }
 
-  #look(): void {
+  #deliverDue(): void {
     const { marks } = this.#deps
     marks.flush()
     for (const webhook of this.#waiting.keys()) {

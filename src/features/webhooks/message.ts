@@ -28,7 +28,8 @@ export interface News {
 /** Maximum characters of the differences in a message, because thousands can wait in memory. */
 const changesCharactersMax = 4_000
 /** Lines of a summary, and characters of each. Together they fit into a message of Slack. */
-const [summaryLinesMax, summaryCharactersMax] = [5, 400]
+const summaryLinesMax = 5
+const summaryCharactersMax = 400
 const summarizedKinds: ReadonlySet<string> = new Set(['flag', 'segment', 'protection', 'proposal'])
 
 /** Returns the body for an audit log entry, with the differences instead of the definition, which can be long. */

@@ -116,7 +116,8 @@ export function createCallers(deps: CallersDeps): Callers {
     streamToken({ id }, nowMs) {
       const signingKey = signingKeyOf(id, nowMs)
       if (!signingKey) return undefined
-      const [last, hour] = [tokens.get(id), lastHour(nowMs)]
+      const last = tokens.get(id)
+      const hour = lastHour(nowMs)
       if (last?.hour === hour) return last.token
       const token = makeStreamToken(id, signingKey, nowMs)
       tokens.set(id, { hour, token })

@@ -53,7 +53,8 @@ export async function followState(
   let stream: EventStream | undefined
   let client: StreamClient | undefined
   let sent = ''
-  let [isTelling, isDue] = [false, false]
+  let isTelling = false
+  let isDue = false
   async function tell(): Promise<void> {
     isDue = true
     if (isTelling) return

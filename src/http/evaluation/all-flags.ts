@@ -95,7 +95,8 @@ export function openBulk(
 ): { readonly bulk: Bulk; readonly etag: string } {
   const nowMs = nodeTime.wallMs()
   const userAgent = clientLabel({ headers, caller })
-  const [trust, prefix] = [trustIn(caller, address), prefixIn(headers)]
+  const trust = trustIn(caller, address)
+  const prefix = prefixIn(headers)
   const root = catalog.root()
   const isBulk = selection === undefined
   const bulk = { scope, context, nowMs, root, stale, token, userAgent, trust, isBulk, prefix, selection }

@@ -132,7 +132,8 @@ export function schemaRoute(app: App): void {
 function fileSchema(): object {
   // Editors find this schema by the property.
   const named = { $schema: z.string().optional() }
-  const [flag, segment] = [flagDocumentSchema.extend(named), segmentDocumentSchema.extend(named)]
+  const flag = flagDocumentSchema.extend(named)
+  const segment = segmentDocumentSchema.extend(named)
   const several = z.strictObject({
     ...named,
     flags: z.array(flag).optional(),

@@ -7,7 +7,7 @@ import { decodeText } from '../../base/text/decode-text.ts'
 import { findIllFormed, repaired } from '../../evaluation/model/values/well-formed.ts'
 import { parseDefinition, parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { addWarning, asciiOf, warnAfterWrites } from '../add-warning.ts'
-import type { SharedBudget } from '../transport/shared-budget.ts'
+import type { SharedQuota } from '../transport/shared-quota.ts'
 import type { App } from '../types.ts'
 import { accountWith, noteResponses, readBody } from './read-body.ts'
 
@@ -15,7 +15,7 @@ import { accountWith, noteResponses, readBody } from './read-body.ts'
 const jsonMediaType = /^application\/([\w.-]+\+)?json\s*(;|$)/i
 
 /** Accepts only JSON bodies, within the budget. An empty body counts as no body, regardless of its type. */
-export function acceptJson(app: App, budget: SharedBudget): void {
+export function acceptJson(app: App, budget: SharedQuota): void {
   app.removeAllContentTypeParsers()
   noteResponses(app)
   warnAfterWrites(app, warnOfBody)

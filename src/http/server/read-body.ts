@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { FastifyRequest, preParsingHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
 import { onClose } from '../transport/on-close.ts'
-import type { SharedBudget } from '../transport/shared-budget.ts'
+import type { SharedQuota } from '../transport/shared-quota.ts'
 import type { App } from '../types.ts'
 
 declare module 'fastify' {
@@ -64,7 +64,8 @@ export function readBody(
 ): (reason: FlagsError) => void {
   const announced = headers['content-length'] === undefined ? undefined : Number(headers['content-length'])
   const chunks: Buffer[] = []
-  let [received, account]: [number, BodyAccount | undefined] = [0, undefined]
+  let received: number = 0
+  let account: BodyAccount | undefined
   const excess = (bytes: number) => (bodyLimit !== undefined && bytes > bodyLimit ? tooLarge(bodyLimit) : null)
 
   function end(error: Error | null): void {
@@ -124,7 +125,7 @@ function tooLarge(bytesMax: number): FlagsError {
 }
 
 /** Returns the account of one request in a shared budget. */
-export function accountWith(budget: SharedBudget, holder: string) {
+export function accountWith(budget: SharedQuota, holder: string) {
   let held = 0
   return {
     add({ length }: { readonly length: number }): void {

@@ -13,7 +13,7 @@ import {
 } from '../../base/limits.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { Semaphore } from '../transport/semaphore.ts'
-import type { SharedBudget } from '../transport/shared-budget.ts'
+import type { SharedQuota } from '../transport/shared-quota.ts'
 import { addVary } from './cache-control.ts'
 import { holderOf } from './large-responses.ts'
 
@@ -82,7 +82,7 @@ function sendJson(reply: FastifyReply, encoding: Packed['encoding'], body: Buffe
 }
 
 /** `keptBytesMax` limits the total size of the cache. */
-export function createResponseCache(budget: SharedBudget, keptBytesMax = documentsKeptBytesMax): ResponseCache {
+export function createResponseCache(budget: SharedQuota, keptBytesMax = documentsKeptBytesMax): ResponseCache {
   const kept = new KeptDocuments(keptBytesMax)
   const turns = new Semaphore(documentsAtOnceMax)
   let madeBytes = 0

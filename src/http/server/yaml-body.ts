@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { jsonDepthMax, yamlBytesMax } from '../../base/limits.ts'
 import { findIllFormed } from '../../evaluation/model/values/well-formed.ts'
-import type { SharedBudget } from '../transport/shared-budget.ts'
+import type { SharedQuota } from '../transport/shared-quota.ts'
 import type { App } from '../types.ts'
 import { textOf } from './json-body.ts'
 import { accountWith, readBody } from './read-body.ts'
@@ -25,7 +25,7 @@ export function createYamlParser(): ParseYaml {
 }
 
 /** Accepts YAML bodies on the routes of a scope, within the budget. */
-export function acceptYaml(scope: App, budget: SharedBudget, parse: ParseYaml): void {
+export function acceptYaml(scope: App, budget: SharedQuota, parse: ParseYaml): void {
   scope.addContentTypeParser(yamlMediaType, (request, payload, done) => {
     const account = () => accountWith(budget, request.caller?.id ?? request.ip)
     readBody(request, payload, account, (error, bytes = Buffer.alloc(0)) => {

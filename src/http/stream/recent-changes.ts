@@ -67,7 +67,8 @@ export function recentChanges(catalog: ChangingCatalog): RecentChanges {
   return {
     newest: () => changes.at(-1)?.root ?? base,
     current() {
-      const [root, last] = [catalog.root(), changes.at(-1)]
+      const root = catalog.root()
+      const last = changes.at(-1)
       return last?.elapsed && last.root.startsWith(root) ? last.root : root
     },
     knows: (root) => indexAfter(root) >= 0,

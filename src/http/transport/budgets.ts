@@ -1,35 +1,35 @@
 import { documentsMax, strangersBytesMax, streamsMax } from '../../base/limits.ts'
 import { limitsFor, memoryBytes, normalBytes, roomForBodies } from './memory.ts'
-import { SharedBudget } from './shared-budget.ts'
+import { SharedQuota } from './shared-quota.ts'
 
 /** Limits of resources that all clients share, which protect the memory of the node. */
 export interface Budgets {
   /** Bytes of request bodies from clients with a valid key, or from all clients of an open node. */
-  readonly bodies: SharedBudget
+  readonly bodies: SharedQuota
   /** Bytes of frames from members of the mesh. */
-  readonly frames: SharedBudget
+  readonly frames: SharedQuota
   /** Bytes of frames from other nodes. */
-  readonly strangers: SharedBudget
+  readonly strangers: SharedQuota
   /** Bytes of large responses that clients have not read yet. */
-  readonly answers: SharedBudget
+  readonly answers: SharedQuota
   /** Rulesets and exports that are being created. */
-  readonly documents: SharedBudget
+  readonly documents: SharedQuota
   /** Event streams by API key. */
-  readonly streams: SharedBudget
+  readonly streams: SharedQuota
   /** Event streams by client address. */
-  readonly addresses: SharedBudget
+  readonly addresses: SharedQuota
 }
 
 export function createBudgets(): Budgets {
   const memory = memoryBytes()
   const limits = limitsFor(memory)
   return {
-    bodies: new SharedBudget(limits.bodies, memory < normalBytes ? roomForBodies : undefined),
-    frames: new SharedBudget(limits.frames),
-    strangers: new SharedBudget(strangersBytesMax),
-    answers: new SharedBudget(limits.answers),
-    documents: new SharedBudget(documentsMax),
-    streams: new SharedBudget(streamsMax),
-    addresses: new SharedBudget(streamsMax),
+    bodies: new SharedQuota(limits.bodies, memory < normalBytes ? roomForBodies : undefined),
+    frames: new SharedQuota(limits.frames),
+    strangers: new SharedQuota(strangersBytesMax),
+    answers: new SharedQuota(limits.answers),
+    documents: new SharedQuota(documentsMax),
+    streams: new SharedQuota(streamsMax),
+    addresses: new SharedQuota(streamsMax),
   }
 }

@@ -10,7 +10,8 @@ const hopsMax = 16
 /** Maximum addresses whose check is cached. */
 const cachedMax = 1_000
 /** Maximum addresses that the node remembers for the hint, and the time for which it names each. */
-const [unlistedMax, hintMs] = [16, 600_000]
+const unlistedMax = 16
+const hintMs = 600_000
 
 /**
  * Determines the address of the client for rules, limits, guards, receipts and the audit log. Invariants:

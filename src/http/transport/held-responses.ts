@@ -3,8 +3,8 @@ import type { Socket } from 'node:net'
 import { responseStalledMs } from '../../base/limits.ts'
 import { STATUS_CODES } from '../../base/node-http.ts'
 import { nodeTime } from '../../base/node-time.ts'
-import { Queue } from './event-loop-budget.ts'
 import { closeWhenSent } from './raw-connections.ts'
+import { Queue } from './request-scheduler.ts'
 
 export interface RawResponse {
   readonly status: number
@@ -92,7 +92,8 @@ function limitStalling(socket: Socket, onRead: () => void): () => void {
   }
 }
 
-let [dateSecond, date] = [0, '']
+let dateSecond = 0
+let date = ''
 
 /** Returns the time of the node, from which clients correct their clocks. */
 function dateNow(): string {

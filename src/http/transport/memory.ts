@@ -13,9 +13,11 @@ const megabyte = 1024 * 1024
 export const normalBytes = 2_048 * megabyte
 
 /** Memory of a node without flags, and of an evaluation worker without flags. */
-const [nodeBytes, workerBytes] = [100 * megabyte, 33 * megabyte]
+const nodeBytes = 100 * megabyte
+const workerBytes = 33 * megabyte
 /** Memory per stored byte of the ruleset in the main thread and in a worker, if all clients evaluate remotely. */
-const [copiesInNode, copiesInWorker] = [10, 6]
+const copiesInNode = 10
+const copiesInWorker = 6
 /** The same at the peak, with SDKs of all vendors. `bench/growth.ts` measures it with flags in five environments. */
 const copiesWithClients = 20
 /** Workers leave room for a ruleset of this size: 10,000 flags of 800 bytes. */

@@ -20,7 +20,8 @@ const headerLine = /^([!#$%&'*+.^_`|~\w-]+): ?((?:[!-~](?:[ -~\t]*[!-~])?)?)$/
 /** Maximum headers of a common request. `node:http` rejects more than 1,000. */
 const headersMax = 100
 /** Maximum cached header blocks, and characters of each. Clients repeat theirs with every request. */
-const [blocksMax, blockCharactersMax] = [1_000, 1_000]
+const blocksMax = 1_000
+const blockCharactersMax = 1_000
 const blocks = new BoundedCache<string, Headers | null>(blocksMax)
 const emptyBody = Buffer.alloc(0)
 

@@ -43,7 +43,8 @@ export const rulesetFormat = 1
 
 export function viewRuleset(ruleset: Ruleset, scope: ViewedScope): RulesetView {
   // These lists do not change while their items are written.
-  const [flags, segments] = [ruleset.flags(scope.namespace), ruleset.segments(scope.namespace)]
+  const flags = ruleset.flags(scope.namespace)
+  const segments = ruleset.segments(scope.namespace)
   const parts = selectedParts(ruleset, scope)
   if (!parts) return viewed(flags, segments, scope)
   return viewed(

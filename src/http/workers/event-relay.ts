@@ -3,8 +3,8 @@ import { connectionsTurnMs } from '../../base/limits.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { isShared } from '../stream/backlog.ts'
 import { isEncrypted, writeFrame, writeInSlices } from '../stream/write-frame.ts'
-import { Queue } from '../transport/event-loop-budget.ts'
 import { onClose } from '../transport/on-close.ts'
+import { Queue } from '../transport/request-scheduler.ts'
 import type { EventBatch } from './relayed-streams.ts'
 
 /** The connection of a stream. */

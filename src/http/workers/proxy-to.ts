@@ -105,7 +105,8 @@ function headersOf({ method, headers, socket }: IncomingMessage): IncomingHttpHe
   const own = without(headers)
   for (const name of Object.keys(own))
     if (name.startsWith('x-forwarded-') && name !== 'x-forwarded-prefix') delete own[name]
-  const [sent, peer] = [headers['x-forwarded-for'], socket.remoteAddress ?? '']
+  const sent = headers['x-forwarded-for']
+  const peer = socket.remoteAddress ?? ''
   own['x-forwarded-for'] = sent === undefined ? peer : `${sent}, ${peer}`
   // Node.js infers from the method whether a body follows, so this states it explicitly.
   if (headers['transfer-encoding'] !== undefined) own['transfer-encoding'] = 'chunked'

@@ -62,7 +62,8 @@ export class Hints {
   list(): readonly string[] {
     const { isOffline, unreachable, silent, lost, incompatibleHosts, otherKeyHosts } = this.#deps
     if (isOffline()) return ['no network: this node joins the mesh when an interface has an address']
-    const [incompatible, otherKey] = [incompatibleHosts().join(', '), otherKeyHosts().join(', ')]
+    const incompatible = incompatibleHosts().join(', ')
+    const otherKey = otherKeyHosts().join(', ')
     return [
       ...unreachable().map(unreachableHint),
       ...silent().map((peer) => `no answer from ${peer}: check --advertise of that node, and allow UDP to its address`),
@@ -85,7 +86,8 @@ export class Hints {
     const { seeds, liveCount, self } = this.#deps
     const states = seeds()
     const named = (state: SeedState['state']) => states.filter((one) => one.state === state).map(({ seed }) => seed)
-    const [unresolved, unanswered] = [named('unresolved').join(', '), named('unanswered').join(', ')]
+    const unresolved = named('unresolved').join(', ')
+    const unanswered = named('unanswered').join(', ')
     const isMissed = liveCount() === 0 || named('met').length === 0
     return [
       ...(unresolved === '' ? [] : [`cannot resolve the seed ${unresolved}: check --seeds and DNS`]),

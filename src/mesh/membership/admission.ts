@@ -4,7 +4,7 @@ import { candidatesMax } from '../../base/limits.ts'
 import type { Random } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import { AddressProof } from '../transport/address-proof.ts'
-import { Budget } from '../transport/budget.ts'
+import { TokenBucket } from '../transport/token-bucket.ts'
 
 /** Interval between probes of the same address. */
 const askEveryMs = 400
@@ -33,7 +33,7 @@ interface Asked extends Candidate {
 export class Admission {
   readonly #proof: AddressProof
   readonly #ask: (address: Address, cookie: number) => void
-  readonly #budget = new Budget(asksPerSecond, asksPerSecond)
+  readonly #budget = new TokenBucket(asksPerSecond, asksPerSecond)
   readonly #candidates = new BoundedCache<Address, Asked>(candidatesMax)
   readonly #provenMs = new BoundedCache<Address, number>(candidatesMax)
 

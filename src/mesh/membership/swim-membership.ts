@@ -91,7 +91,8 @@ export class SwimMembership implements Membership {
 
   constructor(options: SwimMembershipOptions) {
     const { id, name, address: host, incarnation, random, slowNetwork = false } = options
-    const [budget, forms] = [this.#budget, this.#forms]
+    const budget = this.#budget
+    const forms = this.#forms
     const known = new MemberTable(host)
     const health = new LocalHealth(options.onSlowdown)
     const news = new MemberNews(() => known.liveCount + 1)

@@ -1,4 +1,4 @@
-import { Budget } from '../transport/budget.ts'
+import { TokenBucket } from '../transport/token-bucket.ts'
 
 /**
  * Datagrams that membership may send per second of the slowed clock (`local-health.ts`), and in a burst. Each purpose
@@ -21,7 +21,7 @@ export type Purpose = keyof typeof trafficShares
 /** Limits the traffic of membership, regardless of the size of the mesh and the number of its changes. */
 export class TrafficBudget {
   readonly #nowMs: () => number
-  readonly #budgets = new Map<Purpose, Budget>()
+  readonly #budgets = new Map<Purpose, TokenBucket>()
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
@@ -30,6 +30,8 @@ export class TrafficBudget {
   /** Returns true if the node may send these datagrams. Later ones wait for what exceeds the budget. */
   take(purpose: Purpose, datagrams = 1): boolean {
     const { burst, perSecond } = trafficShares[purpose]
-    return this.#budgets.getOrInsertComputed(purpose, () => new Budget(burst, perSecond)).take(this.#nowMs(), datagrams)
+    return this.#budgets
+      .getOrInsertComputed(purpose, () => new TokenBucket(burst, perSecond))
+      .take(this.#nowMs(), datagrams)
   }
 }

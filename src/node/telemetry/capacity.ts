@@ -50,7 +50,8 @@ export function watchCapacity(
   watch(
     () => ruleset.bytes() / rulesetBytesMax(),
     () => {
-      const [bytes, bytesMax] = [ruleset.bytes(), rulesetBytesMax()]
+      const bytes = ruleset.bytes()
+      const bytesMax = rulesetBytesMax()
       if (bytes > bytesMax) logger.warn({ bytes, bytesMax }, 'ruleset exceeds its limit')
       else logger.warn({ bytes, bytesMax }, 'ruleset is nearly full')
     },

@@ -42,7 +42,8 @@ export async function resourceOf(env: NodeJS.ProcessEnv, logger: Logger): Promis
 /** Reads `name=value` with percent-encoding. The detector of OpenTelemetry drops all pairs if one is invalid. */
 function readPair(pair: string, logger: Logger): [string, string][] {
   const split = pair.indexOf('=')
-  const [name, value] = [pair.slice(0, split).trim(), pair.slice(split + 1).trim()]
+  const name = pair.slice(0, split).trim()
+  const value = pair.slice(split + 1).trim()
   if (split < 0 || name === '' || value === '') return []
   try {
     return [[name, decodeURIComponent(value)]]

@@ -17,7 +17,8 @@ export interface Telemetry {
 
 /** Starts the exports that the OTEL_ variables ask for. Loads the OpenTelemetry SDK only then. */
 export async function startTelemetry(settings: TelemetrySettings, logger: Logger): Promise<Telemetry> {
-  const [{ env }, percent] = [process, settings.eventPercent]
+  const { env } = process
+  const percent = settings.eventPercent
   // A worker starts with a copy of the variables.
   if (isMainThread) unquoteTelemetry(env)
   const tracing = settings.tracing ? await (await import('./tracing.ts')).startTracing(env, logger) : undefined

@@ -26,7 +26,7 @@ import {
 } from './protocol.ts'
 
 /** Interval to check changes without an event: readiness, isolation, peers, and a new root after registers expired. */
-const lookEveryMs = 250
+const publishEveryMs = 250
 /** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
 const replaceAfterMs = 200
 
@@ -45,7 +45,7 @@ export class EvaluationWorkers {
   readonly #deps: EvaluationWorkersDeps
   #task: WorkerTask
   readonly #workers = new Set<Worker>()
-  readonly #looking: NodeJS.Timeout
+  readonly #publishing: NodeJS.Timeout
   readonly #stopListening: readonly (() => void)[]
   #root: string
   #peerHeaders: Readonly<Record<string, string>> = {}
@@ -63,8 +63,8 @@ export class EvaluationWorkers {
         else this.#tell({ type: 'coming', registers: registersOf(this.#deps.rules, registerKeys) })
       }),
     ]
-    this.#look()
-    this.#looking = setInterval(() => this.#look(), lookEveryMs).unref()
+    this.#publishState()
+    this.#publishing = setInterval(() => this.#publishState(), publishEveryMs).unref()
   }
 
   /** Resolves when all workers are ready. Rejects if the port cannot be shared. */
@@ -86,7 +86,7 @@ export class EvaluationWorkers {
   /** Finishes open requests. */
   async close(): Promise<void> {
     this.#closing = true
-    clearInterval(this.#looking)
+    clearInterval(this.#publishing)
     for (const stop of this.#stopListening) stop()
     const ended = [...this.#workers].map((worker) => once(worker, 'exit'))
     this.#tell({ type: 'close' })
@@ -148,7 +148,7 @@ export class EvaluationWorkers {
     counters.dropped += dropped
   }
 
-  #look(): void {
+  #publishState(): void {
     Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
     Atomics.store(this.#task.shared, isolated, Number(this.#deps.mesh.isolated()))
     Atomics.store(this.#task.shared, ready, Number(this.#deps.workerApi.isReady()))

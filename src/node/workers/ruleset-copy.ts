@@ -10,12 +10,12 @@ export class RulesetCopy {
   /** The root of the ruleset. */
   root = ''
   /** The number of the newest active change. */
-  heard = -1
+  appliedChange = -1
   #preparation: Preparation | undefined
   /** Set while received changes are being compiled. */
   #compiling: Promise<void> | undefined
   #hasMore = false
-  /** The newest change. `root` and `heard` have its values when all earlier changes are active. */
+  /** The newest change. `root` and `appliedChange` have its values when all earlier changes are active. */
   #newest: Pick<RulesetChange, 'root' | 'number'> = { root: '', number: -1 }
   #finishing = 0
 
@@ -42,7 +42,7 @@ export class RulesetCopy {
   }
 
   /** Receives the number of a change that does not affect the ruleset. */
-  hear(number: number): void {
+  noteChange(number: number): void {
     this.#newest = { ...this.#newest, number }
     this.#settle()
   }
@@ -50,7 +50,7 @@ export class RulesetCopy {
   #settle(): void {
     if (this.#finishing > 0) return
     this.root = this.#newest.root
-    this.heard = this.#newest.number
+    this.appliedChange = this.#newest.number
   }
 
   async #compile(preparation: Preparation): Promise<void> {

@@ -83,7 +83,8 @@ export class ServedCounts {
       counts,
       clients: clients.drain(),
     }))
-    const [missing, unnamed] = [[...this.#missing.values()], [...this.#unnamed.values()]]
+    const missing = [...this.#missing.values()]
+    const unnamed = [...this.#unnamed.values()]
     const ofApps = [...this.#ofApps.values()]
     const answered = { requests: this.#requests, seconds: this.#seconds, cuts, evaluations, missing, unnamed, ofApps }
     Object.assign(this.cuts, { tooMany: 0, pipelined: 0, unread: 0 })

@@ -139,7 +139,8 @@ export class PeerTable {
 
   /** Returns the position of this address in the ring. */
   #placeInRing(address: Address): number {
-    let [low, high] = [0, this.#ring.length]
+    let low = 0
+    let high = this.#ring.length
     while (low < high) {
       const middle = (low + high) >> 1
       if (this.#precedes(this.#ring[middle] as Address, address)) low = middle + 1

@@ -136,7 +136,9 @@ export function readPacket(fields: readonly unknown[]): Packet | undefined {
   if (fields.length < 7 || root === undefined) return undefined
   if (!isCount(wallMs) || !isCount(aheadMs) || !isCount(flags)) return undefined
   if (rumors === undefined || announcements === undefined || acks === undefined) return undefined
-  const [durable, answer, syncHint] = [(flags & 1) !== 0, (flags & 2) !== 0, (flags & 4) !== 0]
+  const durable = (flags & 1) !== 0
+  const answer = (flags & 2) !== 0
+  const syncHint = (flags & 4) !== 0
   const [toAll, others] = [(flags & toAllBit) !== 0, (flags >> othersShift) & 15]
   const [leaving, farewell] = [(flags & leavingBit) !== 0, (flags >>> farewellShift) & 0xffff]
   const state = { root, wallMs, aheadMs, durable, answer, syncHint, toAll, others, leaving, farewell }
@@ -212,8 +214,11 @@ function readSync(fields: readonly unknown[]): SyncFrame | undefined {
   if (root === undefined || !isCount(wallMs) || (absentSinceWallMs !== -1 && !isCount(absentSinceWallMs)))
     return undefined
   if (summaries === undefined || lists === undefined || wants === undefined || records === undefined) return undefined
-  const [more, done, goesOn] = [(flags & 1) !== 0, (flags & 2) !== 0, (flags & 4) !== 0]
-  const [onlyLog, isJoining] = [(flags & 8) !== 0, (flags & 16) !== 0]
+  const more = (flags & 1) !== 0
+  const done = (flags & 2) !== 0
+  const goesOn = (flags & 4) !== 0
+  const onlyLog = (flags & 8) !== 0
+  const isJoining = (flags & 16) !== 0
   const remaining = Math.floor(flags / remainingUnit)
   const state = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, absentSinceWallMs }
   return { kind: 'sync', session, turn, ...state, summaries, lists, wants, records }

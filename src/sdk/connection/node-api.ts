@@ -202,7 +202,8 @@ export async function textOf(response: Response, idleTimeout: IdleTimeout): Prom
   const chunks = chunksOf(response)
   if (!chunks) return response.text()
   const decoder = new TextDecoder()
-  let [text, bytes] = ['', 0]
+  let text = ''
+  let bytes = 0
   for await (const chunk of chunks) {
     idleTimeout.wait(responseMs)
     bytes += chunk.length

@@ -13,7 +13,8 @@ export class NodeClock {
   learn(date: string | null, sentAtMs: number): void {
     const nodeMs = Date.parse(date ?? '')
     // NaN without a date, and then not less than anything.
-    const [leastMs, mostMs] = [nodeMs - Date.now(), nodeMs + 999 - sentAtMs]
+    const leastMs = nodeMs - Date.now()
+    const mostMs = nodeMs + 999 - sentAtMs
     if (leastMs <= mostMs) this.#offsetMs = Math.min(Math.max(this.#offsetMs, leastMs), mostMs)
   }
 }

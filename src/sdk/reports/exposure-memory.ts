@@ -15,7 +15,8 @@ export class ExposureMemory {
   /** Returns false if the exposure is already known. */
   add(name: string): boolean {
     // Zero is an empty place.
-    const [high, low] = [murmur32(name, 1) | 1, murmur32(name, 2)]
+    const high = murmur32(name, 1) | 1
+    const low = murmur32(name, 2)
     const place = low % places
     if (this.#high[place] === high >>> 0 && this.#low[place] === low) return false
     this.#high[place] = high

@@ -166,7 +166,8 @@ export class Reporter {
   }
 
   #counted(): object | undefined {
-    const [from, to] = [this.#countedSince, new Date()]
+    const from = this.#countedSince
+    const to = new Date()
     const counts = this.usage?.drain(countsMax) ?? []
     if (this.usage?.isEmpty) this.#countedSince = to
     if (counts.length === 0) return undefined

@@ -131,7 +131,8 @@ export class LocalRuleset {
   }
 
   #absentFrom({ flags, segments = [] }: RulesetDocument) {
-    const [flagKeys, segmentKeys] = [new Set(flags.map(({ key }) => key)), new Set(segments.map(({ key }) => key))]
+    const flagKeys = new Set(flags.map(({ key }) => key))
+    const segmentKeys = new Set(segments.map(({ key }) => key))
     return {
       flags: [...this.#flags.keys()].filter((key) => !flagKeys.has(key)),
       segments: [...this.#segments.keys()].filter((key) => !segmentKeys.has(key)),

@@ -4,7 +4,7 @@ import { fastify } from 'fastify'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { responseStalledMs } from '../../../src/base/limits.ts'
 import { limitResponses } from '../../../src/http/server/large-responses.ts'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 import type { App } from '../../../src/http/types.ts'
 
 afterEach(() => {
@@ -16,7 +16,7 @@ const megabyte = 1024 * 1024
 const sharedBytes = Buffer.alloc(16 * megabyte, 'shared ')
 
 async function serve(budgetBytes: number) {
-  const budget = new SharedBudget(budgetBytes)
+  const budget = new SharedQuota(budgetBytes)
   const app = fastify()
   app.decorateRequest('caller', null)
   const cuts = { unread: 0 }

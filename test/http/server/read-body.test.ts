@@ -6,12 +6,12 @@ import { fastify } from 'fastify'
 import { expect, onTestFinished, test } from 'vitest'
 import { acceptJson } from '../../../src/http/server/json-body.ts'
 import { wholeBody } from '../../../src/http/server/read-body.ts'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 import type { App } from '../../../src/http/types.ts'
 
 /** Starts a server that returns the length of a body after `hold`. */
 async function serve(budgetBytes: number, hold: () => Promise<void> = async () => undefined) {
-  const budget = new SharedBudget(budgetBytes)
+  const budget = new SharedQuota(budgetBytes)
   const app = fastify({ bodyLimit: 1_000 })
   acceptJson(app as unknown as App, budget)
   app.post('/', async (request) => {

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { fastify } from 'fastify'
 import { expect, onTestFinished, test } from 'vitest'
 import { createResponseCache, jsonParts } from '../../../src/http/server/response-cache.ts'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 
 test('an object in parts is the JSON of the whole', () => {
   const head = fc.dictionary(fc.string(), fc.jsonValue(), { maxKeys: 3, noNullPrototype: true })
@@ -24,7 +24,7 @@ test('an object in parts is the JSON of the whole', () => {
  * document is generated.
  */
 async function serve(size = 200, placesMax = 12, keptBytesMax?: number) {
-  const budget = new SharedBudget(placesMax)
+  const budget = new SharedQuota(placesMax)
   const documents = createResponseCache(budget, keptBytesMax)
   const made: string[] = []
   const app = fastify()

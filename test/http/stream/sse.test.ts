@@ -5,7 +5,7 @@ import { Writable } from 'node:stream'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { streamBacklogBytesMax, streamStalledMs, streamsBacklogBytesMax, streamsMax } from '../../../src/base/limits.ts'
 import { createEventStreams, eventFrame, type StreamOptions } from '../../../src/http/stream/sse.ts'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 
 afterEach(() => {
   vi.useRealTimers()
@@ -14,7 +14,7 @@ afterEach(() => {
 function createStreams() {
   const warnings: unknown[] = []
   const logger = { warn: (line: unknown) => void warnings.push(line) }
-  const budgets = { byKey: new SharedBudget(streamsMax), byAddress: new SharedBudget(streamsMax) }
+  const budgets = { byKey: new SharedQuota(streamsMax), byAddress: new SharedQuota(streamsMax) }
   const streams = createEventStreams({ ...budgets, logger })
   onTestFinished(() => streams.close())
   return { streams, warnings, ...budgets }

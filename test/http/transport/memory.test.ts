@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { bodiesBytesMax, documentsKeptBytesMax, framesBytesMax, responsesBytesMax } from '../../../src/base/limits.ts'
 import { limitsFor, workersFor } from '../../../src/http/transport/memory.ts'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 
 const megabyte = 1024 * 1024
 
@@ -29,7 +29,7 @@ test('the number of workers follows from the memory and the size of the ruleset'
 
 test('a shared budget rejects what exceeds the free memory, and accepts it later', () => {
   let room = 10
-  const budget = new SharedBudget(1_000, () => room)
+  const budget = new SharedQuota(1_000, () => room)
   expect([budget.take('a', 6), budget.take('b', 5), budget.take('b', 4)]).toEqual([true, false, true])
   room = 100
   expect(budget.take('b', 5)).toBe(true)

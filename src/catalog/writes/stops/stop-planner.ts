@@ -39,7 +39,8 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
   return (change, options) => {
     if (change.kind !== 'flag' || !change.after) return unaffected
     const { namespace, key } = change
-    const [before, after] = [change.before as FlagDefinition | null, change.after as FlagDefinition]
+    const before = change.before as FlagDefinition | null
+    const after = change.after as FlagDefinition
     const nowMs = now().wallMs
     const intent = options.intentOf?.(change)
     const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined

@@ -21,7 +21,8 @@ export function addHistoryCommands(program: Command, start: Start): void {
   talking(history, 'namespace').action(
     start(async (session, key: string) => {
       const { answer, versions, table } = await historyOf(session, key)
-      const [earlier, tables] = [[] as object[], [table]]
+      const earlier = [] as object[]
+      const tables = [table]
       let oldest = versions.at(-1)
       for (let former = formerKeyIn(oldest?.reason); former !== undefined; former = formerKeyIn(oldest?.reason)) {
         // The former key can still exist, with later changes of its own.

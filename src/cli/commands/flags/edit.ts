@@ -96,7 +96,8 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
   const rollout = rolloutIn(flag, environment)
   const { bucketBy = 'targetingKey', coverage = bucketsCount } = rollout ?? {}
   const { weights } = servedIn(flag, environment, at === undefined ? Date.now() : Date.parse(at))
-  const [shares, subjects] = [describeShares(flag, weights), subjectsText(rollout && { rollout })]
+  const shares = describeShares(flag, weights)
+  const subjects = subjectsText(rollout && { rollout })
   const counted = shares.endsWith('%') || subjects !== 'users' ? ` of ${subjects}` : ''
   const sentences = [
     `Set ${flag.key} to ${shares}${counted}${placeOf(environment)}${timeOf(at)}.`,

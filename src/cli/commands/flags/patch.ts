@@ -53,7 +53,8 @@ export function addPatchCommands(program: Command, start: Start): void {
         0,
         others.findIndex((text) => text.includes('=')),
       )
-      const [keys, settings] = [[key, ...others.slice(0, count)], others.slice(count)]
+      const keys = [key, ...others.slice(0, count)]
+      const settings = others.slice(count)
       const patches = new Map<string, object>()
       for (const one of keys)
         patches.set(one, patchFrom(settings, await typeOfChanged(session, one, settings), session.warn))
@@ -76,7 +77,8 @@ export function addPatchCommands(program: Command, start: Start): void {
     .option('--remove <names...>', 'remove tags')
   talking(tag, 'namespace').action(
     start(async (session, keys: readonly string[], { add = [], remove = [], ...options }: TagOptions) => {
-      const [added, removed] = [add.flatMap(parseList), remove.flatMap(parseList)]
+      const added = add.flatMap(parseList)
+      const removed = remove.flatMap(parseList)
       if (added.length + removed.length === 0) throw new UsageError('Set --add or --remove to tags.')
       const flags = await readPages<Flag>(session.api, 'flags', { namespace: session.namespace })
       const held = new Map(flags.map(({ key, tags = [] }) => [key, tags]))

@@ -24,7 +24,8 @@ const ordered = signal<ReadonlyMap<string, Flag>>(new Map())
 
 // New rows appear immediately while the list loads, and in an empty one.
 effect(() => {
-  const [isNew, now] = [!isLoaded.value, flags.value]
+  const isNew = !isLoaded.value
+  const now = flags.value
   if (isNew || ordered.peek().size === 0) ordered.value = now
 })
 

@@ -6,7 +6,8 @@ type Edited = Partial<SegmentDefinition>
 /** Applies our changes to the version of another user. Merges lists by user; for other settings, our value wins. */
 export function mergeSegments(base: Edited, mine: Edited, theirs: Edited): Edited {
   const listOf = (name: 'included' | 'excluded') => {
-    const [before, ours] = [new Set(base[name]), new Set(mine[name])]
+    const before = new Set(base[name])
+    const ours = new Set(mine[name])
     const kept = (theirs[name] ?? []).filter((user) => ours.has(user) || !before.has(user))
     const added = (mine[name] ?? []).filter((user) => !before.has(user))
     const users = [...new Set([...kept, ...added])]

@@ -19,7 +19,9 @@ interface UserListProps {
 
 /** Returns a warning about a list from a spreadsheet, if it needs one. */
 function warningFor(users: readonly string[]): string | undefined {
-  const [rounded, header, joined] = [findRoundedId(users), findColumnName(users), findJoined(users)]
+  const rounded = findRoundedId(users)
+  const header = findColumnName(users)
+  const joined = findJoined(users)
   if (rounded !== undefined) return t.rounded(rounded)
   const decimal = findDecimalId(users)
   if (decimal !== undefined) return t.decimal(decimal)

@@ -88,7 +88,9 @@ function otherEnvironments(): Readonly<Record<string, string>> {
 /** Returns the results for the last question in the selected environment. */
 function useResults(asked: Question | undefined): { readonly found?: Found; readonly problem?: Error } {
   const [result, setResult] = useState<{ readonly found?: Found; readonly problem?: Error }>({})
-  const [name, space, isReady] = [environment.value, namespace.value, isLoaded.value]
+  const name = environment.value
+  const space = namespace.value
+  const isReady = isLoaded.value
   useEffect(() => {
     if (!asked || !isReady) return
     let isWanted = true

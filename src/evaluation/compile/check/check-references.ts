@@ -68,7 +68,8 @@ export function* checkEdits(
 ): Generator<Checked> {
   for (const checked of checkEach(existing, flags, segments)) {
     const { namespace, key } = (checked.kind === 'flag' ? flags : segments)[checked.index] as SegmentDefinition
-    const [flag, segment] = [stored.flag(namespace, key), stored.segment(namespace, key)]
+    const flag = stored.flag(namespace, key)
+    const segment = stored.segment(namespace, key)
     const before = () =>
       [
         ...checkEach(

@@ -6,7 +6,9 @@ import { operatorNamed } from './operators.ts'
 type Comparison = Extract<Condition, { readonly attribute: string }>
 
 /** The result of a comparison. It is `undecided` if only its compiled test knows it, such as for a list. */
-export const [fails, holds, undecided] = [0, 1, 2]
+export const fails = 0
+export const holds = 1
+export const undecided = 2
 
 /** Maximum texts of all comparisons together, which take 50 bytes each. */
 const entriesMax = 20_000
@@ -64,7 +66,8 @@ export class ComparisonIndex {
     const name = JSON.stringify([attribute, op, values])
     const known = this.#numbers.get(name)
     if (known !== undefined) return known
-    const [cut, weaker] = [cuts[op], weakerOf[op]]
+    const cut = cuts[op]
+    const weaker = weakerOf[op]
     const fits = cut ? values.every((value) => typeof value === 'string') : weaker && values.length === 1
     if (!fits || this.#entries + values.length > entriesMax) return undefined
     const groupName = `${op} ${attribute}`
@@ -165,7 +168,8 @@ class LimitIndex {
 
 /** Counts the items that pass a test, by binary search. They must precede all others. */
 function countLeading<Item>(items: readonly Item[], passes: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (passes(items[middle] as Item)) low = middle + 1

@@ -62,7 +62,8 @@ export class ConditionTable {
       this.#places = new Int32Array(rulesAt.length - 1)
       this.#outcomes = new Uint8Array(this.#tests.length)
     }
-    const [places, outcomes] = [this.#places, this.#outcomes.fill(untested)]
+    const places = this.#places
+    const outcomes = this.#outcomes.fill(untested)
     const compared = this.#comparisons.decide(context, nowMs)
     for (let list = 0; list < places.length; list++) {
       const first = rulesAt[list] as number

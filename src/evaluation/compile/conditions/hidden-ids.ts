@@ -13,7 +13,8 @@ export function compileHideId(salt: string | undefined): HideId {
   if (salt === undefined) return undefined
   const sha256 = library('sha256')
   // Caches the last id, because a page evaluates one subject repeatedly, and hashing takes longer than everything else.
-  let [lastId, lastHash] = ['', '']
+  let lastId = ''
+  let lastHash = ''
   return (id) => {
     if (id === lastId) return lastHash
     const hash = sha256(encoder.encode(`${salt} ${id}`)).subarray(0, 12)

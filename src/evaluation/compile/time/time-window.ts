@@ -48,7 +48,8 @@ export function compileWindow(
   { days = weekdays, from = '00:00', to = '24:00', timeZone = 'UTC' }: TimeWindow,
   within = '',
 ): (nowMs: number) => boolean {
-  const [first, last] = [minutesOf(from), minutesOf(to)]
+  const first = minutesOf(from)
+  const last = minutesOf(to)
   const clock = localClock(timeZone, within)
   const isOn = (day: number) =>
     days.includes(weekdays[(((day + firstWeekday) % 7) + 7) % 7] as (typeof weekdays)[number])
@@ -59,7 +60,8 @@ export function compileWindow(
     return (minute >= first && isOn(day)) || (minute < last && isOn(day - 1))
   }
   // Formatting a time takes longer than an evaluation, and clocks show whole minutes.
-  let [known, holds] = [Number.NaN, false]
+  let known = Number.NaN
+  let holds = false
   return (nowMs) => {
     const minute = Math.floor(nowMs / minuteMs)
     if (minute !== known) {
@@ -74,7 +76,8 @@ export function compileWindow(
 function clockChange(clock: LocalClock, fromMinute: number): number | undefined {
   const offsetAt = (minute: number) => clock(minute * minuteMs) - minute
   const offset = offsetAt(fromMinute)
-  let [before, after] = [fromMinute, fromMinute + dayMinutes]
+  let before = fromMinute
+  let after = fromMinute + dayMinutes
   if (offsetAt(after) === offset) return undefined
   while (after - before > 1) {
     const middle = Math.floor((before + after) / 2)

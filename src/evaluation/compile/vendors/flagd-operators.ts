@@ -43,7 +43,9 @@ const comparisons: Readonly<Record<string, (one: SemVer, other: SemVer) => boole
 
 function semVer(operands: unknown): boolean | null {
   if (!Array.isArray(operands) || operands.length !== 3) return null
-  const [one, operator, other] = [lenientVersion(operands[0]), String(operands[1]), lenientVersion(operands[2])]
+  const one = lenientVersion(operands[0])
+  const operator = String(operands[1])
+  const other = lenientVersion(operands[2])
   if (!one || !other || !Object.hasOwn(comparisons, operator)) return null
   return comparisons[operator]?.(one, other) ?? null
 }

@@ -86,7 +86,8 @@ export function withPercentage(
   const others = weights.filter((one) => one.variation !== variation)
   const total = others.reduce((sum, one) => sum + one.weight, 0)
   if (total === 0) return undefined
-  let [sum, end] = [0, 0]
+  let sum = 0
+  let end = 0
   const scaled = new Map<string, number>()
   for (const one of others) {
     sum += one.weight

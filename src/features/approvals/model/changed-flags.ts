@@ -15,7 +15,8 @@ interface ScopedChanges {
 export function changedFlags({ changes, environments }: ScopedChanges) {
   return changes.flatMap(({ kind, namespace, ...change }) => {
     if (kind !== 'flag' || !change.after) return []
-    const [before, after] = [(change.before ?? undefined) as FlagDefinition | undefined, change.after as FlagDefinition]
+    const before = (change.before ?? undefined) as FlagDefinition | undefined
+    const after = change.after as FlagDefinition
     const affected = environments.filter((scope) => scope.namespace === namespace)
     return affected.map(({ environment }) => ({ namespace, environment, before, after }))
   })

@@ -205,7 +205,8 @@ function Effect({ change, environments }: { readonly change: PlannedOne } & Pick
       </p>
     )
   if (change.kind !== 'flag') return null
-  const [before, after] = [change.before as Flag | undefined, change.after as Flag | undefined]
+  const before = change.before as Flag | undefined
+  const after = change.after as Flag | undefined
   const names = environments.filter(({ namespace }) => namespace === change.namespace).map((one) => one.environment)
   if (!after) return <>{before && names.map((name) => <StillUsed flag={before} environment={name} />)}</>
   const affected = before ? environmentsAffected(before, after, names) : names

@@ -19,7 +19,8 @@ export const hasApprovals = computed(() => usesApprovals.value !== '')
 
 const root = computed(() => mesh.value?.ruleset.root)
 /** The number of the last request, and of the request whose result is shown. */
-let [asked, shown] = [0, 0]
+let asked = 0
+let shown = 0
 
 effect(() => {
   // A proposal of this tab appears before the node reports the new root.

@@ -149,7 +149,8 @@ async function writeGuards(
   }: { readonly guards: readonly Guard[]; readonly message: string; readonly reason?: string },
 ): Promise<void> {
   const body = JSON.stringify(guardsPatch(rollout, environment, guards))
-  const [path, query] = [pathOf('flags', flag.key), { namespace, reason }]
+  const path = pathOf('flags', flag.key)
+  const query = { namespace, reason }
   const written = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
   changedEnvironments.markNamed([environment])
   const unchanged = unchangedText([written], environment, 'fallthrough')

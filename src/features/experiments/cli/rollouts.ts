@@ -58,7 +58,8 @@ async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, en
     const rollout = flag && rolloutIn(flag, environment)
     if (!rollout) return []
     const next = rollout.schedule?.find(({ at }) => Date.parse(at) > nowMs)
-    const [stop, guards] = [stops.find((one) => one.key === key), guarded?.rollouts.find((one) => one.key === key)]
+    const stop = stops.find((one) => one.key === key)
+    const guards = guarded?.rollouts.find((one) => one.key === key)
     return [{ key, environment, ...servedIn(flag, environment, nowMs), next, stop, ...guards }]
   })
 }

@@ -46,13 +46,14 @@ export class ComparisonsInForce {
     if (root !== this.#root) {
       this.#root = root
       const found = { compared: [], ids: new Set<string>(), guarded: [], bandits: [] }
-      for (const namespace of this.#ruleset.namespaces()) this.#look(this.#ruleset.flags(namespace), found)
+      for (const namespace of this.#ruleset.namespaces())
+        this.#collectComparisons(this.#ruleset.flags(namespace), found)
       this.#found = found
     }
     return this.#found
   }
 
-  #look(flags: readonly Flag[], { compared: all, ids, guarded, bandits }: Found): void {
+  #collectComparisons(flags: readonly Flag[], { compared: all, ids, guarded, bandits }: Found): void {
     // Most flags have no comparisons, and there can be 10,000 flags.
     const compared = this.#compared.getOrInsertComputed(flags, () => flags.filter(mayCompare))
     if (compared.length === 0) return

@@ -36,7 +36,8 @@ export function decodeEarlierChunk(bytes: Uint8Array, comparison: Compared): Chu
     const variation = view.getUint8(subjectAt)
     const hash = subjectHash(bytes.subarray(subjectAt + 1, subjectAt + 7).toHex())
     const bucket = isBandit ? 0 : bucketOf(variation, weights, hash)
-    const [place, timesAt] = [view.getUint8(at + 1), subjectAt + 7]
+    const place = view.getUint8(at + 1)
+    const timesAt = subjectAt + 7
     if (!isEvent) entries.push({ set: isBandit ? variation : 0, hash, bucket, at: view.getUint32(timesAt) })
     else if (events[place]?.kind === 'conversion')
       entries.push({ set: sets + place, hash, bucket, at: view.getUint32(timesAt + 12) })

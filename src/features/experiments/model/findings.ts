@@ -42,7 +42,9 @@ export class Findings {
     if (bytes[0] !== format) return
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     for (let at = 1; at + entryBytes <= bytes.length; at += entryBytes) {
-      const [id, value, rank] = [view.getUint32(at), view.getFloat64(at + 4), view.getFloat64(at + 12)]
+      const id = view.getUint32(at)
+      const value = view.getFloat64(at + 4)
+      const rank = view.getFloat64(at + 12)
       if (rank > (this.#findings.get(id)?.rank ?? Number.NEGATIVE_INFINITY)) this.#findings.set(id, { value, rank })
     }
   }

@@ -49,7 +49,8 @@ export function reportGuards(
       if (index === control) return []
       const tallies = tally(assignments[place] ?? [], { control, variation: index }, restartEvery)
       const armOf = (arm: number): Outcomes => {
-        const [n, x] = [served[arm] ?? 0, affected[place]?.[arm] ?? 0]
+        const n = served[arm] ?? 0
+        const x = affected[place]?.[arm] ?? 0
         // Both are estimates from different samples.
         return { n: Math.max(n, x), x }
       }

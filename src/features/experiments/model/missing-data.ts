@@ -71,7 +71,8 @@ function hasPercentage(flag: Flag, environment: string): boolean {
 
 /** Returns why a comparison leaves out many users. A few are normal, because some addresses have many visitors. */
 function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefined {
-  const [byAddress, byAttributes] = [leftOut('address'), leftOut('attributes')]
+  const byAddress = leftOut('address')
+  const byAttributes = leftOut('attributes')
   if (byAddress >= Math.max(evaluationsMin, subjects)) {
     const message = `${subjects} users count, and at least ${byAddress} do not, because only a few users of a browser key count per address and hour. Behind a proxy, start the nodes with --trust-proxy.`
     return { missing: 'exposures', message }

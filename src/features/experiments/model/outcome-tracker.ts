@@ -218,7 +218,8 @@ export class OutcomeTracker implements OutcomeObserver {
   #watchersOf(namespace: string, asked: string): Watchers {
     const ruleset = this.#ruleset
     const environment = ruleset.environment(namespace, asked)
-    const [flags, version] = [ruleset.flags(namespace), ruleset.version(namespace, environment)]
+    const flags = ruleset.flags(namespace)
+    const version = ruleset.version(namespace, environment)
     const known = this.#watchers.getOrInsertComputed(flags, () => new Map())
     const held = known.get(environment)
     if (held?.version === version) return held.watchers

@@ -83,7 +83,9 @@ function missingSince(sample: ComparisonSample, place: number): number | undefin
   const subjects = new Map<SubjectKey, number>()
   for (const { key, at } of sample.served.flatMap((set) => set.all()))
     if (levelOf(key) >= level) subjects.set(key, Math.min(at, subjects.get(key) ?? at))
-  let [last, delay, affected] = [0, 0, 0]
+  let last = 0
+  let delay = 0
+  let affected = 0
   for (const [key, at] of subjects) {
     const eventAt = sample.firstEventAt(key, place)
     if (eventAt === undefined) continue

@@ -91,7 +91,8 @@ function reportEvent(
 
 function summarize(variation: string, arms: readonly Arm[], { kind, cap }: OutcomeEvent): VariationReport {
   const sum = (of: (arm: Arm) => number) => arms.reduce((total, arm) => total + of(arm), 0)
-  const [subjects, outcomes] = [sum(({ n }) => n), sum(({ x }) => x)]
+  const subjects = sum(({ n }) => n)
+  const outcomes = sum(({ x }) => x)
   const isShare = kind === 'conversion'
   return {
     variation,

@@ -131,7 +131,10 @@ export function decodeChunk(bytes: Uint8Array): Chunk | undefined {
     entries.push(isTotals ? totalsAt(view, at) : observationAt(view, at))
     at = end
   }
-  const [bucketing, from, to, part] = [view.getUint32(1), view.getUint32(5), view.getUint32(9), view.getUint8(13)]
+  const bucketing = view.getUint32(1)
+  const from = view.getUint32(5)
+  const to = view.getUint32(9)
+  const part = view.getUint8(13)
   return { stratum: { bucketing, ranges, from, to, part }, levels, entries }
 }
 

@@ -70,7 +70,8 @@ export function rangeAt(stratum: Stratum, bucket: number, at: number): Buckets &
 
 /** Returns how many of these buckets have the variation at a time. */
 export function bucketsWith(stratum: Stratum, variation: number, among: Buckets, at: number): number {
-  let [count, from] = [0, 0]
+  let count = 0
+  let from = 0
   for (const range of stratum.ranges) {
     const to = endAt(stratum, range, at)
     if (range.variation === variation) count += Math.max(0, Math.min(to, among.to) - Math.max(from, among.from))

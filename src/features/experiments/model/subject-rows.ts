@@ -78,7 +78,8 @@ export class SubjectRows {
   }
 
   #rebuild(capacity: number, isWanted: (at: number) => boolean): void {
-    const [held, places] = [this.#words, this.all().filter(isWanted)]
+    const held = this.#words
+    const places = this.all().filter(isWanted)
     this.#words = new Uint32Array(capacity * this.#width)
     for (const from of places) {
       const at = this.#place(held[from] as number, held[from + 1] as number)

@@ -1,6 +1,7 @@
 import type { Interval } from './outcome-words.ts'
 
-const [width, height] = [240, 34]
+const width = 240
+const height = 34
 
 interface DifferenceBarProps {
   readonly difference: Interval & { readonly estimate: number }

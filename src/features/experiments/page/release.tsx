@@ -80,7 +80,8 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
     variation,
     currentPercentage(flag, environment, variation, now.value),
   )
-  const [steps, everyMs] = [typedSteps ?? pace.steps.join(', '), chosenEveryMs ?? pace.everyMs]
+  const steps = typedSteps ?? pace.steps.join(', ')
+  const everyMs = chosenEveryMs ?? pace.everyMs
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined

@@ -26,7 +26,8 @@ export function distributionOf(histogram: Histogram): readonly Step[] {
 function countUpTo(histogram: Histogram, us: number): number {
   if (histogram.max <= us) return histogram.count
   if (histogram.min > us) return 0
-  let [low, high] = [0, 100]
+  let low = 0
+  let high = 100
   for (let i = 0; i < halvings; i++) {
     const middle = (low + high) / 2
     if (histogram.percentile(middle) <= us) low = middle

@@ -47,7 +47,8 @@ function bars(steps: readonly Step[]): string {
   const step = width / steps.length
   const drawn = steps.map(({ upToMs, requests }, i) => {
     const tall = (requests / most) * height
-    const [x, middle] = [(i * step).toFixed(1), ((i + 0.5) * step).toFixed(1)]
+    const x = (i * step).toFixed(1)
+    const middle = ((i + 0.5) * step).toFixed(1)
     return `<rect x="${x}" y="${(height - tall).toFixed(1)}" width="${(step - 2).toFixed(1)}" height="${tall.toFixed(1)}" fill="#2563eb"/>
 <text x="${middle}" y="${height + 16}" text-anchor="middle">${upToMs}</text>`
   })

@@ -80,7 +80,8 @@ function withoutTexts(query: string): string {
 }
 
 function depthOf(text: string): number {
-  let [depth, deepest] = [0, 0]
+  let depth = 0
+  let deepest = 0
   for (const character of text) {
     if ('([{'.includes(character)) deepest = Math.max(deepest, ++depth)
     else if (')]}'.includes(character)) depth--

@@ -4,7 +4,8 @@ import type { UnleashConstraint } from './unleash-document.ts'
 /** Characters from which the values of a constraint become a segment of Unleash. */
 const sharedCharactersMin = 1_000
 /** Ids have 31 bits for the SDKs in Java and Rust: the number of our segment, a bit for the negation, and the list. */
-const [segmentNumbers, listsPerSegment] = [2 ** 22, 256]
+const segmentNumbers = 2 ** 22
+const listsPerSegment = 256
 
 type Values = NonNullable<UnleashConstraint['values']>
 
@@ -67,7 +68,8 @@ function textOf(id: number, name: string, constraint: UnleashConstraint): string
 /** Gives each segment a number of its own. It is equal on all nodes, and rarely changes with other segments. */
 function numbersOf(keys: readonly string[]): ReadonlyMap<string, number> {
   return numbersOfKeys.getOrInsertComputed(keys, () => {
-    const [numbers, taken] = [new Map<string, number>(), new Set([0])]
+    const numbers = new Map<string, number>()
+    const taken = new Set([0])
     for (const key of keys) {
       let number = (murmur32(key) >>> 0) % segmentNumbers
       while (taken.has(number)) number = (number + 1) % segmentNumbers

@@ -74,7 +74,8 @@ export function* allUsage(
 ): Generator<undefined, AllUsage> {
   const firstHourMs = (Math.floor(now.wallMs / hourMs) - hours + 1) * hourMs
   const oldestMs = now.wallMs - countsKeptMs
-  let [isPartial, lacksFlags] = [false, false]
+  let isPartial = false
+  let lacksFlags = false
   const flags = new Map<string, FlagTotals>()
   const missed = new Map<string, MissedFlag>()
   let countedSinceMs = usage.evaluations.startedMs

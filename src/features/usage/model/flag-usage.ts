@@ -42,7 +42,8 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
   const { namespace, flag, fromMs, toMs, by, environments } = query
   const parts = new Map<string, PartialCount>()
   const clients = new Set<string>()
-  let [evaluations, lastMs] = [0, 0]
+  let evaluations = 0
+  let lastMs = 0
 
   function takerOf(cell: Cell): TakeCount | undefined {
     if (cell.flag !== flag || cell.namespace !== namespace || cell.reason === missingReason) return undefined

@@ -12,7 +12,8 @@ const markersMax = 12
 
 /** Marks changes of the flag above the chart. Each marker opens its newest change in the history. */
 export function UsageChanges({ flag, bars }: { readonly flag: Flag; readonly bars: readonly Bar[] }) {
-  const [startMs, endMs] = [bars[0]?.fromMs ?? 0, bars.at(-1)?.toMs ?? 0]
+  const startMs = bars[0]?.fromMs ?? 0
+  const endMs = bars.at(-1)?.toMs ?? 0
   const from = new Date(startMs).toISOString()
   const { body, problem } = useResponse<Audit>(
     '/audit',

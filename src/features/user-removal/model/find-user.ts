@@ -30,7 +30,8 @@ const userAttribute = /^(?:targetingKey|(?:user[._]?)?(?:id|key|e?mail|name)|use
 const idCharactersMin = 3
 
 /** The end of a text before an id, and the beginning of a text after it, that belong to a longer id. */
-const [longerBefore, longerAfter] = [/[\p{L}\p{N}_.@+-]$/u, /^(?:[\p{L}\p{N}_@+-]|\.[\p{L}\p{N}])/u]
+const longerBefore = /[\p{L}\p{N}_.@+-]$/u
+const longerAfter = /^(?:[\p{L}\p{N}_@+-]|\.[\p{L}\p{N}])/u
 
 /**
  * Returns a function that finds an id within a text, such as a description, and in another case. Such a text can mean

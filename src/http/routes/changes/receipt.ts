@@ -91,7 +91,8 @@ function switchOf(
   const nodesWith = (state: boolean) => reached.filter(({ enabled }) => enabled === state).length
   const clientsOn = reached.reduce((sum, { confirmedOn = Number.NaN }) => sum + confirmedOn, 0)
   const isOn = (flag: unknown, atMs: number) => !!flag && isOnAt(settingsIn(flag as FlagDefinition, environment), atMs)
-  const [flag, nowMs] = [flags.get(namespace, key), nodeTime.wallMs()]
+  const flag = flags.get(namespace, key)
+  const nowMs = nodeTime.wallMs()
   const steps = flag ? settingsIn(flag, environment).switchSchedule : []
   const later = flags.history(namespace, key, laterWritesMax).find((entry) => {
     if (!isOlder(version, entry.version)) return false
@@ -114,11 +115,9 @@ function summaryOf(
 ): Pick<Receipt, 'nodes' | 'clients' | 'waitingFor'> {
   const responses = all.flatMap(([, response]) => response ?? [])
   const sum = (count: (one: NodeReceipt) => number) => responses.reduce((total, one) => total + count(one), 0)
-  const [confirmed, expected, unknown] = [
-    sum((one) => one.confirmed),
-    sum((one) => one.expected),
-    sum((one) => one.unknown) + stopped.reduce((total, { count }) => total + count, 0),
-  ]
+  const confirmed = sum((one) => one.confirmed)
+  const expected = sum((one) => one.expected)
+  const unknown = sum((one) => one.unknown) + stopped.reduce((total, { count }) => total + count, 0)
   const restarted = all.flatMap(([{ name }, response]) => (response?.former ? { ...response.former, node: name } : []))
   const formerClients = [...restarted, ...stopped]
   const served = responses.filter(({ hasVersion }) => hasVersion)

@@ -158,7 +158,8 @@ function shownChanges(changes: readonly ResourceChange[], view: Permissions) {
   const left = changes.length - changesShownMax
   return {
     changes: ordered.slice(0, changesShownMax).map(({ key, ...change }) => {
-      const [before, after] = [view.flag(withoutProvenance(change.before as Flag)), view.flag(change.after ?? {})]
+      const before = view.flag(withoutProvenance(change.before as Flag))
+      const after = view.flag(change.after ?? {})
       return { key, differs: differences(before, after), before, after }
     }),
     ...(left > 0 && { changesLeftOut: left }),

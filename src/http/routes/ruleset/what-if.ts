@@ -96,7 +96,8 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         for (const given of request.body.contexts) {
           const context = checkContext(given)
           work.spendSteps(draft.steps + (stored?.steps ?? 0))
-          const [before, after] = [ask(stored, context), ask(draft, context)]
+          const before = ask(stored, context)
+          const after = ask(draft, context)
           const changes = !sameOutcome(before, after)
           if (changes) changed++
           const result = JSON.stringify({ context, before, after, changes })

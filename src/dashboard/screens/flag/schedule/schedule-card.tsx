@@ -54,7 +54,9 @@ interface Step {
   readonly share: number
 }
 
-const [height, left, dateWidth] = [96, 8, 108]
+const height = 96
+const left = 8
+const dateWidth = 108
 
 /** Shows past steps as a solid line, future ones as a dashed line, and marks the current time. */
 export function TimeLine({ first, steps }: { readonly first: number; readonly steps: readonly Step[] }) {

@@ -17,13 +17,15 @@ const people = 100
 /** A slider for the default rollout, and 100 circles that each represent 1% of the users. */
 export function RolloutSlider({ flag, stored }: { readonly flag: Flag; readonly stored: Flag }) {
   const name = environment.value
-  const [before, after] = [servedIn(stored, name, Date.now()), servedIn(flag, name, Date.now())]
+  const before = servedIn(stored, name, Date.now())
+  const after = servedIn(flag, name, Date.now())
   const share = rolledOut(flag, after) ?? 0
   const isOff = !before.enabled && !after.enabled
   // A flag that the draft turns on or off has no users before or after.
   const was = before.enabled || isOff ? (rolledOut(stored, before) ?? 0) : 0
   const is = after.enabled || isOff ? share : 0
-  const [low, high] = [Math.min(was, is), Math.max(was, is)]
+  const low = Math.min(was, is)
+  const high = Math.max(was, is)
   const main = onOf(flag)
   const set = (next: number) => setPart('fallthrough', withShare(flag, next, coverageOf(stored) ?? coverageOf(flag)))
   return (

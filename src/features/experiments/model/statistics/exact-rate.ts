@@ -26,7 +26,8 @@ function power(count: number, logarithm: number): number {
 }
 
 function boundary(outside: number, inside: number, isOut: (rate: number) => boolean): number {
-  let [out, within] = [outside, inside]
+  let out = outside
+  let within = inside
   for (let i = 0; i < halvings; i++) {
     const middle = (out + within) / 2
     if (isOut(middle)) out = middle

@@ -112,7 +112,8 @@ function readP(difference: Difference | undefined, level: Level): number {
  * returns the range between them.
  */
 function common(a: Interval, b: Interval): Interval {
-  const [low, high] = [Math.max(a.low, b.low), Math.min(a.high, b.high)]
+  const low = Math.max(a.low, b.low)
+  const high = Math.min(a.high, b.high)
   return low <= high ? { low, high } : { low: high, high: low }
 }
 

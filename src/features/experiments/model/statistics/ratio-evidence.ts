@@ -90,7 +90,8 @@ export function ratioInterval(
 /** The evidence decreases as the ratio grows, so the rejected ratios are those below a limit. */
 function lowestRatio(tallies: readonly Arms<Outcomes>[], alpha: number): number {
   const isRejected = (lnRatio: number) => ratioEvidence(tallies, Math.exp(lnRatio), smallRatios) >= -Math.log(alpha)
-  let [rejected, possible] = [-lnRatioMax, lnRatioMax]
+  let rejected = -lnRatioMax
+  let possible = lnRatioMax
   if (!isRejected(rejected)) return 0
   // Ensures that the interval excludes 1 exactly if the evidence against 1 is sufficient.
   if (isRejected(0)) rejected = 0

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { SharedBudget } from '../../../src/http/transport/shared-budget.ts'
+import { SharedQuota } from '../../../src/http/transport/shared-quota.ts'
 
 test('one who takes all he can leaves half to the next, and the next a quarter', () => {
-  const budget = new SharedBudget(100)
+  const budget = new SharedQuota(100)
   const takeAll = (holder: string) => {
     let taken = 0
     while (budget.take(holder, 1)) taken++
@@ -26,7 +26,7 @@ test('whatever is taken and given back, no more than all is taken, each has what
   })
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
-      const budget = new SharedBudget(100)
+      const budget = new SharedQuota(100)
       const held = new Map<string, number>()
       for (const { holder, amount, give } of steps) {
         const has = held.get(holder) ?? 0

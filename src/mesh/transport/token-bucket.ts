@@ -1,5 +1,5 @@
 /** A token bucket with bursts up to `capacity` and a rate of `perSecond`. */
-export class Budget {
+export class TokenBucket {
   readonly #capacity: number
   readonly #perSecond: number
   #tokens: number

@@ -2,7 +2,7 @@
  * A shared amount, such as bytes or streams. A holder can have at most as much as then remains free: the first can take
  * half, the next one a quarter.
  */
-export class SharedBudget {
+export class SharedQuota {
   readonly max: number
   /** Returns a further limit for all holders together, which changes. */
   readonly #room: () => number

@@ -21,7 +21,7 @@ const immediatesMax = 32
 /** Makes the parser skip the rest of its input. */
 const stopParsing = () => 2
 
-export interface EventLoopBudget {
+export interface RequestScheduler {
   readonly onRequest: RequestListener
   readonly onConnection: () => void
   /** Processes a request of the connection, in this iteration or a later one. */
@@ -67,16 +67,20 @@ class InputTurn {
  * wait for the next iteration, in order. Closes a connection that sends more than `pipelinedMax` requests in one
  * iteration: Node.js reads 64 KB and more at a time, which can contain thousands of small requests.
  */
-export function takeTurns(handler: RequestListener, onCut: () => void): EventLoopBudget {
-  let [turn, isEndSet, startedMs] = [0, false, 0]
+export function takeTurns(handler: RequestListener, onCut: () => void): RequestScheduler {
+  let turn = 0
+  let isEndSet = false
+  let startedMs = 0
   /**
    * True if a connection arrived in this iteration, or in the last one. More connections are then likely to be waiting.
    */
-  let [hasAccepted, hadAccepted] = [false, false]
+  let hasAccepted = false
+  let hadAccepted = false
   const waiting = new Queue<readonly [Socket, () => void]>()
   const input = new InputTurn()
   /** Waiting requests that this iteration has processed, and immediates scheduled for the others. */
-  let [taken, set] = [0, 0]
+  let taken = 0
+  let set = 0
 
   function endTurn(): void {
     turn++

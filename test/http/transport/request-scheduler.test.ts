@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { pipelinedMax, requestsTurnMs } from '../../../src/base/limits.ts'
-import { takeTurns } from '../../../src/http/transport/event-loop-budget.ts'
+import { takeTurns } from '../../../src/http/transport/request-scheduler.ts'
 
 const requestOf = (socket: object) => ({ socket }) as IncomingMessage
 const response = {} as ServerResponse
