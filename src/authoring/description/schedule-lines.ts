@@ -4,8 +4,6 @@ import type { TimeText } from './definition-text.ts'
 import { describeGuard } from './guard-text.ts'
 import { describeSettings } from './settings-text.ts'
 
-export const lateApprovalText = 'The steps keep their times, so a late approval skips the first ones.'
-
 /** A step or a guard of a release. */
 export interface PlanLine {
   /** `now`, a time, or `guard`. */

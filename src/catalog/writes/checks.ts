@@ -8,9 +8,10 @@ import {
 } from '../../evaluation/compile/check/check-references.ts'
 import { newIssues } from '../../evaluation/compile/check/edited-flag.ts'
 import { flagDependents, referenceFinder, segmentDependents } from '../../evaluation/model/dependents.ts'
-import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
+import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { checkFormerKeys } from './former-keys.ts'
+import { withoutProvenance } from '../model/resource-change.ts'
 import { checkPageDependents } from './page-dependents.ts'
 import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
 import { checkStops } from './stops/check-stops.ts'
@@ -89,4 +90,23 @@ function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding |
 /** Returns the faults of an error, or else its message as a fault of the whole definition. */
 export function issuesIn({ faults, message }: { faults: readonly InputIssue[]; message: string }) {
   return faults.length > 0 ? faults : [{ path: '', message }]
+}
+
+/** Keeps a former key a name of its flag, such as against a file from before the rename. */
+function* checkFormerKeys(write: PendingWrite): Iterable<Finding | undefined> {
+  const separating = write.changes.filter(
+    ({ kind, before, after }) => kind === 'flag' && after && renamedTo(before as Flag | null) && !renamedTo(after),
+  )
+  if (separating.length === 0) return
+  const result = resultOf(write)
+  for (const change of separating) {
+    const before = change.before as Flag
+    const key = renamedTo(before) as string
+    const renamed = result.flag(change.namespace, key)
+    // The write reverses the rename.
+    if (!renamed || renamedTo(renamed)) continue
+    const message = `was renamed to ${key}, so this definition has no effect. Use the new key, or delete the former one first`
+    const warning = { code: 'FORMER_KEY', path: 'key', message } as const
+    yield { change, faults: [], warning, adjust: (): FlagDefinition => withoutProvenance(before) }
+  }
 }

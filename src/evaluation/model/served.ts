@@ -88,16 +88,6 @@ export function stepsMs(flag: FlagDefinition, environment: string): readonly num
   return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at)).sort((a, b) => a - b)
 }
 
-/** Returns the times of the scheduled steps that a change adds in an environment, oldest first. */
-export function addedStepsMs(
-  before: FlagDefinition | undefined,
-  after: FlagDefinition,
-  environment: string,
-): readonly number[] {
-  const held = new Set(before && stepsMs(before, environment))
-  return stepsMs(after, environment).filter((atMs) => !held.has(atMs))
-}
-
 /** A flag that serves several variations in an environment, or has a scheduled step. */
 export interface Running {
   readonly flag: Flag

@@ -11,9 +11,8 @@ import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import { addedStepsMs } from '../../evaluation/model/served.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { changedFlags } from './model/changed-flags.ts'
+import { addedStepsMs, changedFlags } from './model/changed-flags.ts'
 import type { ProtectionList } from './schemas.ts'
 
 type Proposal = ApiResponse<'proposal'>

@@ -1,4 +1,5 @@
 import type { FastifyReply } from 'fastify'
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 
 const windowMs = 60_000
@@ -69,27 +70,21 @@ export function countRequest(window: RateWindow, limit: number, nowMs: number, r
   }
 }
 
-/**
- * Rate windows by name. Two generations discard the least recently used names, so a flood of new names costs only one
- * lookup each.
- */
+/** Rate windows by name. Beyond `max` names, it discards those without a recent use. */
 export class RateWindows {
-  readonly #generationMax: number
-  #young = new Map<string, RateWindow>()
-  #old = new Map<string, RateWindow>()
+  readonly #windows: BoundedCache<string, RateWindow>
 
   constructor(max: number) {
-    this.#generationMax = max / 2
+    this.#windows = new BoundedCache(max)
   }
 
   get size(): number {
-    return this.#young.size + this.#old.size
+    return this.#windows.size
   }
 
   /** Returns each name with the wall clock of its last use. */
   *lastUses(): Generator<readonly [name: string, lastUsedMs: number]> {
-    for (const windows of [this.#old, this.#young])
-      for (const [name, { lastUsedMs }] of windows) if (lastUsedMs > 0) yield [name, lastUsedMs]
+    for (const [name, { lastUsedMs }] of this.#windows) if (lastUsedMs > 0) yield [name, lastUsedMs]
   }
 
   /** Records a use without counting it against the limit. */
@@ -99,14 +94,10 @@ export class RateWindows {
   }
 
   of(name: string): RateWindow {
-    const held = this.#young.get(name)
+    const held = this.#windows.get(name)
     if (held) return held
-    const window = this.#old.get(name) ?? new RateWindow()
-    if (this.#young.size >= this.#generationMax) {
-      this.#old = this.#young
-      this.#young = new Map()
-    }
-    this.#young.set(name, window)
+    const window = new RateWindow()
+    this.#windows.set(name, window)
     return window
   }
 }

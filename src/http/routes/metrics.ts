@@ -1,9 +1,9 @@
+import { type Counter, collectDefaultMetrics, Registry } from 'prom-client'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { readingAll } from '../access/access.ts'
 import { refreshCounters } from '../metrics.ts'
-import { processMetrics } from '../process-metrics.ts'
 import type { RouteServices } from '../services.ts'
 import type { App } from '../types.ts'
 
@@ -38,4 +38,21 @@ function* prepareScrape(ruleset: Ruleset): Steps<Promise<string>> {
   const ofProcess = processMetrics().metrics()
   yield
   return ofProcess
+}
+
+let registry: Registry | undefined
+
+/**
+ * Returns the metrics of the process. They begin with the first call, because measuring the lag of the event loop wakes
+ * an idle node 20 times per second. All servers of a process share them, because prom-client never stops measuring.
+ */
+function processMetrics(): Registry {
+  if (registry) return registry
+  registry = new Registry()
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 50 })
+  // prom-client counts only the processor time from now on.
+  const { user, system } = process.cpuUsage()
+  for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
+    (registry.getSingleMetric(`process_${name}_seconds_total`) as Counter).inc(micros / 1e6)
+  return registry
 }

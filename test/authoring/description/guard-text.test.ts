@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
-import { describeRates, guardState, unreportedEventText } from '../../../src/authoring/description/guard-text.ts'
+import {
+  describeRates,
+  guardState,
+  unreportedEventText,
+} from '../../../src/features/experiments/model/guard-findings.ts'
 
 const finding = {
   event: 'error',

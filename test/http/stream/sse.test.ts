@@ -182,7 +182,7 @@ test('streams that wait for the same large frames stay open, also with TLS', () 
     }
     return streams.count
   }
-  expect(openAfter({})).toBe(50)
+  expect(openAfter(new Writable())).toBe(50)
   expect(openAfter(Object.assign(new Writable(), { encrypted: true }))).toBe(50)
 })
 

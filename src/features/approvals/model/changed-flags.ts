@@ -1,4 +1,5 @@
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { stepsMs } from '../../../evaluation/model/served.ts'
 
 /** Changes of flags and segments, with the environments that they affect, such as a proposal. */
 interface ScopedChanges {
@@ -20,4 +21,14 @@ export function changedFlags({ changes, environments }: ScopedChanges) {
     const affected = environments.filter((scope) => scope.namespace === namespace)
     return affected.map(({ environment }) => ({ namespace, environment, before, after }))
   })
+}
+
+/** Returns the times of the scheduled steps that a change adds in an environment, oldest first. */
+export function addedStepsMs(
+  before: FlagDefinition | undefined,
+  after: FlagDefinition,
+  environment: string,
+): readonly number[] {
+  const held = new Set(before && stepsMs(before, environment))
+  return stepsMs(after, environment).filter((atMs) => !held.has(atMs))
 }

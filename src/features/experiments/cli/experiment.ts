@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { defaultControl } from '../../../authoring/edits/default-control.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
@@ -7,6 +6,7 @@ import { reasonOption, type Session, type Start, scopeOptions, talking } from '.
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { Experiment, Flag } from '../../../evaluation/model/model.ts'
+import { defaultControl } from '../model/default-control.ts'
 import type { ExperimentResponse } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
 

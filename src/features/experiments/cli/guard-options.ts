@@ -1,5 +1,4 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { unreportedEventText } from '../../../authoring/description/guard-text.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { environmentNames, unknownEnvironmentText } from '../../../cli/connection/read-environments.ts'
 import { readOptional } from '../../../cli/connection/read-optional.ts'
@@ -7,6 +6,7 @@ import type { Session } from '../../../cli/connection/session.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Guard } from '../../../evaluation/model/model.ts'
 import { parsePercentage, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
+import { unreportedEventText } from '../model/guard-findings.ts'
 import type { GuardRequest } from '../model/release/plan-release.ts'
 import type { EventsResponse } from '../schemas.ts'
 

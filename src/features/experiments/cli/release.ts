@@ -1,5 +1,4 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { lateApprovalText } from '../../../authoring/description/schedule-lines.ts'
 import { describeNextStep } from '../../../authoring/description/settings-text.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError } from '../../../cli/command-error.ts'
@@ -20,7 +19,7 @@ import { parsePercentage, percentageForm } from '../../../evaluation/model/value
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { planRelease, ReleaseError, type ReleasePlan } from '../model/release/plan-release.ts'
 import { formerPace, type LoggedFlag, paceEntries } from '../model/release/release-pace.ts'
-import { planLines } from '../model/release/release-text.ts'
+import { lateApprovalText, planLines } from '../model/release/release-text.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
 
 interface ReleaseOptions extends GuardOptions {

@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { findingName, guardState } from '../../../authoring/description/guard-text.ts'
 import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
@@ -11,6 +10,7 @@ import { formatTable } from '../../../cli/output/table.ts'
 import type { Flag, Weight } from '../../../evaluation/model/model.ts'
 import { rolloutIn, runningIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../schemas/stops.ts'
+import { findingName, guardState } from '../model/guard-findings.ts'
 import type { GuardedRollout } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
 

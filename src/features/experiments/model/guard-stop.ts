@@ -1,9 +1,9 @@
-import { describeRates } from '../../../authoring/description/guard-text.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
+import { describeRates } from './guard-findings.ts'
 import type { GuardReport } from './guard-report.ts'
 
 /** A change to a flag by a guard or a bandit. */

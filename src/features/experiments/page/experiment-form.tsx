@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks'
-import { defaultControl } from '../../../authoring/edits/default-control.ts'
 import { clashes, merged, withPart } from '../../../authoring/edits/merge-edits.ts'
 import { measuredEventsMax } from '../../../base/limits.ts'
 import { get, Problem, pathOf } from '../../../dashboard/api/client.ts'
@@ -16,6 +15,7 @@ import { showWritten } from '../../../dashboard/state/undo.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { defaultControl } from '../model/default-control.ts'
 import { EventCode, EventField } from './events.tsx'
 import { experimentTexts as t } from './texts.ts'
 

@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks'
-import { lateApprovalText } from '../../../authoring/description/schedule-lines.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
@@ -31,7 +30,7 @@ import {
   type ReleaseRequest,
 } from '../model/release/plan-release.ts'
 import { paceEntries } from '../model/release/release-pace.ts'
-import { intervalText, planLines } from '../model/release/release-text.ts'
+import { intervalText, lateApprovalText, planLines } from '../model/release/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
 

@@ -1,9 +1,10 @@
 import { useMemo } from 'preact/hooks'
-import { findingName, type GuardFinding, guardState } from '../../../authoring/description/guard-text.ts'
 import { now } from '../../../dashboard/components/format.ts'
 import type { GuardBadge, UseGuards } from '../../../dashboard/page-feature.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
+import type { GuardFinding } from '../model/guard-findings.ts'
+import { findingName, guardState } from '../model/guard-findings.ts'
 import type { GuardedRollout } from '../schemas.ts'
 
 /** Updates with the clock of the page, and after changes of flags. */

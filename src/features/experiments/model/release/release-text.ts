@@ -22,3 +22,5 @@ export function intervalText(ms: number): string {
   const [unit, unitMs] = Object.entries(units).find(([, length]) => ms % length === 0) ?? ['minute', units.minute]
   return counted(ms / unitMs, unit)
 }
+
+export const lateApprovalText = 'The steps keep their times, so a late approval skips the first ones.'

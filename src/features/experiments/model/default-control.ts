@@ -1,4 +1,4 @@
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 
 /** Returns the variation that experiments and guards compare with by default: the off variation, or else the first. */
 export function defaultControl({
