@@ -1,4 +1,7 @@
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 
@@ -61,21 +64,41 @@ for (const name of names) {
 if (compare && save) rejectUsage('A comparison cannot be saved.')
 
 const options = [...(compare ? ['--compare', compare] : []), ...process.argv.slice(separator + 1)]
+const stopped = new AbortController()
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopped.abort())
 for (const name of names) {
+  if (stopped.signal.aborted) break
   console.log(`\n== ${name}`)
-  run(programs.get(name) as string, options)
-  if (save) run('scripts/figures/main.ts', [])
+  const program = programs.get(name) as string
+  await (save ? runAndSave(program) : run(program, options)).catch((error: Error) => {
+    console.error(error.message)
+    process.exitCode = 1
+  })
 }
 
-function run(program: string, args: readonly string[]): void {
-  const { status } = spawnSync(program.endsWith('.sh') ? 'bash' : process.execPath, [program, ...args], {
+/** Saves the results only if the benchmark succeeds. */
+async function runAndSave(program: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'flags-bench-'))
+  try {
+    await run(program, options, folder)
+    if (readdirSync(folder).length === 0) throw new Error(`${program} saved nothing. Only a complete run has a result.`)
+    cpSync(folder, join(import.meta.dirname, 'results'), { recursive: true })
+    await run('scripts/figures/main.ts', [])
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/** The program writes its results to `folder`, if there is one. */
+async function run(program: string, args: readonly string[], folder = ''): Promise<void> {
+  const child = spawn(program.endsWith('.sh') ? 'bash' : process.execPath, [program, ...args], {
     cwd: join(import.meta.dirname, '..'),
-    env: { ...process.env, BENCH_SAVE: save ? 'yes' : '' },
+    env: { ...process.env, BENCH_SAVE: folder },
     stdio: 'inherit',
+    signal: stopped.signal,
   })
-  if (status === 0) return
-  console.error(`${program} failed.`)
-  process.exitCode = 1
+  const [status] = await once(child, 'exit')
+  if (status !== 0) throw new Error(`${program} failed.`)
 }
 
 function rejectUsage(reason: string): never {

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
+import { join } from 'node:path'
 
 /** Describes the machine, for published figures. */
 export function machine(): string {
@@ -58,7 +59,7 @@ function stolenPercent(): number {
 export function keep(name: string, result: object): string {
   const conditions = { machine: machine(), loadBefore, stolenPercent: stolenPercent(), at: new Date().toISOString() }
   const text = JSON.stringify({ ...result, ...conditions }, null, 2)
-  if (process.env.BENCH_SAVE) writeFileSync(new URL(`../results/${name}.json`, import.meta.url), `${text}\n`)
+  if (process.env.BENCH_SAVE) writeFileSync(join(process.env.BENCH_SAVE, `${name}.json`), `${text}\n`)
   return text
 }
 
