@@ -2,7 +2,6 @@ import type { YieldEvery } from '../base/pauses/steps.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../evaluation/model/model.ts'
 import type { Compression } from './audit-log/entry-form.ts'
 import type { ResourceModel } from './model/resource-model.ts'
-import type { KeyLocks } from './writes/key-locks.ts'
 import type { RegisterTableDeps, Tables } from './writes/register-table.ts'
 import type { ApplyBatch } from './writes/types.ts'
 
@@ -12,7 +11,6 @@ export interface RegisterAccess extends RegisterTableDeps, Pick<Tables, 'follow'
   readonly segments: ResourceModel<SegmentDefinition, Segment>
   /** Writes flags and segments as they are stored: each part of a long segment is a segment of its own. */
   readonly applyBatch: ApplyBatch
-  readonly locks: KeyLocks
   readonly yieldEvery: YieldEvery
   readonly compression: Compression
   /** SHA-256 as hex. */

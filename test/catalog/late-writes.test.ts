@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Actor, Catalog } from '../../src/catalog/ports.ts'
 import { pauseWith } from '../support/pause-with.ts'
+import type { TestNode } from './testbed.ts'
 import { createTestMesh } from './testbed.ts'
 
 const tick = () => new Promise<void>((resolve) => void setImmediate(resolve))
@@ -45,3 +46,31 @@ test.each(Object.entries(several))(
     expect(results).toContain('STORAGE_UNAVAILABLE')
   },
 )
+
+test('only one of two simultaneous writes creates a row that must be new', async () => {
+  const [{ catalog, actor }] = createTestMesh(1).nodes as [TestNode]
+  const place = { namespace: 'default', name: 'qa', startsOff: true }
+  const create = () => catalog.environments.create(place, { actor, ifNoneMatch: '*' })
+  const results = await Promise.allSettled([create(), create()])
+  expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'VERSION_MISMATCH' } }])
+})
+
+test('a switch-off does not wait for an import that begins to require its flag', async () => {
+  let pause = Promise.resolve()
+  const mesh = createTestMesh(1, { runSteps: pauseWith(() => pause) })
+  const [{ catalog, actor }] = mesh.nodes as [TestNode]
+  await catalog.flags.create('default', { key: 'parent' }, { actor })
+  const logging = Promise.withResolvers<void>()
+  const resumed = Promise.withResolvers<void>()
+  const onChange = () => {
+    pause = resumed.promise
+    logging.resolve()
+  }
+  const children = flags.map((flag) => ({ ...flag, prerequisites: [{ flag: 'parent', variations: ['on'] }] }))
+  const imported = catalog.importDocument({ flags: children }, 'merge', 'default', { actor, onChange })
+  await logging.promise
+  const deleted = catalog.flags.remove('default', 'parent', { actor })
+  await catalog.flags.patch('default', 'parent', { enabled: false }, { actor })
+  resumed.resolve()
+  await Promise.all([imported, expect(deleted).rejects.toMatchObject({ code: 'INVALID' })])
+})

@@ -12,6 +12,8 @@ declare module 'fastify' {
   }
 }
 
+const endedEarly = 'The connection ended before the end of the body.'
+
 /** Methods whose bodies are read. */
 const withBody = new Set(['POST', 'PUT', 'PATCH', 'DELETE', 'REPORT'])
 
@@ -95,7 +97,7 @@ export function readBody(
   }
 
   function onError({ code }: NodeJS.ErrnoException): void {
-    const what = code?.startsWith('Z_') ? 'The body is not gzip.' : 'The connection ended before the end of the body.'
+    const what = code?.startsWith('Z_') ? 'The body is not gzip.' : endedEarly
     end(new FlagsError('MALFORMED', what))
   }
 
@@ -127,14 +129,18 @@ function tooLarge(bytesMax: number): FlagsError {
 /** Returns the account of one request in a shared budget. */
 export function accountWith(budget: SharedQuota, holder: string) {
   let held = 0
+  let isClosed = false
   return {
     add({ length }: { readonly length: number }): void {
+      // The client has left, so nothing would release further bytes.
+      if (isClosed) throw new FlagsError('MALFORMED', endedEarly)
       if (!budget.take(holder, length)) throw tooManyBodies(holder)
       held += length
     },
     close(): void {
       budget.give(holder, held)
       held = 0
+      isClosed = true
     },
   }
 }

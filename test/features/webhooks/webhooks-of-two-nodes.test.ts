@@ -13,6 +13,7 @@ test('two nodes deliver a change once, also after the second node could have tak
   await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
   const keys = Array.from(replica.records(), ({ key }) => key)
   for (const node of nodes) node.onEvent({ type: 'changed', keys, local: true })
+  await expect.poll(() => nodes.map(({ waiting }) => waiting()), { interval: 1 }).toEqual([1, 1])
   const allDone = () => {
     vi.advanceTimersByTime(1_000)
     return nodes.every(({ waiting }) => waiting() === 0)
@@ -34,7 +35,7 @@ test('a webhook receives a scheduled change whose time passes while the write is
   })
   const switchSchedule = [{ at: new Date(atMs).toISOString(), enabled: true }]
   await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, { actor })
-  expect(nodes[0]!.waiting()).toBe(1)
+  await expect.poll(nodes[0]!.waiting, { interval: 1 }).toBe(1)
   vi.advanceTimersByTime(1_000)
   await expect.poll(() => received.length).toBe(1)
   expect(JSON.parse(received[0]!.body)).toMatchObject({

@@ -63,6 +63,11 @@ const missingVersion = { 'flags-min-version': `other=${'f'.repeat(32)}` }
 const eventStream = { accept: 'text/event-stream' }
 const reads: readonly Request[] = [
   ['GET', '/ruleset'],
+  [
+    'POST',
+    '/evaluate/batch',
+    { requests: Array.from({ length: pageEntriesMax + 20 }, (_, i) => ({ flagKey: `new-${i}` })) },
+  ],
   ['GET', '/export'],
   ['GET', '/export?format=flagd'],
   ['GET', '/api/client/features'],

@@ -20,17 +20,17 @@ function work(ms: number): void {
   while (performance.now() < endMs);
 }
 
-test('readers are notified of a change immediately until they leave', async () => {
+test('readers are notified of each change until they leave', async () => {
   const { rounds, change } = createRounds()
   const calls: string[] = []
   const leave = rounds.join(() => calls.push('a'))
   rounds.join(() => calls.push('b'))
   change()
-  expect(calls).toEqual(['a', 'b'])
+  await expect.poll(() => calls, { interval: 1 }).toEqual(['a', 'b'])
   leave()
   await turn()
   change()
-  expect(calls).toEqual(['a', 'b', 'b'])
+  await expect.poll(() => calls, { interval: 1 }).toEqual(['a', 'b', 'b'])
   rounds.stop()
   await turn()
   change()

@@ -1,9 +1,8 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { copied } from '../../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { FlagsError } from '../../../base/errors.ts'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
@@ -80,8 +79,8 @@ export function bulkFlagsRoute(
       },
     },
     schema: { querystring: bulkQuery, body: patches },
-    preValidation: pauseIfLarge,
-    preHandler: pauseIfLarge,
+    preValidation: endStep,
+    preHandler: endStep,
     async handler(request, reply) {
       const { query, view } = request
       const { namespace, environment, from, dryRun } = query
@@ -121,7 +120,6 @@ export function bulkFlagsRoute(
       const intentOf: IntentOf = ({ key }) =>
         copy ? undefined : intentOfPatch(environmentPatch(environment, body.get(key) ?? {}), query)
       const options = { ...writeOptions(request, query), intentOf, change: 'updated' as const, dryRun }
-      await pauseIfLarge(request)
       const written = await catalog.applyBatch(revisions, options)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
@@ -131,12 +129,9 @@ export function bulkFlagsRoute(
   })
 }
 
-/** Bytes of about 1,000 small patches, for which each step of the request takes 2 ms. */
-const largeBodyBytesMin = 40_000
-
-/** Lets evaluations pass between the steps that read all patches. */
-async function pauseIfLarge({ headers }: FastifyRequest): Promise<void> {
-  if (Number(headers['content-length'] ?? Number.POSITIVE_INFINITY) >= largeBodyBytesMin) await delay(0)
+/** Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches. */
+async function endStep(): Promise<void> {
+  await yieldEvery([undefined])
 }
 
 /** Moves the patches of former keys to their flags. A deletion removes only the name. */
