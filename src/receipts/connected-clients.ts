@@ -44,6 +44,8 @@ export class ConnectedClients {
   #unlistedUntilMs = 0
   /** The number of streams with a question that they have not answered. */
   #asked = 0
+  /** The time of the last confirmation. */
+  #answeredMs = Number.NEGATIVE_INFINITY
   #allAnswered = Promise.withResolvers<void>()
   readonly #sendQuestions: () => void
 
@@ -84,6 +86,7 @@ export class ConnectedClients {
     if (confirmedMs <= stream.currentMs) return
     stream.seenMs = performance.now()
     stream.currentMs = confirmedMs
+    this.#answeredMs = stream.seenMs
     this.#settle(stream)
   }
 
@@ -111,7 +114,7 @@ export class ConnectedClients {
     for (const stream of this.#streams.values()) {
       if (!stream.canAnswer || stream.currentMs >= sinceMs) continue
       if (stream.isDue || stream.askedMs > Math.max(sinceMs, nowMs - askAgainMs)) {
-        isRecent ||= stream.isDue || stream.askedMs > nowMs - responseMs
+        isRecent ||= stream.isDue || Math.max(stream.askedMs, this.#answeredMs) > nowMs - responseMs
         continue
       }
       stream.isDue = true

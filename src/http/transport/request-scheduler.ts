@@ -24,8 +24,11 @@ const stopParsing = () => 2
 export interface RequestScheduler {
   readonly onRequest: RequestListener
   readonly onConnection: () => void
-  /** Processes a request of the connection, in this iteration or a later one. */
-  readonly take: (socket: Socket, work: () => void) => void
+  /**
+   * Processes a request of the connection, in this iteration or a later one. `comesInBursts` is true for a kind of which
+   * thousands arrive together. These have their own queue, which takes turns with that of all other requests.
+   */
+  readonly take: (socket: Socket, work: () => void, comesInBursts?: boolean) => void
 }
 
 /**
@@ -77,6 +80,8 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
   let hasAccepted = false
   let hadAccepted = false
   const waiting = new Queue<readonly [Socket, () => void]>()
+  const burst = new Queue<readonly [Socket, () => void]>()
+  const queues = [waiting, burst]
   const input = new InputTurn()
   /** Waiting requests that this iteration has processed, and immediates scheduled for the others. */
   let taken = 0
@@ -103,7 +108,7 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
    * time limit and be scheduled again.
    */
   function setNext(): void {
-    const most = Math.min(waiting.length, immediatesMax, 2 * taken + 2)
+    const most = Math.min(waiting.length + burst.length, immediatesMax, 2 * taken + 2)
     for (; set < most; set++) setImmediate(takeNext)
   }
 
@@ -113,7 +118,14 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
    */
   function takeNext(): void {
     set--
-    const next = isOver() ? undefined : waiting.shift()
+    // Long work can have run since the end of the last iteration, and must not use up the time of requests.
+    if (taken === 0) startedMs = performance.now()
+    const next = isOver()
+      ? undefined
+      : queues
+          .reverse()
+          .find((queue) => queue.length > 0)
+          ?.shift()
     if (next) taken++
     else if (!isEndSet) setEnd()
     setNext()
@@ -134,16 +146,17 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     } else take(socket, () => handler(request, response))
   }
 
-  function take(socket: Socket, work: () => void): void {
+  function take(socket: Socket, work: () => void, comesInBursts = false): void {
     if (!isEndSet) {
       setEnd()
       startedMs = performance.now()
     }
     // The request need not wait again after its input had its turn.
     if (input.takeRequest(socket, work)) return
-    if (waiting.length === 0 && !input.hasRequest && !isOver()) input.process(socket, work)
+    const queue = comesInBursts ? burst : waiting
+    if (waiting.length + burst.length === 0 && !input.hasRequest && !isOver()) input.process(socket, work)
     else {
-      waiting.push([socket, work])
+      queue.push([socket, work])
       setNext()
     }
   }

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { pipelinedMax, requestsTurnMs } from '../../../src/base/limits.ts'
+import { forEachYielding } from '../../../src/base/pauses/yield-every.ts'
 import { takeTurns } from '../../../src/http/transport/request-scheduler.ts'
 
 const requestOf = (socket: object) => ({ socket }) as IncomingMessage
@@ -90,4 +91,23 @@ test('while connections come in, a turn takes up one request, so that the next o
     most = Math.max(most, taken - before)
   }
   expect(most).toBe(1)
+})
+
+test('a request waits neither for a burst of others nor for the end of long work', async () => {
+  const { take } = takeTurns(
+    () => undefined,
+    () => undefined,
+  )
+  const order: string[] = []
+  const slow = (name: string) => () => {
+    order.push(name)
+    work(2 * requestsTurnMs)
+  }
+  take({} as Socket, slow('burst'), true)
+  const longWork = forEachYielding(Array.from({ length: 30 }), slow('step'), 0)
+  for (let i = 0; i < 30; i++) take({} as Socket, slow('burst'), true)
+  take({} as Socket, slow('evaluation'))
+  await longWork
+  await expect.poll(() => order.length).toBe(62)
+  expect(order.indexOf('evaluation')).toBeLessThan(8)
 })
