@@ -3,7 +3,7 @@ import { checkOut } from '../test/support/check-out.ts'
 import { prepareProfiles, profile } from './shapes/profile.ts'
 import { isBare, type Running, startServer } from './shapes/servers.ts'
 import { type Request, type Server, type Shape, shapes } from './shapes/shapes.ts'
-import { StreamReaders, streamsCount } from './shapes/stream-readers.ts'
+import { StreamReaders } from './shapes/stream-readers.ts'
 import { users } from './support/company.ts'
 import type { CompanyNode } from './support/company-node.ts'
 import { cpuUsOf, threadUsOf } from './support/process-stats.ts'
@@ -35,6 +35,8 @@ const warmUpRequests = 10_000
 const profiledTurns = 8
 const warm = new Set<Running>()
 const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
+/** Two revisions with 2,000 streams for each shape would need more than 20,000 open files. */
+const streamsCount = otherRoot ? 1_000 : 2_000
 // The certificate of the servers with TLS is that of the tests.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
 if (values.profile !== undefined) prepareProfiles()
@@ -129,7 +131,7 @@ async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<Req
   const { request, namespace = 'shop', status = 200, reconnects } = shape
   if (typeof request === 'string') {
     const readers = new StreamReaders(server as CompanyNode, namespace, request === 'confirmation')
-    return { sender: await readers.open(), unit: streamsCount }
+    return { sender: await readers.open(streamsCount), unit: streamsCount }
   }
   const requests = (await requestsOf(shape, users.map(request), server)).map(bytesOf)
   return { sender: new RequestSender({ origin: server.url, requests, status, reconnects }), unit: 1 }

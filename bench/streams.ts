@@ -90,7 +90,7 @@ for (let i = 0; i < changes; i++) {
     if (performance.now() - startedMs > 10_000) throw new Error(`only ${clients.confirmed} clients confirm`)
   }
   confirmedMs.push(performance.now() - startedMs)
-  // The node answers the confirmations later.
+  // The last confirmations must not delay the next change.
   await delay(2_000)
 }
 const confirmingEvaluationMs = await takeLatencies()

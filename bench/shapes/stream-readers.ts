@@ -1,8 +1,6 @@
 import { connect } from 'node:net'
 import { type CompanyNode, type Namespace, send } from '../support/company-node.ts'
 
-/** The streams of one shape. Each change reaches all of them. */
-export const streamsCount = 2_000
 const input = Buffer.allocUnsafeSlow(64 * 1024)
 const question = /event: confirm\ndata: (.*)\n/
 
@@ -11,6 +9,7 @@ export class StreamReaders {
   readonly #node: CompanyNode
   readonly #namespace: Namespace
   readonly #confirms: boolean
+  #streams = 0
   #missing = 0
   #allDone = Promise.withResolvers<void>()
   #bytes = 0
@@ -22,10 +21,12 @@ export class StreamReaders {
     this.#confirms = confirms
   }
 
-  async open(): Promise<this> {
+  /** Opens the streams. Each change reaches all of them. */
+  async open(streams: number): Promise<this> {
+    this.#streams = streams
     const headers = `host: flags.example\r\nx-api-key: ${await this.#node.makeKey(this.#namespace)}\r\n`
     const batch = 100
-    for (let opened = 0; opened < streamsCount; opened += batch)
+    for (let opened = 0; opened < this.#streams; opened += batch)
       await this.#expect(batch, () => {
         for (let i = 0; i < batch; i++) this.#openClient(headers)
       })
@@ -36,10 +37,10 @@ export class StreamReaders {
   async send(count: number): Promise<number> {
     const [flag, query] = ['/flags/streamed', `?namespace=${this.#namespace}`]
     this.#bytes = 0
-    for (let events = 0; events < count; events += streamsCount) {
+    for (let events = 0; events < count; events += this.#streams) {
       const enabled = this.#changes++ % 2 === 0
-      await this.#expect(streamsCount, () => send(this.#node, 'PUT', flag + query, { enabled }))
-      if (this.#confirms) await this.#expect(streamsCount, () => send(this.#node, 'GET', `${flag}/reach${query}`))
+      await this.#expect(this.#streams, () => send(this.#node, 'PUT', flag + query, { enabled }))
+      if (this.#confirms) await this.#expect(this.#streams, () => send(this.#node, 'GET', `${flag}/reach${query}`))
     }
     return this.#bytes / count
   }
