@@ -3,7 +3,7 @@ import { connect, startTestbed } from '../sdk/testbed.ts'
 
 /** A node without an admin key, with a flag that is on, except in `staging`, and a key for `staging`. */
 async function startOpenNode() {
-  // Without `instrument`, the node answers common requests by fast handlers, as in production.
+  // Without `instrument`, the node answers common requests on the fast path, as in production.
   const bed = await startTestbed({}, { instrument: undefined as never })
   await bed.send('POST', '/flags', {
     key: 'new-checkout',

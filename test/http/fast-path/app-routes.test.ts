@@ -100,7 +100,7 @@ async function compare(short: Testbed, long: Testbed, keys: readonly Key[], isOp
 test('the fast path answers each valid request of the apps of other servers, as their routes do', async () => {
   const settings = { corsOrigins: ['https://shop.example'] }
   const short = await createGuardedTestbed(settings, { instrument: undefined })
-  // The default `instrument` disables the fast handlers.
+  // The default `instrument` disables the fast path.
   const long = await createGuardedTestbed(settings, { catalog: short.catalog })
   await short.as(adminKey, 'POST', '/import', { flags })
   const kinds = [{}, { browser: true }, { browser: true, environments: ['qa'] }, { environments: ['qa', 'default'] }]

@@ -125,7 +125,7 @@ test.each(['http', 'https'])('responses are the same with and without node:http 
   const long = await createGuardedTestbed(settings, { instrument: undefined, catalog: short.catalog })
   // A server with another listener receives all requests through `node:http`.
   long.app.server.on('request', () => {})
-  // The default `instrument` disables the fast handlers.
+  // The default `instrument` disables the fast path.
   const handlers = await createGuardedTestbed(settings, { catalog: short.catalog })
   const flag = { key: 'f', rolloutPercentage: 50, environments: { qa: { enabled: false } } }
   await short.as(adminKey, 'POST', '/flags', flag)
