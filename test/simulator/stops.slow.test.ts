@@ -5,7 +5,7 @@ test.each([
   { nodes: 3, seed: 12 },
   { nodes: 4, seed: 13 },
 ])('$nodes nodes under every fault lose no switch-off, seed $seed', async ({ nodes, seed }) => {
-  const { struck, switchOffs, ...others } = await runStopChaos(seed, nodes, 10_000)
+  const { struck, switchOffs, ...others } = await runStopChaos(seed, nodes, 40_000)
   expect([...struck.values()].reduce((sum, times) => sum + times, 0)).toBeGreaterThan(5)
   expect(switchOffs).toBeGreaterThan(10)
   for (const count of Object.values(others)) expect(count).toBeGreaterThan(0)
