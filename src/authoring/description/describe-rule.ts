@@ -17,8 +17,8 @@ export interface Piece {
 export interface SentenceStyle {
   readonly time: TimeText
   /**
-   * Set for an overview at this time. It has the current percentages, shortens long lists, and has no quotes and commas,
-   * because the page highlights values. Without it, different rules have different sentences, as approvals require.
+   * Set for an overview at this time. It has the current percentages, shortens long lists, and has no quotes and
+   * commas, because the page highlights values. Without it, different rules have different sentences.
    */
   readonly overviewAtMs?: number
 }

@@ -25,8 +25,8 @@ export interface RequestScheduler {
   readonly onRequest: RequestListener
   readonly onConnection: () => void
   /**
-   * Processes a request of the connection, in this iteration or a later one. `comesInBursts` is true for a kind of which
-   * thousands arrive together. These have their own queue, which takes turns with that of all other requests.
+   * Processes a request of the connection, in this iteration or a later one. `comesInBursts` is true for a kind of
+   * which thousands arrive together. These have their own queue, which takes turns with that of all other requests.
    */
   readonly take: (socket: Socket, work: () => void, comesInBursts?: boolean) => void
 }
