@@ -55,8 +55,10 @@ check_python() {
 }
 
 check_go() {
-  local module
-  check test -z "$(gofmt -l clients/go test/e2e/clients docs/examples/go bench/languages | tee /dev/stderr)"
+  local module unformatted
+  unformatted="$(gofmt -l clients/go test/e2e/clients docs/examples/go bench/languages)"
+  [ -z "$unformatted" ] || echo "$unformatted" >&2
+  check test -z "$unformatted"
   for module in clients/go clients/go/openfeature test/e2e/clients/service; do check go -C "$module" vet ./...; done
   check go -C clients/go test -race ./...
   check with_vectors go -C clients/go test -count=1 ./...
