@@ -138,7 +138,8 @@ export function sendToClient(
   const { 'flags-warning': warning, vary, ...others } = headers
   addWarning(reply, warning)
   if (vary) addVary(reply, vary)
-  if (onSent) reply.raw.once('finish', onSent)
+  // A hook can still replace the response by an error.
+  if (onSent) reply.raw.once('finish', () => reply.statusCode < 400 && onSent())
   if (json === null) return reply.code(304).headers(others).send()
   if (typeof json !== 'string') onClose(reply.raw, () => returnBuffer(json))
   return reply.code(status).header('content-type', 'application/json; charset=utf-8').headers(others).send(json)
