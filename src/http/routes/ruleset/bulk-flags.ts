@@ -1,3 +1,4 @@
+import type { FastifyReply } from 'fastify'
 import { z } from 'zod'
 import { copied } from '../../../authoring/edits/copy-settings.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
@@ -8,6 +9,7 @@ import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { environmentPatch } from '../../../catalog/model/environment-writes.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
+import { RenamedMeanwhile } from '../../../catalog/writes/resource-store.ts'
 import { type IntentOf, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
@@ -81,7 +83,7 @@ export function bulkFlagsRoute(
     schema: { querystring: bulkQuery, body: patches },
     preValidation: endStep,
     preHandler: endStep,
-    async handler(request, reply) {
+    handler: async function changeFlags(request, reply): Promise<FastifyReply> {
       const { query, view } = request
       const { namespace, environment, from, dryRun } = query
       const body = byCurrentKeys(request.body, (key) => followRename(reply, catalog, namespace, key))
@@ -105,6 +107,8 @@ export function bulkFlagsRoute(
         namespace,
         key,
         revise(held: object | undefined) {
+          const current = catalog.currentKey(namespace, key)
+          if (patch !== null && current !== key) throw new RenamedMeanwhile(current)
           if (all && !held) {
             gone.add(key)
             return undefined
@@ -120,7 +124,10 @@ export function bulkFlagsRoute(
       const intentOf: IntentOf = ({ key }) =>
         copy ? undefined : intentOfPatch(environmentPatch(environment, body.get(key) ?? {}), query)
       const options = { ...writeOptions(request, query), intentOf, change: 'updated' as const, dryRun }
-      const written = await catalog.applyBatch(revisions, options)
+      const written = await catalog.applyBatch(revisions, options).catch((error) => {
+        if (!(error instanceof RenamedMeanwhile)) throw error
+      })
+      if (!written) return changeFlags.call(this, request, reply)
       const warnings = [...ignored, ...(written.value.warnings ?? [])]
       const report = { ...written.value, unchanged: written.value.unchanged - gone.size, warnings }
       const value = dryRun ? { ...report, ...shownChanges(written.changes, view) } : report
