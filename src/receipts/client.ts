@@ -31,8 +31,9 @@ export interface Poll {
   /** Identifies the client among those that poll. */
   readonly id: string
   readonly description: ClientDescription
-  /** The program, if it has received flags. It may also have a stream. */
-  readonly loadedBy: string | undefined
+  /** The program, which may also have a stream. */
+  readonly program: string
+  readonly isUnchanged: boolean
   readonly statedIntervalMs: number | undefined
   readonly startedMs: number
 }

@@ -16,6 +16,10 @@ const askAgainMs = 5_000
 const responseMs = 100
 /** Milliseconds for which the client of a closed stream counts. SDKs reconnect after about one second. */
 const reconnectMs = 3_000
+/** The same for a client that was cut off. After failed attempts, SDKs wait for up to 30 seconds. */
+const reconnectLateMs = 35_000
+/** Milliseconds without an answer to a question, after which a client is probably cut off. */
+const overdueMs = 1_000
 
 interface Polling extends Client {
   everyMs: number
@@ -59,10 +63,10 @@ export class ConnectedClients {
     this.#streams.set(stream.id, stream)
     const others = this.#streamsOf.get(program) ?? new ProgramStreams()
     this.#streamsOf.set(program, others.add(stream))
+    others.openedMs = performance.now()
     // It has loaded its flags, which looks like a poll.
     this.#polling.delete(pollerOf(stream.description, program))
-    const [earlier] = this.#closed.get(program) ?? []
-    if (earlier) this.#forgetClosed(program, earlier)
+    this.#noteReturn(program)
     return () => {
       this.#remove(stream, program)
       others.delete(stream)
@@ -91,10 +95,16 @@ export class ConnectedClients {
   }
 
   /** A client has received all flags, or that they are unchanged. */
-  polled({ id, description, loadedBy, statedIntervalMs, startedMs }: Poll): void {
-    // Clients with a stream also load changes that do not fit an event.
-    if (loadedBy !== undefined && this.#streamsOf.has(loadedBy)) return
+  polled({ id, description, program, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
     const nowMs = performance.now()
+    const streams = this.#streamsOf.get(program)
+    // Clients with a stream also load changes that do not fit an event.
+    if (streams && !isUnchanged) return
+    if (!this.#polling.has(id)) {
+      // A client that reconnects loads its flags too, before or after its stream opens.
+      if (streams && nowMs - streams.openedMs < reconnectMs) return
+      this.#noteReturn(program)
+    }
     const everyMs = intervalOf(this.#polling.get(id), statedIntervalMs, nowMs)
     this.#polling.delete(id)
     this.#polling.set(id, { description, seenMs: nowMs, currentMs: startedMs, everyMs })
@@ -118,8 +128,8 @@ export class ConnectedClients {
         continue
       }
       stream.isDue = true
-      if (!stream.isAsked) this.#asked++
-      stream.isAsked = true
+      if (stream.owesSinceMs === undefined) this.#asked++
+      stream.owesSinceMs ??= nowMs
       isNew = true
     }
     if (isNew) this.#sendQuestions()
@@ -169,9 +179,18 @@ export class ConnectedClients {
 
   #remove(stream: StreamClient, program: string): void {
     if (!this.#streams.delete(stream.id)) return
+    const { owesSinceMs = Number.POSITIVE_INFINITY } = stream
+    const hasReturned = (this.#streamsOf.get(program)?.openedMs ?? 0) > owesSinceMs
+    const wasCutOff = performance.now() - owesSinceMs > overdueMs && !hasReturned
     this.#settle(stream)
     this.#closed.set(program, (this.#closed.get(program) ?? new Set<StreamClient>()).add(stream))
-    setTimeout(() => this.#forgetClosed(program, stream), reconnectMs).unref()
+    setTimeout(() => this.#forgetClosed(program, stream), wasCutOff ? reconnectLateMs : reconnectMs).unref()
+  }
+
+  /** Lets a new stream or poll take the place of a closed stream. */
+  #noteReturn(program: string): void {
+    const [earlier] = this.#closed.get(program) ?? []
+    if (earlier) this.#forgetClosed(program, earlier)
   }
 
   #forgetClosed(program: string, stream: StreamClient): void {
@@ -187,8 +206,8 @@ export class ConnectedClients {
   }
 
   #settle(stream: StreamClient): void {
-    if (!stream.isAsked) return
-    stream.isAsked = false
+    if (stream.owesSinceMs === undefined) return
+    stream.owesSinceMs = undefined
     this.#asked--
     if (this.#asked > 0) return
     this.#allAnswered.resolve()

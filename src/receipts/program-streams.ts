@@ -10,6 +10,8 @@ const oneReportMs = 4_900
  * name the process. They confirm all streams when as many connections have reported within `oneReportMs`.
  */
 export class ProgramStreams extends Set<StreamClient> {
+  /** The monotonic time at which the newest stream opened. */
+  openedMs = 0
   /** The monotonic time of the last report on each connection. */
   readonly #reportedMs = new Map<object, number>()
 

@@ -16,8 +16,8 @@ export class StreamClient implements Client {
   currentMs = Number.NEGATIVE_INFINITY
   /** True until the stream has sent the question. */
   isDue = false
-  /** True until the client has answered. */
-  isAsked = false
+  /** The time of the first question that the client has not answered. */
+  owesSinceMs: number | undefined
   askedMs = 0
   /** The stream has sent all changes until this time. The code that sends its events sets it. */
   sentMs = this.seenMs

@@ -78,7 +78,8 @@ export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, start
   return {
     id: isEvaluated ? `${poller} ${murmur32(JSON.stringify(contact.asked))}` : poller,
     description: describe(contact, kind),
-    loadedBy: isUnchanged ? undefined : program,
+    program,
+    isUnchanged,
     statedIntervalMs: statedIntervalIn(contact.headers),
     startedMs,
   }
