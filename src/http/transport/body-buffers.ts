@@ -21,7 +21,7 @@ export function isBorrowed({ buffer }: Buffer): boolean {
   return lent.has(buffer)
 }
 
-/** Ends the use of a buffer. Ignores one that is not borrowed. */
+/** Releases a borrowed buffer for the next response. Ignores other buffers. */
 export function returnBuffer(bytes: Buffer): void {
   if (isBorrowed(bytes)) spare = bytes.buffer
 }
