@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { clientsNamedMax, pollingClientsMax } from '../base/limits.ts'
+import { BoundedCache } from '../base/cache/bounded-cache.ts'
+import { clientsNamedMax, pollingClientsMax, streamsMax } from '../base/limits.ts'
 import type { ClientGroup, ClientScope } from '../counters/client-census.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
 import type { Poll } from './client.ts'
@@ -42,6 +43,8 @@ export class ConnectedClients {
   readonly #streamsOf = new Map<string, ProgramStreams>()
   /** The clients of recently closed streams by program, which may be reconnecting. */
   readonly #closed = new Map<string, Set<StreamClient>>()
+  /** By program. */
+  readonly #cutOffUntilMs = new BoundedCache<string, number>(streamsMax)
   /** In the order of their last polls. */
   readonly #polling = new Map<string, Polling>()
   /** Until then, clients poll that are not in the list. */
@@ -179,12 +182,19 @@ export class ConnectedClients {
 
   #remove(stream: StreamClient, program: string): void {
     if (!this.#streams.delete(stream.id)) return
-    const { owesSinceMs = Number.POSITIVE_INFINITY } = stream
-    const hasReturned = (this.#streamsOf.get(program)?.openedMs ?? 0) > owesSinceMs
-    const wasCutOff = performance.now() - owesSinceMs > overdueMs && !hasReturned
+    const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
     this.#settle(stream)
     this.#closed.set(program, (this.#closed.get(program) ?? new Set<StreamClient>()).add(stream))
-    setTimeout(() => this.#forgetClosed(program, stream), wasCutOff ? reconnectLateMs : reconnectMs).unref()
+    setTimeout(() => this.#forgetClosed(program, stream), keptMs).unref()
+  }
+
+  /** True for a client that was cut off. Its first streams afterwards can end too, while it looks for a better node. */
+  #returnsLate({ owesSinceMs }: StreamClient, program: string): boolean {
+    const nowMs = performance.now()
+    if (nowMs - (owesSinceMs ?? nowMs) > overdueMs) this.#cutOffUntilMs.set(program, nowMs + reconnectLateMs)
+    const streams = this.#streamsOf.get(program)
+    const hasReturned = streams !== undefined && streams.size > 1 && streams.openedMs > (owesSinceMs ?? 0)
+    return !hasReturned && nowMs < (this.#cutOffUntilMs.get(program) ?? 0)
   }
 
   /** Lets a new stream or poll take the place of a closed stream. */

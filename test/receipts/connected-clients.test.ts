@@ -60,3 +60,15 @@ test.each([
     expect(client.countAfter(10)).toBe(1)
   }
 })
+
+test.each(['old', 'new'])(
+  'a client that was cut off still counts if its next stream ends too, the %s one first',
+  (first) => {
+    const { ask, open, close, countAfter } = connectClient()
+    ask()
+    vi.advanceTimersByTime(2_000)
+    const closeNew = open()
+    for (const end of first === 'old' ? [close, closeNew] : [closeNew, close]) end()
+    expect(countAfter(31_000)).toBe(1)
+  },
+)
