@@ -5,8 +5,8 @@ import type { Steps } from '../../base/pauses/steps.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
+import { referencesOf } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { flagReferences, type References, segmentReferences } from '../../evaluation/model/references.ts'
 import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
@@ -54,12 +54,10 @@ export function* rulesetAt<F extends FlagDefinition & Stored, S extends SegmentD
     const question = { namespace, key: name, atMs }
     const steps = kind === 'flag' ? registersAt(deps.flags, deps, question) : registersAt(deps.segments, deps, question)
     past.apply(yield* steps)
-    for (const references of kind === 'flag'
-      ? namedByFlag(past.flag(namespace, name))
-      : namedBySegment(past.segment(namespace, name))) {
-      note('flag', references.flags.keys())
-      note('segment', references.segments.keys())
-    }
+    const definition = kind === 'flag' ? past.flag(namespace, name) : past.segment(namespace, name)
+    const { flags = [], segments = [] } = definition ? referencesOf(definition) : {}
+    note('flag', flags)
+    note('segment', segments)
     if (reached.size > pastReferencesMax) {
       throw new FlagsError('LIMIT_EXCEEDED', `"${key}" depends on more than ${pastReferencesMax} flags and segments.`)
     }
@@ -82,14 +80,6 @@ export function environmentsAt(
     // The ruleset reads only whether the register has a value.
     return existed ? { key: `environment|${namespace}|${name}`, stamp: noStamp, value: new Uint8Array() } : []
   })
-}
-
-function namedByFlag(flag: FlagDefinition | undefined): References[] {
-  return flag ? [flag, ...Object.values(flag.environments ?? {})].map((targeting) => flagReferences(targeting)) : []
-}
-
-function namedBySegment(segment: SegmentDefinition | undefined): References[] {
-  return segment ? [segmentReferences(segment)] : []
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import { brokenByAll, placed } from '../model/broken-dependents.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
+import { idOf, resultOf, untouched } from '../writes/pending-write.ts'
 import { turnOffWarnings } from './turn-off-warnings.ts'
 
 /** Returns warnings about a resource, and about its change from the former one. */
@@ -72,7 +73,7 @@ export function createWarningCollector({
         : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
     ]
     yield
-    const result = resultOf(ruleset, changes)
+    const result = resultOf({ changes, others: untouched(ruleset, new Set(changes.map(idOf))) })
     yield
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
@@ -125,17 +126,4 @@ export function shownWarnings(warnings: readonly Warning[]): readonly Warning[] 
   if (others === 0) return shown
   const message = `${others} more warnings of the same kinds are left out`
   return [...shown, { code: 'WARNINGS_LEFT_OUT', path: '', message }]
-}
-
-/** Returns the flags and segments after the changes. */
-function resultOf(stored: Existing, changes: readonly ResourceChange[]): Existing {
-  const changed = new Map(changes.map(({ kind, namespace, key, after }) => [`${kind}|${namespace}|${key}`, after]))
-  function find<T extends object>(kind: string, namespace: string, key: string, held: T | undefined): T | undefined {
-    const after = changed.get(`${kind}|${namespace}|${key}`)
-    return after === undefined ? held : ((after ?? undefined) as T | undefined)
-  }
-  return {
-    flag: (namespace, key) => find('flag', namespace, key, stored.flag(namespace, key)),
-    segment: (namespace, key) => find('segment', namespace, key, stored.segment(namespace, key)),
-  }
 }

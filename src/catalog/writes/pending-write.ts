@@ -74,7 +74,7 @@ export function untouched(stored: Definitions, touched: ReadonlySet<string>): De
 }
 
 /** Returns the flags and segments after the write. */
-export function resultOf({ changes, others }: PendingWrite): Existing {
+export function resultOf({ changes, others }: Pick<PendingWrite, 'changes' | 'others'>): Existing {
   const changed = new Map(changes.map((change) => [idOf(change), change.after ?? undefined]))
   return {
     flag: (namespace, key) =>
