@@ -2,7 +2,7 @@
  * The level that this build reports to its peers. Raise it with each feature that only works if all nodes have it.
  * Versions cannot serve this purpose, because all builds between two releases report the same one.
  */
-export const featureLevel = 4
+export const featureLevel = 5
 
 /**
  * Features that nodes below `level` ignore or misread, with the effect at such a node. A write that uses one calls
@@ -19,6 +19,7 @@ export const leveledFeatures = {
   stops: { level: 3, effect: 'an import or a rollback turns on a flag that is held off' },
   webhookFormats: { level: 3, effect: 'the host of a webhook decides its format' },
   defaultAlgorithms: { level: 4, effect: 'percentages that name no algorithm use the algorithm flags' },
+  turns: { level: 5, effect: 'writes do not take turns, so concurrent ones can replace each other' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

@@ -27,6 +27,7 @@ export const counterHelp: Readonly<Record<string, string>> = {
   replica_sync_records_received_total: 'Records received in anti-entropy sessions',
   replica_acks_sent_total: 'Acknowledgements of writes by peers (?ack=)',
   replica_acks_received_total: 'Acknowledgements of local writes (?ack=)',
+  replica_turns_missed_total: 'Writes that ran without their turn, because other writes took too long',
   replica_members_ignored_total: 'Members beyond the limit',
   replica_packets_sent_total: 'Gossip packets sent',
   replica_packets_received_total: 'Gossip packets received',

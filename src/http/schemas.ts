@@ -54,14 +54,19 @@ export const pageFields = {
 }
 
 export const ackFields = {
-  ack: z.enum(['one', 'majority', 'all']).optional().describe('Wait until more nodes have stored the change'),
+  ack: z
+    .enum(['one', 'majority', 'all', 'none'])
+    .optional()
+    .describe(
+      'By default, the response waits until the live nodes serve the change. `one`, `majority` and `all` also wait for their disks. `none` waits for no other node',
+    ),
   timeoutMs: z.coerce
     .number()
     .int()
     .min(0)
     .max(60_000)
-    .default(500)
-    .describe('Maximum time to wait for other nodes, in milliseconds'),
+    .optional()
+    .describe('Maximum milliseconds to wait until other nodes serve the change (2,000) and have stored it (500)'),
 }
 
 /** Query parameters of writes that can change protected environments. */

@@ -35,6 +35,8 @@ export interface CollectionDeclaration {
   readonly retention?: Retention
   /** The registers that become visible together. Default: each on its own. */
   readonly format?: WriteFormat
+  /** False while the node prepares a merged register, and does not serve it yet. Default: always true. */
+  readonly isActive?: (registerKey: string) => boolean
   /** Default: `lanProfile`. */
   readonly profile?: GossipProfile
 }

@@ -46,6 +46,7 @@ const names = [
   'appends_failed',
   'acks_sent',
   'acks_received',
+  'turns_missed',
   'members_ignored',
 ] as const
 

@@ -8,7 +8,7 @@ import { noStamp, type Stamp, type Writer } from '../crdt/stamp.ts'
 import { type ContentHash, checkChanges } from './check-changes.ts'
 import type { ClockCheck } from './clock-check.ts'
 import type { LocalWrite, PendingWrites } from './pending-writes.ts'
-import type { ReplicaNotes } from './ports.ts'
+import type { LocalWriteOptions, ReplicaNotes } from './ports.ts'
 
 export interface LocalWritesDeps {
   readonly clock: HybridClock
@@ -46,10 +46,14 @@ export class LocalWrites {
    * All changes get one stamp, greater than the last stamp of each register, including pending writes. Throws
    * MALFORMED, LIMIT_EXCEEDED, CLOCK_UNTRUSTED or OVERLOADED without any effect.
    */
-  write(now: Now, changes: readonly RegisterChange[], wantAck: boolean): LocalWrite {
+  write(now: Now, changes: readonly RegisterChange[], options: LocalWriteOptions): LocalWrite {
     const content = checkChanges(changes)
     this.#checkNode(now)
-    const write: LocalWrite = { id: this.#nextId++, ...this.#stamp(this.#clockCheck.wallMs, changes, content), wantAck }
+    const write: LocalWrite = {
+      id: this.#nextId++,
+      ...this.#stamp(this.#clockCheck.wallMs, changes, content),
+      ...options,
+    }
     this.#pendingWrites.write(write)
     return write
   }

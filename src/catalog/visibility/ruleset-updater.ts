@@ -68,6 +68,11 @@ export class RulesetUpdater {
     return this.#staged.size > 0 ? this.#lastInForce : undefined
   }
 
+  /** False while a register belongs to a change that is being prepared. */
+  isActive(registerKey: string): boolean {
+    return !this.#staged.values().some((registers) => registers.has(registerKey))
+  }
+
   /** Activates registers before it returns. Registers of a write in parts wait for `whole`. */
   take(registerKeys: readonly string[], write?: number): void {
     if (write === undefined) {

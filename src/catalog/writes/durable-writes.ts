@@ -1,22 +1,29 @@
 import type { Now } from '../../base/clock.ts'
+import { peerWaitMs } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
+import type { ServingPeers } from './serving-peers.ts'
 import type { AckRequest, Replication } from './write-options.ts'
+
+/** Default time to wait for the disks of peers. */
+const diskAckMs = 500
+/** Further time for the peers to fetch and compile a large write: about 10 s for 10,000 flags. */
+const peerWaitMsPerRegister = 0.25
 
 /** A write that is visible and on the disk of this node. */
 export interface DurableWrite {
   readonly stamp: Stamp
-  /** Resolves when the requested number of peers have the write on disk, or after the timeout. */
+  /** Resolves when the peers have the write as `AckRequest` describes, or after the timeout. */
   readonly replication: Promise<Replication>
 }
 
 /** Converts tickets and events of the replica to promises. */
 export interface DurableWrites {
   /**
-   * Resolves when the write is visible and on the disk of this node. `ack` sets the number of peers for
-   * `DurableWrite.spread`. Throws WRITE_UNCONFIRMED or STORAGE_UNAVAILABLE: see `DiskWaits`.
+   * Resolves when the write is visible and on the disk of this node. Throws WRITE_UNCONFIRMED or STORAGE_UNAVAILABLE:
+   * see `DiskWaits`.
    */
   write(changes: readonly RegisterChange[], ack?: AckRequest): Promise<DurableWrite>
   /**
@@ -25,15 +32,18 @@ export interface DurableWrites {
    */
   check(): void
   /**
-   * Returns the nodes that have the current state, for a write without changes. Throws STORAGE_UNAVAILABLE while a
-   * write is overdue.
+   * Returns the nodes that have the current state, for a write without changes. It waits for the writes in progress,
+   * because it can repeat one of them. Throws STORAGE_UNAVAILABLE while a write is overdue.
    */
-  writeNothing(): Promise<Replication>
+  writeNothing(ack?: AckRequest): Promise<Replication>
   onEvent(event: ReplicaEvent): void
 }
 
 export interface DurableWritesDeps {
   readonly collection: Collection
+  readonly servingPeers: ServingPeers
+  /** Receives the registers of each write before it is stored. */
+  readonly onWrite: (registerKeys: readonly string[]) => void
   readonly now: () => Now
   /** Resolves after the given number of milliseconds. */
   readonly delay: (ms: number) => Promise<void>
@@ -49,50 +59,80 @@ interface Awaited {
   readonly reached: () => void
 }
 
-export function createDurableWrites({ collection, now, delay }: DurableWritesDeps): DurableWrites {
+export function createDurableWrites({
+  collection,
+  servingPeers,
+  onWrite,
+  now,
+  delay,
+}: DurableWritesDeps): DurableWrites {
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
 
-  async function awaitPeers(stamp: Stamp, ack: AckRequest, wanted: number): Promise<ReadonlyMap<string, number>> {
+  async function awaitDisks(stamp: Stamp, ack: AckRequest, wanted: number): Promise<ReadonlyMap<string, number>> {
     const by = new Map<string, number>()
+    if (wanted === 0) return by
     const reached = new Promise<void>((resolve) => acks.set(stamp, { by, wanted, reached: resolve }))
-    if (wanted > 0) await Promise.race([reached, delay(ack.timeoutMs)])
+    await Promise.race([reached, delay(ack.timeoutMs ?? diskAckMs)])
     acks.delete(stamp)
     return by
+  }
+
+  /** Without `stamp`, `served` covers all writes in progress. */
+  async function awaitServing(served: Promise<readonly string[]>, ack: AckRequest, stamp?: Stamp): Promise<void> {
+    const timeout = ack.timeoutMs === undefined ? [] : [delay(ack.timeoutMs).then(() => servingPeers.lacking(stamp))]
+    const lacking = await Promise.race([served, ...timeout])
+    if (lacking.length > 0) ack.onLacking?.(lacking)
+  }
+
+  /** Peers with an equal root have all earlier writes. */
+  function countEqualNodes(): Replication {
+    const peers = collection.peers()
+    const root = collection.root()
+    const equal = peers.filter((peer) => peer.root === root).length
+    return { replicated: { nodes: 1 + equal, of: 1 + peers.length } }
   }
 
   return {
     check: () => disk.check(),
 
-    writeNothing() {
+    writeNothing(ack = {}) {
       disk.check()
-      const peers = collection.peers()
-      const root = collection.root()
-      // Peers with an equal root have all earlier writes, also a write that this request repeats.
-      const equal = peers.filter((peer) => peer.root === root).length
-      return Promise.resolve({ replicated: { nodes: 1 + equal, of: 1 + peers.length } })
+      if (ack.ack === 'none') return Promise.resolve(countEqualNodes())
+      return awaitServing(servingPeers.awaitAllWrites(), ack).then(countEqualNodes)
     },
 
-    async write(changes, ack) {
+    async write(changes, ack = {}) {
       disk.check()
       const alive = collection.peers().length + 1
       const begun = now()
       const since = (monotonicMs: number) => Math.round(monotonicMs - begun.monotonicMs)
-      const ticket = collection.write(begun, changes, { wantAck: ack !== undefined })
+      const wanted = disksWanted(ack.ack, alive)
+      const isAwaited = ack.ack !== 'none' && alive > 1
+      const limitMs = Math.max(ack.timeoutMs ?? 0, peerWaitMs + changes.length * peerWaitMsPerRegister)
+      const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
+      const { id, stamp } = collection.write(begun, changes, options)
+      onWrite(changes.map(({ key }) => key))
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
-      const stored = disk.wait(ticket.id, bytes)
-      // Starts before the disk confirms, because a fast peer can be first.
-      const wanted = ack ? peersWanted(ack.ack, alive) : 0
-      const peers = ack ? awaitPeers(ticket.stamp, ack, wanted) : Promise.resolve(new Map<string, number>())
-      await stored
+      // Both start before the write is visible, because a fast peer can be first.
+      const onDisks = awaitDisks(stamp, ack, wanted)
+      const served = isAwaited ? servingPeers.awaitWrite(stamp) : undefined
+      try {
+        await disk.wait(id, bytes)
+      } catch (error) {
+        servingPeers.cancel(stamp)
+        throw error
+      }
       const here = since(now().monotonicMs)
-      const replication = peers.then((by): Replication => {
-        const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
-        const replicated = { nodes: 1 + there.length, of: Math.max(alive, 1) }
-        if (there.length < wanted) ack?.onTimeout?.(replicated)
-        return { stamp: ticket.stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
-      })
-      return { stamp: ticket.stamp, replication }
+      const replication = Promise.all([onDisks, served && awaitServing(served, ack, stamp)]).then(
+        ([by]): Replication => {
+          const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
+          const replicated = { nodes: 1 + there.length, of: alive }
+          if (there.length < wanted) ack.onTimeout?.(replicated)
+          return { stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
+        },
+      )
+      return { stamp, replication }
     },
 
     onEvent(event) {
@@ -109,8 +149,9 @@ export function createDurableWrites({ collection, now, delay }: DurableWritesDep
   }
 }
 
-/** Returns the number of other nodes that must have the write: one, enough for a majority of all nodes, or all. */
-function peersWanted(ack: AckRequest['ack'], alive: number): number {
+/** Returns the number of other nodes that must store the write. A majority is one of all live nodes. */
+function disksWanted(ack: AckRequest['ack'], alive: number): number {
   if (ack === 'one') return Math.min(1, alive - 1)
-  return ack === 'all' ? alive - 1 : Math.floor(alive / 2)
+  if (ack === 'majority') return Math.floor(alive / 2)
+  return ack === 'all' ? alive - 1 : 0
 }

@@ -6,12 +6,15 @@ import type { IntentOf } from './stops/intent.ts'
 export type { Actor } from '../audit-log/log-entry.ts'
 export type { Confinement } from '../audit-log/permissions.ts'
 
-/** Number of peers that must have a write on disk before the response, and the maximum time to wait for them. */
+/** What a write waits for before its response. By default, all live peers must serve it. */
 export interface AckRequest {
-  readonly ack: 'one' | 'majority' | 'all'
-  readonly timeoutMs: number
-  /** Receives the confirmations if they are too few after `timeoutMs`. */
+  /** The peers that must also have it on disk. With `none`, it waits for no peer at all. */
+  readonly ack?: 'none' | 'one' | 'majority' | 'all' | undefined
+  readonly timeoutMs?: number | undefined
+  /** Receives the confirmations of disks if they are too few after the timeout. */
   readonly onTimeout?: (replicated: Replication['replicated']) => void
+  /** Receives the addresses of the peers that do not serve the write after the timeout. */
+  readonly onLacking?: (peers: readonly string[]) => void
 }
 
 /** The approvals that allow a write. */
@@ -36,6 +39,8 @@ export interface WriteOptions {
   readonly ack?: AckRequest
   /** Without it, the write ends no held stop. `put` and `patch` derive it from their body. */
   readonly intentOf?: IntentOf | undefined
+  /** The registers of stops that overtook the write while it waited for its turn. It cannot end them. */
+  readonly laterStops?: ReadonlySet<string> | undefined
   /** Receives each change of a flag or segment before it is stored. */
   readonly onChange?: ((change: ResourceChange) => void) | undefined
 }

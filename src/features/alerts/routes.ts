@@ -7,6 +7,7 @@ import { open } from '../../http/access/access.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
+import { noteWrite } from '../../http/writes/replication-warnings.ts'
 import { logAlerts } from './alert-log.ts'
 import { type AlertMessage, readAlert } from './alert-message.ts'
 import { applyAlert } from './apply-alert.ts'
@@ -62,7 +63,14 @@ export function alertRoute(
           logger.warn({ key: key.id, confirmUrl }, 'open the URL to receive the alerts of Amazon SNS')
         if (calm !== undefined) return { changed: false, because: `the message reports the state "${calm}"` }
         noteFeature(request, 'stops')
-        return applyAlert(catalog, { key, title, from: request.ip, requestId: request.id, nowMs })
+        return applyAlert(catalog, {
+          key,
+          title,
+          from: request.ip,
+          requestId: request.id,
+          ack: noteWrite(request),
+          nowMs,
+        })
       },
     })
   })

@@ -1,17 +1,30 @@
 import type { FastifyRequest, onSendHookHandler } from 'fastify'
-import type { Replication } from '../../catalog/writes/write-options.ts'
+import { firstNames } from '../../base/text/list-text.ts'
+import type { AckRequest, Replication } from '../../catalog/writes/write-options.ts'
 import { addWarning, warnAfterWrites } from '../add-warning.ts'
 import { countUnreachable } from '../other-nodes.ts'
-import type { NodeView } from '../ports.ts'
+import type { MeshMember, NodeView } from '../ports.ts'
 import type { App } from '../types.ts'
 
-/** The requests that write. Each has its confirmations if they were fewer than `ack` asked for. */
-const writes = new WeakMap<FastifyRequest, Replication['replicated'] | undefined>()
+/** Nodes that a warning names. */
+const namedMax = 5
 
-/** Marks a request as a write, also if it changes nothing at this node. Returns the listener for a timeout of `ack`. */
-export function noteWrite(request: FastifyRequest): (replicated: Replication['replicated']) => void {
-  writes.set(request, undefined)
-  return (replicated) => writes.set(request, replicated)
+/** What a write has waited for in vain. */
+interface Timeouts {
+  replicated?: Replication['replicated']
+  lacking?: readonly string[]
+}
+
+/** The requests that write. */
+const writes = new WeakMap<FastifyRequest, Timeouts>()
+
+/** Marks a request as a write, also if it changes nothing at this node. Returns the listeners for its timeouts. */
+export function noteWrite(request: FastifyRequest): Pick<AckRequest, 'onTimeout' | 'onLacking'> {
+  const timeouts = writes.getOrInsertComputed(request, () => ({}))
+  return {
+    onTimeout: (replicated) => Object.assign(timeouts, { replicated }),
+    onLacking: (lacking) => Object.assign(timeouts, { lacking }),
+  }
 }
 
 /**
@@ -25,7 +38,8 @@ export function warnOfReplication(app: App, node: Pick<NodeView, 'id' | 'isolate
       const unreachable = countUnreachable(node)
       if (unreachable > 0) reply.header('flags-unreachable', String(unreachable))
       addWarning(reply, node.isolated() ? isolatedWarning : unreachableWarning(unreachable))
-      addWarning(reply, timeoutWarning(writes.get(request)))
+      const { replicated, lacking } = writes.get(request) ?? {}
+      addWarning(reply, timeoutWarning(replicated), lacking && lackingWarning(lacking, node.members()))
     }
     done(null, payload)
   }
@@ -43,4 +57,12 @@ function timeoutWarning(replicated: Replication['replicated'] | undefined): stri
   return (
     replicated && `the change is stored, but only ${replicated.nodes} of ${replicated.of} nodes confirmed it in time`
   )
+}
+
+function lackingWarning(addresses: readonly string[], members: readonly MeshMember[]): string {
+  const names = addresses.map((address) => {
+    const name = members.find((member) => member.address === address)?.name
+    return name ? `${name} (${address})` : address
+  })
+  return `${firstNames(names, namedMax)} did not confirm the change in time, and may still serve the former state`
 }

@@ -96,6 +96,11 @@ export class SyncSchedule {
     this.#arm(now, whenMs(peer))
   }
 
+  /** A write of the peer waits for this node, so earlier failures must not delay a session for long. */
+  onAwaited(now: Now, peer: Peer): void {
+    peer.syncNotBeforeMs = Math.min(peer.syncNotBeforeMs, now.monotonicMs + responseMs)
+  }
+
   /** A reader needs a newer version: asks peers with a different root first. */
   requestSync(now: Now): void {
     this.#urgentUntilMs = now.monotonicMs + urgentMs

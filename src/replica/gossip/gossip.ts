@@ -12,8 +12,8 @@ const firstTickMs = 60
 /** Rumors from peers are collected for this time, so that a node relays at most 100 pushes per second. */
 const pushIntervalMs = 10
 /**
- * Consecutive local writes that a node sends immediately, and to many peers. At more than 100 writes per second, later
- * ones wait for `pushIntervalMs` and spread like rumors from peers, which limits the datagrams of the writer.
+ * Consecutive local writes that a node sends immediately, and to many peers, although nobody waits for them. At more
+ * than 100 per second, later ones spread like rumors from peers, which limits the datagrams of the writer.
  */
 const writeBurst = 20
 /** Random near peers of a local write. In a mesh of up to 33 nodes, it needs a single hop. */
@@ -21,9 +21,11 @@ const writeFanout = 30
 /** Round trips to a distant neighbor that pass before it receives a rumor again. */
 const distantRepeatTrips = 1.5
 /** Records of a delta that gossip carries. Larger deltas are cheaper over the bulk channel. */
-const deltaRecordsMax = 64
+export const deltaRecordsMax = 64
 /** Records per push or tick and peer. Others wait for the next one. */
 const burstRecordsMax = 64
+/** Bursts that a commit sends at once. More would overflow the socket buffers of the peers. */
+const awaitedBurstsMax = 4
 
 interface Queued {
   readonly rumor: Rumor
@@ -91,26 +93,7 @@ export class Gossip {
       arrival?.toAll === true &&
       this.#deps.profile.isEager &&
       this.#deps.peers.distanceMs({ address: arrival.from }) === 0
-    if (rumors.length > deltaRecordsMax) {
-      if (!this.#deps.profile.isEager) return
-      // There are too many changes for gossip, so peers synchronize.
-      const to = this.#select(this.#randomFanout(), (peer) => peer === from, from === undefined)
-      this.#deps.outbox.sendPacket(now, to, { syncHint: true })
-      this.#deps.counters.add('nudges_sent', to.length)
-      return
-    }
-    for (const rumor of rumors) {
-      const { key } = rumor.record
-      this.#drop(key)
-      const holders = new Set(from === undefined ? [] : [from])
-      this.#queue.set(key, { rumor, holders, transmits: 0, isUnsent: from === undefined, activeMs: now.monotonicMs })
-      if (isKnown) this.#known.add(key)
-      else this.#fresh.add(key)
-      if (this.#queue.size <= rumorsMax) continue
-      const [oldest] = this.#queue.keys()
-      this.#drop(oldest as string)
-      this.#deps.counters.add('rumors_dropped')
-    }
+    if (!this.#enqueue(now, rumors, from, isKnown)) return
     if (!this.#deps.profile.isEager) {
       this.#armTick(now, this.#deps.profile.tickMs)
       return
@@ -124,9 +107,41 @@ export class Gossip {
   }
 
   /**
-   * Sends a local write before the response to its client, so that other nodes already have it when the client calls
-   * them.
+   * Sends the local writes of one commit immediately, because their callers wait for the peers. That also limits their
+   * rate.
    */
+  spreadAwaited(now: Now, writes: readonly (readonly Rumor[])[]): void {
+    if (writes.length === 0 || this.#deps.peers.size === 0) return
+    for (const rumors of writes) this.#enqueue(now, rumors, undefined, false)
+    for (let burst = 0; burst < awaitedBurstsMax && this.#fresh.size > 0; burst++) this.#push(now, writeFanout)
+    if (this.#fresh.size > 0) this.#armPush(pushIntervalMs)
+  }
+
+  /** Returns false for a delta that is too large for gossip. */
+  #enqueue(now: Now, rumors: readonly Rumor[], from: Address | undefined, isKnown: boolean): boolean {
+    if (rumors.length > deltaRecordsMax) {
+      if (!this.#deps.profile.isEager) return false
+      // There are too many changes for gossip, so peers synchronize.
+      const to = this.#select(this.#randomFanout(), (peer) => peer === from, from === undefined)
+      this.#deps.outbox.sendPacket(now, to, { syncHint: true })
+      this.#deps.counters.add('nudges_sent', to.length)
+      return false
+    }
+    for (const rumor of rumors) {
+      const { key } = rumor.record
+      this.#drop(key)
+      const holders = new Set(from === undefined ? [] : [from])
+      this.#queue.set(key, { rumor, holders, transmits: 0, isUnsent: from === undefined, activeMs: now.monotonicMs })
+      if (isKnown) this.#known.add(key)
+      else this.#fresh.add(key)
+      if (this.#queue.size <= rumorsMax) continue
+      const [oldest] = this.#queue.keys()
+      this.#drop(oldest as string)
+      this.#deps.counters.add('rumors_dropped')
+    }
+    return true
+  }
+
   #isWithinBurst(now: Now): boolean {
     const usedUntilMs = Math.max(this.#usedUntilMs, now.monotonicMs) + pushIntervalMs
     const mostMs = now.monotonicMs + writeBurst * pushIntervalMs

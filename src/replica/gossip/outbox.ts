@@ -4,6 +4,7 @@ import type { Counters } from '../counters.ts'
 import type { Address, MeshEffects } from '../ports.ts'
 import { encodeFrame, encodePacket } from '../wire/wire.ts'
 import type { Ack, Announcement, Frame, Packet, Rumor } from '../wire/wire-fields.ts'
+import type { OrderMessage } from '../wire/wire-order.ts'
 
 export interface Content {
   readonly aheadMs?: number
@@ -14,6 +15,7 @@ export interface Content {
   readonly rumors?: readonly Rumor[]
   readonly announcements?: readonly Announcement[]
   readonly acks?: readonly Ack[]
+  readonly order?: readonly OrderMessage[]
 }
 
 /** The state of this node that every packet contains. */
@@ -74,6 +76,7 @@ export class Outbox {
       rumors: content.rumors ?? [],
       announcements: content.announcements ?? [],
       acks: content.acks ?? [],
+      order: content.order ?? [],
     }
     const bytes = encodePacket(packet, this.#collection)
     for (const address of to) this.#effects.sendPacket(address, bytes)

@@ -7,7 +7,7 @@ const drawsPerPick = 8
 /** One in this many selections of `pickMostlyNear` is a distant peer. */
 const distantEvery = 4
 
-/** A live peer that has the collection. Changed only by `PeerTable` and `SyncSchedule`. */
+/** A live peer that has the collection. */
 export interface Peer {
   readonly address: Address
   readonly id: NodeId
@@ -24,6 +24,10 @@ export interface Peer {
   awaitsAnswer: boolean
   /** True if the peer is about to leave. */
   isLeaving: boolean
+  /** False for a release without turns. Undefined until the first packet. */
+  takesTurns: boolean | undefined
+  /** True if the peer is new or has missed a write of this node, until the two agree or have synchronized. */
+  mayLackWrites: boolean
 }
 
 /** The live peers of a collection. Finds them by address, and selects random ones in constant time. */
@@ -60,6 +64,8 @@ export class PeerTable {
       syncFailures: 0,
       awaitsAnswer: false,
       isLeaving: false,
+      takesTurns: undefined,
+      mayLackWrites: true,
     }
     this.#byAddress.set(address, peer)
     this.#places.set(address, this.#order.length)

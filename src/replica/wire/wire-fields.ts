@@ -4,6 +4,8 @@ import type { RangeSummary } from '../../crdt/key-range.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Address } from '../ports.ts'
+import type { OrderMessage } from './wire-order.ts'
+import { packOrderMessage, unpackOrderMessage } from './wire-order.ts'
 import { packLists, packSummaries, type RangeList, unpackLists, unpackSummaries } from './wire-ranges.ts'
 
 /** Asks each node that stores register `index` of a write to notify `origin`. */
@@ -55,6 +57,8 @@ export interface Packet {
   readonly rumors: readonly Rumor[]
   readonly announcements: readonly Announcement[]
   readonly acks: readonly Ack[]
+  /** Missing if the sender has a release without turns. */
+  readonly order?: readonly OrderMessage[]
 }
 
 /** A frame of an anti-entropy session. See `sync-session.ts`. */
@@ -120,6 +124,7 @@ export function packetFields(packet: Packet): unknown[] {
     packet.rumors.map(({ record, ask }) => [packRecord(record), packAsk(ask)]),
     packet.announcements.map(({ key, stamp, ask }) => [key, packStamp(stamp), packAsk(ask)]),
     packet.acks.map(({ stamp, index }) => [packStamp(stamp), index]),
+    ...(packet.order ? [packet.order.map(packOrderMessage)] : []),
   ]
 }
 
@@ -142,7 +147,8 @@ export function readPacket(fields: readonly unknown[]): Packet | undefined {
   const [toAll, others] = [(flags & toAllBit) !== 0, (flags >> othersShift) & 15]
   const [leaving, farewell] = [(flags & leavingBit) !== 0, (flags >>> farewellShift) & 0xffff]
   const state = { root, wallMs, aheadMs, durable, answer, syncHint, toAll, others, leaving, farewell }
-  return { ...state, rumors, announcements, acks }
+  const order = Array.isArray(lists[3]) && lists[3].flatMap((packed) => unpackOrderMessage(packed) ?? [])
+  return { ...state, rumors, announcements, acks, ...(order && { order }) }
 }
 
 function packFlags({ durable, answer, syncHint, toAll, others, leaving, farewell }: Packet): number {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { createDurableWrites } from '../../../src/catalog/writes/durable-writes.ts'
+import { ServingPeers } from '../../../src/catalog/writes/serving-peers.ts'
 import type { Stamp } from '../../../src/crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../../src/replica/ports.ts'
 
@@ -19,6 +20,8 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   } as unknown as Collection
   const writes = createDurableWrites({
     collection,
+    servingPeers: new ServingPeers(collection, () => ({ monotonicMs: nowMs, wallMs: nowMs })),
+    onWrite: () => undefined,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
     delay: (ms) => new Promise((ring) => timers.push({ atMs: nowMs + ms, ring })),
   })

@@ -8,7 +8,7 @@ import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
-import { verdictOf } from './intent.ts'
+import { findIntent, verdictOf } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
@@ -22,7 +22,7 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (index % checkedAtOnce === checkedAtOnce - 1) yield
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
-    const intent = write.options.intentOf?.(change)
+    const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
     if (stopsFor(change.after).length === 0 && !intent?.stop?.held) continue
     // An earlier check can have adjusted the definition.
@@ -40,7 +40,7 @@ function respecting(
   after: FlagDefinition,
 ): { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] } {
   const { view } = options
-  const intent = options.intentOf?.(after)
+  const intent = findIntent(options, after)
   const warnings = new Map<string, Warning>()
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
     const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`

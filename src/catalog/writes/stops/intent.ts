@@ -1,4 +1,5 @@
 import { isObject } from '../../../base/is-object.ts'
+import { stopRegisterKey } from '../../../base/register-keys.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
@@ -26,6 +27,23 @@ export interface SwitchIntent {
 
 /** Returns the intent for each flag of a write. */
 export type IntentOf = (flag: { readonly namespace: string; readonly key: string }) => SwitchIntent | undefined
+
+/** Returns the intent of a write for a flag. Its author cannot have meant to end a stop that came later. */
+export function findIntent(
+  {
+    intentOf,
+    laterStops,
+  }: { readonly intentOf?: IntentOf | undefined; readonly laterStops?: ReadonlySet<string> | undefined },
+  flag: Parameters<IntentOf>[0],
+): SwitchIntent | undefined {
+  const intent = intentOf?.(flag)
+  if (!laterStops?.size) return intent
+  return {
+    ...intent,
+    decide: (stop, environment) =>
+      laterStops.has(stopRegisterKey(stop)) ? 'keep' : intent?.decide?.(stop, environment),
+  }
+}
 
 export function verdictOf(intent: SwitchIntent | undefined, stop: FlagStop, environment: string): Verdict {
   return intent?.decide?.(stop, environment) ?? (stop.held ? 'keep' : intent?.isDirect ? 'allow' : 'warn')
@@ -56,4 +74,16 @@ export function environmentsSetting(body: unknown, enabled: boolean): readonly s
     ...Object.entries(isObject(body.environments) ? body.environments : {}),
   ] as const
   return all.flatMap(([name, settings]) => (isObject(settings) && settings.enabled === enabled ? name : []))
+}
+
+/** True for an unvalidated merge patch that turns a flag off, and changes nothing but switches. */
+export function isSwitchOff(patch: unknown): boolean {
+  return environmentsSetting(patch, false).length > 0 && onlyTurnsOff(patch)
+}
+
+function onlyTurnsOff(settings: unknown): boolean {
+  if (!isObject(settings)) return false
+  const { enabled = false, switchSchedule = null, environments = {}, ...others } = settings
+  const isOff = enabled === false && switchSchedule === null && Object.keys(others).length === 0
+  return isOff && isObject(environments) && Object.values(environments).every(onlyTurnsOff)
 }

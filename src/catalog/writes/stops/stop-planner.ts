@@ -12,7 +12,7 @@ import { type FlagStop, type StopData, stopRegister } from '../../../evaluation/
 import type { ResourceChange } from '../../model/resource-change.ts'
 import type { WriteOptions } from '../write-options.ts'
 import { hasOwnSwitch } from './check-stops.ts'
-import { type SwitchIntent, verdictOf } from './intent.ts'
+import { findIntent, type SwitchIntent, verdictOf } from './intent.ts'
 import { withFormerPercentages } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
@@ -42,7 +42,7 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const before = change.before as FlagDefinition | null
     const after = change.after as FlagDefinition
     const nowMs = now().wallMs
-    const intent = options.intentOf?.(change)
+    const intent = findIntent(options, change)
     const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
     // A rollback or an import makes the flag a former key. Only a stop that holds may pass to the other flag.
     if (target !== undefined && !options.intentOf?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {

@@ -10,7 +10,7 @@ import { differences } from '../../../catalog/model/document-diff.ts'
 import { environmentPatch } from '../../../catalog/model/environment-writes.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
 import { RenamedMeanwhile } from '../../../catalog/writes/resource-store.ts'
-import { type IntentOf, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
+import { type IntentOf, intentOfPatch, isSwitchOff } from '../../../catalog/writes/stops/intent.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
@@ -70,6 +70,7 @@ export function bulkFlagsRoute(
     url: '/flags',
     config: {
       access: writing,
+      isSwitchOff: areSwitchOffs,
       operation: {
         tag: 'Flags',
         summary: 'Change or delete several flags, all or none',
@@ -134,6 +135,11 @@ export function bulkFlagsRoute(
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
+}
+
+function areSwitchOffs(body: unknown): boolean {
+  const all = Object.values(body as z.infer<typeof patches>)
+  return all.length > 0 && all.every(isSwitchOff)
 }
 
 /** Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches. */

@@ -3,7 +3,12 @@ import { isObject } from '../../../base/is-object.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../../catalog/model/environment-writes.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
-import { intentOfDefinition, intentOfPatch, type SwitchIntent } from '../../../catalog/writes/stops/intent.ts'
+import {
+  intentOfDefinition,
+  intentOfPatch,
+  isSwitchOff,
+  type SwitchIntent,
+} from '../../../catalog/writes/stops/intent.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
@@ -76,6 +81,7 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
     url: '/flags/:key',
     config: {
       access: writing,
+      isSwitchOff,
       operation: {
         tag: 'Flags',
         summary: 'Change properties of a flag',

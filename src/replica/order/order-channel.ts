@@ -1,0 +1,106 @@
+import type { Now } from '../../base/clock.ts'
+import { packetBytesMax, peerWaitMs } from '../../base/limits.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
+import type { Peer } from '../gossip/peers.ts'
+import { type OrderMessage, orderMessageBytes } from '../wire/wire-order.ts'
+
+/** Interval of `onTick`. */
+export const tickMs = 50
+/** Time until a request is repeated, in addition to the round trip. */
+const repeatMs = 75
+/** Further time for each peer that owes a response, so that a node repeats at most 100 requests per second. */
+const repeatMsPerPeer = 10
+/** Leaves room for the state that every packet contains. */
+const roomBytes = packetBytesMax - 50
+
+/** Times in whole ticks, so that a node does not blame its peers for a pause of its own. */
+interface Debt {
+  sinceResponseMs: number
+  sinceRequestMs: number
+}
+
+/**
+ * Carries the messages about the order of writes. It combines those of one event in a packet, repeats open requests,
+ * and notices silent peers. No write waits for a silent peer, so a crash delays writes only once.
+ */
+export class OrderChannel {
+  readonly #deps: Pick<CollectionDeps, 'outbox' | 'peers'>
+  readonly #unsent = new Map<Peer, OrderMessage[]>()
+  /** The peers that owe a response. */
+  readonly #debts = new Map<Peer, Debt>()
+
+  constructor(deps: Pick<CollectionDeps, 'outbox' | 'peers'>) {
+    this.#deps = deps
+  }
+
+  get isIdle(): boolean {
+    return this.#debts.size === 0
+  }
+
+  /** True if the peer has not responded for `peerWaitMs`. Its other packets do not show that it hears this node. */
+  isSilent(peer: Peer): boolean {
+    return (this.#debts.get(peer)?.sinceResponseMs ?? 0) >= peerWaitMs
+  }
+
+  send(peer: Peer, message: OrderMessage): void {
+    this.#unsent.getOrInsertComputed(peer, () => []).push(message)
+  }
+
+  /** Sends a message that needs a response. */
+  request(peer: Peer, message: OrderMessage): void {
+    this.#debts.getOrInsertComputed(peer, noDebt)
+    this.send(peer, message)
+  }
+
+  /** `owesMore` is true if the peer has further open requests. */
+  onResponse(peer: Peer, owesMore: boolean): void {
+    if (owesMore) this.#debts.getOrInsertComputed(peer, noDebt).sinceResponseMs = 0
+    else this.#debts.delete(peer)
+  }
+
+  forget(peer: Peer): void {
+    this.#debts.delete(peer)
+  }
+
+  /** Repeats requests. Silent peers receive pings until they respond or leave the mesh. */
+  onTick(openRequestsTo: (peer: Peer) => readonly OrderMessage[]): void {
+    const intervalMs = repeatMs + repeatMsPerPeer * this.#debts.size
+    for (const [peer, debt] of this.#debts) {
+      debt.sinceResponseMs += tickMs
+      debt.sinceRequestMs += tickMs
+      // A peer that withholds the turn must get several chances to show that it is alive.
+      if (debt.sinceRequestMs < Math.min(intervalMs + this.#deps.peers.distanceMs(peer), peerWaitMs / 4)) continue
+      debt.sinceRequestMs = 0
+      this.send(peer, { kind: 'ping', number: 0 })
+      for (const message of openRequestsTo(peer)) this.send(peer, message)
+    }
+  }
+
+  flush(now: Now): void {
+    for (const [{ address, takesTurns }, messages] of this.#unsent) {
+      // Any packet of a peer shows whether its release knows these messages.
+      const answer = takesTurns === undefined
+      for (const order of splitIntoPackets(messages)) this.#deps.outbox.sendPacket(now, [address], { order, answer })
+    }
+    this.#unsent.clear()
+  }
+}
+
+function noDebt(): Debt {
+  return { sinceResponseMs: 0, sinceRequestMs: 0 }
+}
+
+function splitIntoPackets(messages: readonly OrderMessage[]): OrderMessage[][] {
+  const packets: OrderMessage[][] = []
+  let room = 0
+  for (const message of messages) {
+    const bytes = orderMessageBytes(message)
+    if (bytes > room) {
+      packets.push([])
+      room = roomBytes
+    }
+    packets.at(-1)?.push(message)
+    room -= bytes
+  }
+  return packets
+}

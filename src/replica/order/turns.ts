@@ -1,0 +1,157 @@
+import type { Now } from '../../base/clock.ts'
+import { peerWaitMs, turnWaitMs } from '../../base/limits.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
+import type { Peer } from '../gossip/peers.ts'
+import type { OrderMessage } from '../wire/wire-order.ts'
+import type { OrderChannel } from './order-channel.ts'
+
+/** Time for which an idle node keeps the turn. Later, a peer can have found it silent and written without asking. */
+const keptMs = peerWaitMs / 2
+/** Time that a peer has to fetch the writes that it has missed, before it gets the turn without them. */
+const catchUpMs = 1_000
+/** Time after which a write that hangs no longer holds the turn. */
+const runningMsMax = 60_000
+/** Higher numbers of peers are ignored, so that those of this node stay safe integers. */
+const numberMax = 2 ** 52
+
+/** The request of this node for the turn. */
+interface OwnRequest {
+  readonly number: number
+  readonly sinceMs: number
+  readonly asked: Set<Peer>
+  readonly granted: Set<Peer>
+  isHeld: boolean
+}
+
+/**
+ * Lets one node at a time read and write (Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer
+ * Networks", 1981). A node asks all peers, and each responds unless it has the turn or an earlier request. Invariants:
+ * 1. Two nodes that respond to each other never have the turn together, whatever else they believe about the members.
+ * 2. Every write starts within `turnWaitMs`. Without the turn, it is concurrent, as during a partition.
+ * 3. All waiting writes of a node share a turn, and later ones join it until a peer asks. So group commits remain.
+ */
+export class Turns {
+  readonly #deps: Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>
+  readonly #channel: OrderChannel
+  /** The time since which each local write waits or runs, by its id, the oldest first. */
+  readonly #waiting = new Map<number, number>()
+  readonly #running = new Map<number, number>()
+  /** The requests of peers that this node has not granted yet. */
+  readonly #deferred = new Map<Peer, { readonly number: number; readonly sinceMs: number }>()
+  #own: OwnRequest | undefined
+  #highestNumber = 0
+  #hasWritten = false
+
+  constructor(deps: Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>, channel: OrderChannel) {
+    this.#deps = deps
+    this.#channel = channel
+  }
+
+  /** True if nobody waits for the turn. */
+  get isIdle(): boolean {
+    return this.#waiting.size === 0 && this.#deferred.size === 0
+  }
+
+  request(now: Now, id: number): void {
+    this.#waiting.set(id, now.monotonicMs)
+  }
+
+  end(id: number): void {
+    this.#running.delete(id)
+  }
+
+  onWritten(): void {
+    this.#hasWritten = true
+  }
+
+  onAsk(now: Now, peer: Peer, number: number): void {
+    if (number < numberMax) this.#highestNumber = Math.max(this.#highestNumber, number)
+    this.#deferred.set(peer, { number, sinceMs: this.#deferred.get(peer)?.sinceMs ?? now.monotonicMs })
+  }
+
+  onGrant(peer: Peer, number: number): void {
+    if (this.#own?.number === number) this.#own.granted.add(peer)
+  }
+
+  forget(peer: Peer): void {
+    this.#deferred.delete(peer)
+  }
+
+  openRequestsTo(peer: Peer): readonly OrderMessage[] {
+    const own = this.#own
+    return own && !own.isHeld && !own.granted.has(peer) ? [{ kind: 'ask', number: own.number }] : []
+  }
+
+  /** Starts writes, and passes the turn on. Call it after every event. */
+  advance(now: Now): void {
+    if (this.isIdle) return
+    if (this.#own?.isHeld) this.#shareOrRelease(now, this.#own)
+    if (!this.#own?.isHeld) {
+      this.#grant(now)
+      if (this.#waiting.size > 0) this.#acquire(now)
+    }
+    this.#startOverdue(now)
+  }
+
+  #shareOrRelease(now: Now, own: OwnRequest): void {
+    const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < runningMsMax)
+    const isKept = isBusy || now.monotonicMs - own.sinceMs < keptMs
+    if (isKept && this.#deferred.size === 0 && this.#missingGrants(own).length === 0) this.#startAll(now)
+    else if (!isBusy) this.#own = undefined
+  }
+
+  #grant(now: Now): void {
+    const ownNumber = this.#own?.number ?? Number.POSITIVE_INFINITY
+    for (const [peer, { number, sinceMs }] of this.#deferred) {
+      const isEarlier = number < ownNumber || (number === ownNumber && peer.address < this.#deps.self)
+      const isCatchingUp = this.#hasWritten && peer.mayLackWrites && now.monotonicMs - sinceMs < catchUpMs
+      if (!isEarlier || isCatchingUp) continue
+      this.#deferred.delete(peer)
+      this.#channel.send(peer, { kind: 'grant', number })
+    }
+  }
+
+  #acquire(now: Now): void {
+    this.#own ??= this.#newRequest(now)
+    const own = this.#own
+    const missing = this.#missingGrants(own)
+    for (const peer of missing) {
+      if (!own.asked.has(peer)) this.#channel.request(peer, { kind: 'ask', number: own.number })
+      own.asked.add(peer)
+    }
+    own.isHeld = missing.length === 0
+    if (own.isHeld) this.#startAll(now)
+  }
+
+  /** The number follows the clock, so that a restarted node does not overtake a request that it has granted. */
+  #newRequest({ wallMs, monotonicMs }: Now): OwnRequest {
+    this.#highestNumber = Math.max(this.#highestNumber + 1, Math.floor(wallMs))
+    return { number: this.#highestNumber, sinceMs: monotonicMs, asked: new Set(), granted: new Set(), isHeld: false }
+  }
+
+  #missingGrants({ granted }: OwnRequest): readonly Peer[] {
+    return this.#deps.peers
+      .all()
+      .filter((peer) => peer.takesTurns !== false && !granted.has(peer) && !this.#channel.isSilent(peer))
+  }
+
+  #startOverdue(now: Now): void {
+    for (const [id, sinceMs] of this.#waiting) {
+      if (now.monotonicMs - sinceMs < turnWaitMs) return
+      this.#deps.counters.add('turns_missed')
+      this.#start(now, id, false)
+    }
+    // Without waiting writes, the request ends like a turn.
+    if (this.#own) this.#own.isHeld = true
+  }
+
+  #startAll(now: Now): void {
+    for (const id of this.#waiting.keys()) this.#start(now, id, true)
+  }
+
+  #start(now: Now, id: number, isGranted: boolean): void {
+    this.#waiting.delete(id)
+    this.#running.set(id, now.monotonicMs)
+    this.#deps.effects.emit({ type: 'turn', id, isGranted })
+  }
+}

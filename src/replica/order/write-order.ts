@@ -1,0 +1,80 @@
+import type { Now } from '../../base/clock.ts'
+import type { CollectionDeps } from '../collection-deps.ts'
+import type { Peer } from '../gossip/peers.ts'
+import type { Packet } from '../wire/wire-fields.ts'
+import type { OrderMessage } from '../wire/wire-order.ts'
+import { OrderChannel, tickMs } from './order-channel.ts'
+import { ReceivedChecks } from './received-checks.ts'
+import { SentChecks } from './sent-checks.ts'
+import { Turns } from './turns.ts'
+
+/**
+ * Makes connected nodes behave like one (docs/decisions/073): a write gets the turn, and keeps it until the checks show
+ * that all peers serve it. Nothing of this is stored, and the merge does not depend on it.
+ */
+export class WriteOrder {
+  readonly turns: Turns
+  readonly sentChecks: SentChecks
+  readonly #deps: CollectionDeps
+  readonly #channel: OrderChannel
+  readonly #receivedChecks: ReceivedChecks
+  #isTicking = false
+
+  constructor(deps: CollectionDeps, isActive: (registerKey: string) => boolean) {
+    this.#deps = deps
+    this.#channel = new OrderChannel(deps)
+    this.turns = new Turns(deps, this.#channel)
+    this.sentChecks = new SentChecks(deps, this.#channel)
+    this.#receivedChecks = new ReceivedChecks(deps.map, this.#channel, isActive)
+  }
+
+  onPacket(now: Now, peer: Peer, { order, root }: Packet): void {
+    peer.takesTurns = order !== undefined
+    if (root === this.#deps.map.root()) peer.mayLackWrites = false
+    if (!order) {
+      this.forget(peer)
+      return
+    }
+    for (const message of order) this.#onMessage(now, peer, message, root)
+    if (order.some(isResponse)) this.#channel.onResponse(peer, this.#openRequestsTo(peer).length > 0)
+  }
+
+  forget(peer: Peer): void {
+    this.#channel.forget(peer)
+    this.turns.forget(peer)
+    this.sentChecks.forget(peer)
+  }
+
+  onTimer(now: Now): void {
+    this.#isTicking = false
+    this.#channel.onTick((peer) => this.#openRequestsTo(peer))
+    this.sentChecks.onTick(now)
+  }
+
+  /** Acts on the new state, and sends the messages. Call it at the end of every event. */
+  flush(now: Now): void {
+    this.#receivedChecks.advance(now)
+    this.turns.advance(now)
+    this.#channel.flush(now)
+    if (this.#isTicking || (this.#channel.isIdle && this.turns.isIdle && this.#receivedChecks.isIdle)) return
+    this.#isTicking = true
+    this.#deps.effects.setTimer({ kind: 'order' }, tickMs)
+  }
+
+  #onMessage(now: Now, peer: Peer, message: OrderMessage, root: string): void {
+    const { number } = message
+    if (message.kind === 'check') this.#receivedChecks.add(now, peer, message, root)
+    else if (message.kind === 'served') this.sentChecks.onServed(peer, number)
+    else if (message.kind === 'ask') this.turns.onAsk(now, peer, number)
+    else if (message.kind === 'grant') this.turns.onGrant(peer, number)
+    else if (message.kind === 'ping') this.#channel.send(peer, { kind: 'pong', number })
+  }
+
+  #openRequestsTo(peer: Peer): readonly OrderMessage[] {
+    return [...this.turns.openRequestsTo(peer), ...this.sentChecks.openRequestsTo(peer)]
+  }
+}
+
+function isResponse({ kind }: OrderMessage): boolean {
+  return kind === 'served' || kind === 'grant' || kind === 'pong'
+}
