@@ -142,6 +142,7 @@ spec:
             - name: FLAGS_ADVERTISE
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
             - { name: FLAGS_ADMIN_KEY_FILE, value: "/keys/admin-key" }
+            - { name: FLAGS_BALANCER_URL, value: "http://flags:8080" }
             - { name: FLAGS_DRAIN_MS, value: "5000" }
             - { name: FLAGS_HAND_OVER_MS, value: "20000" }
             - { name: FLAGS_MESH_KEY_FILE, value: "/keys/mesh-key" }

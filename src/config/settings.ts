@@ -89,6 +89,16 @@ export const settings = {
     'a URL that begins with https:// or http://, without a query',
     (text) => (text === '' ? { url: null } : readPublicUrl(text)),
   ),
+  /** For an internal address, such as a Kubernetes Service, which must not appear in links for people. */
+  balancerUrl: setting(
+    {
+      value: 'URL',
+      otherwise: 'public-url',
+      help: 'The load balancer that a node without peers asks whether other nodes serve.',
+    },
+    'a URL that begins with https:// or http://, without a query',
+    (text) => (text === '' ? { url: null } : readPublicUrl(text)),
+  ),
   /** None by default, because any caller can send the header. */
   trustProxy: setting(
     { value: 'ADDRESS,...', help: 'Addresses and networks of proxies whose X-Forwarded-For names the client.' },

@@ -11,3 +11,8 @@ export function otherNodes({ id, members }: Pick<NodeView, 'id' | 'members'>): r
 export function countUnreachable(node: Pick<NodeView, 'id' | 'members'>): number {
   return new Set(otherNodes(node).flatMap(({ id, state }) => (state === 'dead' ? id : []))).size
 }
+
+/** Returns the other nodes that are alive or suspect. */
+export function liveNodes(node: Pick<NodeView, 'id' | 'members'>): readonly MeshMember[] {
+  return otherNodes(node).filter(({ state }) => state !== 'dead')
+}

@@ -125,7 +125,7 @@ export interface RouteServices extends NodeApi {
   readonly keyed: boolean
   /** Requests per minute for keys without a limit of their own. 0 means no limit. */
   readonly rateLimitPerMinute: number
-  /** True while the key of the request is valid. */
+  /** True while the key of the request is valid, and the node is not too far behind to serve it. */
   readonly isAdmitted: (request: FastifyRequest) => boolean
   /** Returns the result of `peerAgreement`. */
   readonly peerHeaders: () => Readonly<Record<string, string>>

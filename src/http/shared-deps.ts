@@ -21,6 +21,7 @@ import type { TraceFastRequest } from './fast-path/fast-router.ts'
 import { createRegistry } from './metrics.ts'
 import { neighbours } from './neighbours.ts'
 import { peerAgreement } from './peer-agreement.ts'
+import { mustUseOtherNode } from './reject-while-behind.ts'
 import { pageHeaders } from './server/allow-browsers.ts'
 import type { ErrorLog } from './server/error-log.ts'
 import { createResponseCache } from './server/response-cache.ts'
@@ -84,7 +85,10 @@ export function createSharedDeps(
   // After `recent`, which collects the changes that readers have missed, and after `flagTimes`, because clients confirm
   // the time at which a round started.
   const changes = new ChangeRounds(catalog)
-  node.onIsolated(() => changes.notify())
+  node.onIsolated(() => {
+    streams.review()
+    changes.notify()
+  })
   const reachParts = { catalog, census: deps.census, clients: new ConnectedClients(() => changes.notify()), flagTimes }
   deps.census?.feedFrom(() => reachParts.clients.groups())
   const callers = callersOf(deps)
@@ -130,7 +134,7 @@ export function createSharedDeps(
       ],
     }),
     version,
-    isAdmitted: admission(callers),
+    isAdmitted: admission(callers, deps),
     isolated: node.isolated,
     headersForPages: pageHeaders(settings.corsOrigins ?? ['*']),
     keyed: callers !== undefined,
@@ -163,9 +167,11 @@ function rateLimitOf({ rateLimitPerMinute = 0, evaluateRateLimitPerMinute = 0 }:
   return (role) => (role === 'evaluate' ? evaluateRateLimitPerMinute : rateLimitPerMinute)
 }
 
-/** Returns a check for open streams: true while the key is valid. Each check counts as a use of the key. */
-function admission(callers: Callers | undefined) {
-  return ({ caller }: FastifyRequest): boolean => {
+/** Returns a check for open streams: see `isAdmitted`. Each check counts as a use of the key. */
+function admission(callers: Callers | undefined, deps: AppDeps) {
+  return (request: FastifyRequest): boolean => {
+    if (mustUseOtherNode(request, deps)) return false
+    const { caller } = request
     if (caller === null || callers === undefined) return true
     callers.uses.noteUse(caller.id, nodeTime.wallMs())
     return callers.isInForce(caller, nodeTime.wallMs())

@@ -158,7 +158,7 @@ async function sendToFirst(nodes: string[], sending: Sending): Promise<Response>
     const isLast = index === nodes.length - 1
     try {
       const response = await send(node, sending, isLast)
-      if (response.status === 503 && sending.isRead && !isLast) {
+      if (response.status === 503 && !isLast && (sending.isRead || (await isNotReady(response)))) {
         await response.body?.cancel()
         failures.push(`${node} (status 503)`)
         continue
@@ -172,6 +172,11 @@ async function sendToFirst(nodes: string[], sending: Sending): Promise<Response>
     }
   }
   throw new CommandError(`No node responds at ${failures.join(', ')}. Start a node, or set FLAGS_URL to a running one.`)
+}
+
+/** True if the node has rejected the request before it had any effect. */
+async function isNotReady(response: Response): Promise<boolean> {
+  return parseProblem(await response.clone().text()).code === 'NOT_READY'
 }
 
 /** Failures of requests that had no effect. */

@@ -8,7 +8,6 @@ import type { CountDeps } from '../../http/compat/count-reported.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { warnOfScope } from '../../http/evaluation/warnings.ts'
-import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
@@ -31,7 +30,6 @@ export function createFlagdExport({
   documents,
   logger,
   meter,
-  node,
   sdkUses,
   translations,
 }: PolledDeps & CountDeps): SendExport {
@@ -40,7 +38,6 @@ export function createFlagdExport({
     (scope) => sdkUses.note('flagd', scope),
   )
   return async (request: FastifyRequest, reply: FastifyReply) => {
-    checkReady(node)
     if (request.caller) confine(request, readingUnleash, request.caller)
     const scope = scopeOfRequest(request)
     warnOfScope(reply, meter, scope, catalog.ruleset)

@@ -7,7 +7,6 @@ import { addWarning } from '../../http/add-warning.ts'
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import type { PolledDeps } from '../../http/compat/polled-deps.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
-import { checkReady } from '../../http/routes/health.ts'
 import { revalidated } from '../../http/server/cache-control.ts'
 import { matchesIfNoneMatch, weakEtagOf } from '../../http/server/etag.ts'
 import { jsonMapParts } from '../../http/server/response-cache.ts'
@@ -20,7 +19,7 @@ const body = z.looseObject({ flags: z.array(z.string()).max(importedAtOnceMax).n
  * Adds `POST /v1/flag/configuration`, which providers poll. It returns the requested flags, or all. `Last-Modified`
  * would be wrong: one provider ignores an older configuration, and nodes can differ.
  */
-export function configurationRoute(app: App, { documents, logger, node, sdkUses, translations }: PolledDeps): void {
+export function configurationRoute(app: App, { documents, logger, sdkUses, translations }: PolledDeps): void {
   const reportOmitted = omittedFlagsReporter(
     (fields) => logger.warn(fields, 'omitted flags that go feature flag does not support'),
     (scope) => sdkUses.note('goff', scope),
@@ -32,7 +31,6 @@ export function configurationRoute(app: App, { documents, logger, node, sdkUses,
     config: { access: readingUnleash, client: 'GO Feature Flag', undocumented: 'for the providers of GO Feature Flag' },
     schema: { querystring: vendorQuery, body },
     async handler(request, reply) {
-      checkReady(node)
       const scope = scopeOfRequest(request)
       const translation = await translations.in(goffFormat).of(scope)
       const wanted = request.body?.flags?.length ? [...new Set(request.body.flags)].sort() : undefined

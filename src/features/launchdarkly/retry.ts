@@ -2,7 +2,6 @@ import { BoundedCache } from '../../base/cache/bounded-cache.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { keyIdOf, secretOf } from '../../http/access/guard.ts'
 import type { NodeView } from '../../http/ports.ts'
-import { checkReady } from '../../http/routes/health.ts'
 import type { App } from '../../http/types.ts'
 
 /** The forms of generated API keys and their ids. Other secrets are older than their key here, or wrong. */
@@ -14,10 +13,10 @@ const unknownKeysMax = 1_000
 
 /**
  * LaunchDarkly's SDKs stop until their process restarts after the status 401, 403 or 404, and retry after 503. So a
- * node returns 503 while it is not ready, and for a key that may not have replicated yet: in the first minute of its
- * use, and while the node is isolated.
+ * node returns 503 for a key that may not have replicated yet: in the first minute of its use, and while
+ * the node is isolated.
  */
-export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isolated'>): void {
+export function makeSdksRetry(app: App, node: Pick<NodeView, 'isolated'>): void {
   /** Unknown keys -> first use in monotonic milliseconds. */
   const firstUses = new BoundedCache<string, number>(unknownKeysMax)
 
@@ -29,10 +28,6 @@ export function makeSdksRetry(app: App, node: Pick<NodeView, 'notReady' | 'isola
     return nowMs - firstMs < replicationMs || node.isolated()
   }
 
-  app.addHook('onRequest', (_request, _reply, done) => {
-    checkReady(node)
-    done()
-  })
   app.setErrorHandler((error, request) => {
     const secret = secretOf(request) ?? keyIdOf(request)
     const isUnknown = error instanceof FlagsError && error.code === 'UNAUTHENTICATED'

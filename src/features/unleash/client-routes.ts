@@ -7,7 +7,7 @@ import { type FollowDeps, followTranslation } from '../../http/compat/follow-sta
 import { omittedFlagsReporter } from '../../http/compat/omitted-flags.ts'
 import { vendorQuery } from '../../http/compat/scope-query.ts'
 import { updatesBy } from '../../http/compat/shared-frames.ts'
-import { notePoll, whenReady } from '../../http/evaluation/all-flags.ts'
+import { notePoll } from '../../http/evaluation/all-flags.ts'
 import type {
   ClientRequest,
   ClientResponse,
@@ -72,8 +72,7 @@ export function unleashClientRoutes(app: App, deps: UnleashClientDeps): void {
         return respond(request, all, await documents.pack({ headers, caller, ip }, wanted), startedMs)
       }
     }
-    const handle = (request: ClientRequest) => whenReady(deps, () => poll(request))
-    return { method: 'GET', url, config: { ...config, hot: true }, schema: { querystring: vendorQuery }, handle }
+    return { method: 'GET', url, config: { ...config, hot: true }, schema: { querystring: vendorQuery }, handle: poll }
   }
 
   /** `document` is null for a client that has the current flags. */

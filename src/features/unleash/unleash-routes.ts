@@ -1,6 +1,4 @@
-import type { FastifyReply, FastifyRequest } from 'fastify'
 import { evaluatingOfrep, readingUnleash } from '../../http/access/access.ts'
-import { checkLoaded } from '../../http/routes/health.ts'
 import { allowBrowsers, handlePreflights } from '../../http/server/allow-browsers.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -11,15 +9,8 @@ import { unleashReportRoutes } from './report-routes.ts'
 
 /** Adds the API for Unleash's SDKs at its original paths, so that users migrate by changing a URL. */
 export async function unleashRoutes(app: App, deps: RouteServices): Promise<void> {
-  /** SDKs would replace their features by the empty list of a new node. */
-  function awaitFlags(_request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
-    checkLoaded(deps)
-    done()
-  }
-
   await app.register(
     async (scope: App) => {
-      scope.addHook('preValidation', awaitFlags)
       unleashClientRoutes(scope, deps)
       unleashReportRoutes(scope, { ...deps, access: readingUnleash })
     },
@@ -32,7 +23,6 @@ export async function unleashRoutes(app: App, deps: RouteServices): Promise<void
         await handlePreflights(scope, origins)
         allowBrowsers(scope, origins)
         scope.addHook('onRequest', readEnvironmentAsField)
-        scope.addHook('preValidation', awaitFlags)
         unleashFrontendRoutes(scope, deps)
         for (const reports of ['/client', '/all/client'])
           await scope.register(async (below: App) => unleashReportRoutes(below, { ...deps, access: evaluatingOfrep }), {

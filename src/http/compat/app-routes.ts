@@ -5,7 +5,7 @@ import type { Enrollment, EvaluationRequest } from '../../counters/metering/enro
 import type { EvaluationContext } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ClientKind } from '../../receipts/client.ts'
-import { evaluateFlags, notePoll, openBulk, whenCompiled, whenReady } from '../evaluation/all-flags.ts'
+import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../evaluation/all-flags.ts'
 import type { BulkFormat, BulkJob } from '../evaluation/bulk-evaluation.ts'
 import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
 import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../evaluation/client-route.ts'
@@ -40,7 +40,7 @@ export function createAppRoute(route: AppRoute): ClientRoute {
     handle(request, deps) {
       const context = route.contextOf(request)
       const respond = () => evaluateForApp(route, request, deps, context)
-      return whenReady(deps, () => whenCompiled(deps.catalog.ruleset, request.scope, respond))
+      return whenCompiled(deps.catalog.ruleset, request.scope, respond)
     },
   }
 }

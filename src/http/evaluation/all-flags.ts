@@ -64,11 +64,6 @@ export function whenCompiled(
   return () => compiled.then(respond)
 }
 
-/** Leaves the requests of a node that is not ready to Fastify, where a hook of the protocol can reject them. */
-export function whenReady({ node }: ClientDeps, respond: Respond): ClientResponse | Later {
-  return node.notReady() === null ? respond() : async () => respond()
-}
-
 /** Evaluates and counts the flags, and responds with their document. */
 export function evaluateFlags(
   flags: BulkEvaluation,

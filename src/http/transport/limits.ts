@@ -61,6 +61,8 @@ export interface HttpSettings {
   readonly corsOrigins?: readonly string[]
   /** Where clients reach this node, if a proxy is in front of it. */
   readonly publicUrl?: string | null
+  /** The load balancer in front of all nodes. */
+  readonly balancerUrl?: string | null
   /** The proxies whose `X-Forwarded-For` counts. Default: none. */
   readonly trustedProxies?: readonly Network[]
   /** True if other machines may use the node without keys. */

@@ -10,7 +10,6 @@ import type { Weights } from '../../evaluation/compile/serve/split.ts'
 import type { Poll } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import type { Caller, Callers } from '../access/callers.ts'
-import type { NodeView } from '../ports.ts'
 import type { ConnectionCuts } from '../transport/http-server.ts'
 import type { App } from '../types.ts'
 import type { RelayedStreams } from './relayed-streams.ts'
@@ -26,8 +25,6 @@ export interface WorkerApi {
   readonly streams: Pick<RelayedStreams, 'connect'>
   /** Returns the holder of a key that was accepted before. Returns null if it is unknown or has a rate limit. */
   holderOf(key: PresentedKey): KeyHolder | null
-  /** False while the node starts or stops. */
-  isReady(): boolean
   /** Adds the counts of a worker since its last call. */
   count(answered: Served): void
   /** Counts the confirmations that clients have sent to a worker. */
@@ -89,7 +86,6 @@ export interface ServedEvaluations {
 
 interface WorkerDeskDeps {
   readonly anonymous: AnonymousCounter
-  readonly node: Pick<NodeView, 'notReady'>
   readonly callers: Callers | undefined
   readonly catalog: Pick<Catalog, 'ruleset'>
   readonly meter: Pick<EvaluationMeter, 'add' | 'countMissing' | 'expose' | 'unnamedEnvironments'>
@@ -117,7 +113,6 @@ export function allowWorkers(app: App, deps: WorkerDeskDeps): void {
   app.decorate('workers', {
     streams: deps.relayedStreams,
     peerHeaders,
-    isReady: () => deps.node.notReady() === null,
     record({ exposures, polls }) {
       for (const ofRollout of exposures) expose(ofRollout)
       for (const poll of polls) clients.polled(poll)

@@ -9,23 +9,23 @@ import { parseRulesetKey } from '../../base/register-keys.ts'
 import type { CatalogCore } from '../../catalog/catalog.ts'
 import type { OutdatedResources } from '../../catalog/visibility/outdated-resources.ts'
 import type { RegisterValue } from '../../evaluation/ruleset/ruleset.ts'
+import type { NodeView } from '../../http/ports.ts'
 import type { WorkerApi } from '../../http/workers/worker-api.ts'
-import type { Mesh } from '../../mesh/mesh.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { EventCounters, EventExport } from '../telemetry/event-export.ts'
 import {
   backlog,
+  behind,
   type FromWorker,
   isolated,
   newest,
-  ready,
   sharedBytes,
   type ToWorker,
   type WorkerTask,
   wrongClock,
 } from './protocol.ts'
 
-/** Interval to check changes without an event: readiness, isolation, peers, and a new root after registers expired. */
+/** Interval to check changes without an event: readiness, returning peers, and a new root after registers expired. */
 const publishEveryMs = 250
 /** Milliseconds until a worker is replaced, so that repeated failures do not use a whole core. */
 const replaceAfterMs = 200
@@ -35,7 +35,7 @@ export interface EvaluationWorkersDeps {
   readonly catalog: Pick<CatalogCore, 'root' | 'keys' | 'onChange' | 'onRegisters'>
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
   readonly workerApi: WorkerApi
-  readonly mesh: Pick<Mesh, 'isolated'>
+  readonly node: Pick<NodeView, 'behind' | 'isolated' | 'onIsolated'>
   readonly events: Pick<EventExport, 'counters'> | undefined
   readonly logger: Logger
 }
@@ -63,6 +63,7 @@ export class EvaluationWorkers {
         else this.#tell({ type: 'coming', registers: registersOf(this.#deps.rules, registerKeys) })
       }),
     ]
+    deps.node.onIsolated(() => this.#publishState())
     this.#publishState()
     this.#publishing = setInterval(() => this.#publishState(), publishEveryMs).unref()
   }
@@ -150,8 +151,8 @@ export class EvaluationWorkers {
 
   #publishState(): void {
     Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
-    Atomics.store(this.#task.shared, isolated, Number(this.#deps.mesh.isolated()))
-    Atomics.store(this.#task.shared, ready, Number(this.#deps.workerApi.isReady()))
+    Atomics.store(this.#task.shared, isolated, Number(this.#deps.node.isolated()))
+    Atomics.store(this.#task.shared, behind, Number(this.#deps.node.behind() !== null))
     const headers = this.#deps.workerApi.peerHeaders()
     if (!isDeepStrictEqual(headers, this.#peerHeaders)) this.#tell({ type: 'peers', headers })
     this.#peerHeaders = headers

@@ -34,8 +34,8 @@ export const isolated = 1
 export const wrongClock = 2
 /** Index of the characters of observations that the main thread has not recorded yet. */
 export const backlog = 3
-/** Index of a flag that is 1 while the node is ready. */
-export const ready = 4
+/** Index of a flag that is 1 while the node is starting or cut off. Workers then proxy all requests. */
+export const behind = 4
 /** The size of the shared memory. */
 export const sharedBytes = 5 * Int32Array.BYTES_PER_ELEMENT
 /** Characters from which workers proxy all requests, so that they cannot outrun the main thread. */

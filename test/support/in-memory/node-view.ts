@@ -33,6 +33,7 @@ export function loneNode(more: Partial<NodeView> = {}): NodeView {
     conflicts: () => 0,
     tombstones: () => 0,
     notReady: () => null,
+    behind: () => (more.notReady?.() ? 'starting' : null),
     storageFailure: () => null,
     storageNotice: null,
     outdated: () => [],

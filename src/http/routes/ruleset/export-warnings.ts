@@ -11,7 +11,7 @@ interface Exported {
   readonly at?: number | undefined
   /** Namespaces without flags and segments at this time. */
   readonly newer: readonly string[]
-  readonly node: Pick<NodeView, 'id' | 'isolated' | 'members' | 'notReady'>
+  readonly node: Pick<NodeView, 'id' | 'isolated' | 'members'>
   readonly catalog: Pick<Catalog, 'ruleset'>
 }
 
@@ -22,15 +22,13 @@ export function warnOfExport(reply: FastifyReply, { namespace, at, newer, node, 
     ...(namespaces && namespace === undefined ? [`the namespaces ${listOf(namespaces)}`] : []),
     ...(environments ? [`the environments ${listOf(environments)}`] : []),
   ]
-  const isLate = node.isolated() || node.notReady() !== null
+  const isLate = node.isolated()
   const unreachable = isLate ? 0 : countUnreachable(node)
   const { ruleset } = catalog
   const isMisspelled = namespace !== undefined && !ruleset.isUsed(namespace) && ruleset.namespaces().length > 0
   const warnings = [
     ...(isMisspelled ? [`no flag is in the namespace ${listOf([namespace])}, so check the spelling`] : []),
-    ...(isLate
-      ? ['the export can lack changes of other nodes, because this one has lost its peers or is not ready']
-      : []),
+    ...(isLate ? ['the export can lack changes of other nodes, because this one has lost its peers'] : []),
     ...(unreachable > 0
       ? [`the export can lack changes of other nodes, because this one has lost ${unreachable} of its peers`]
       : []),

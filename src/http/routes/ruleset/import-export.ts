@@ -19,7 +19,6 @@ import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-bod
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendChanges, writeOptions } from '../../writes/writing.ts'
-import { checkLoaded } from '../health.ts'
 import { warnOfExport } from './export-warnings.ts'
 
 const importQuery = writeQuery.extend({
@@ -79,8 +78,6 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
       async handler(request, reply) {
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
         const { mode, namespace, dryRun, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
-        // Without the flags of its peers, the node would overwrite the settings that it has to keep.
-        if (keepUnset) checkLoaded({ catalog, node })
         const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
         const warnings = keepStoredForms(body, ambiguous, (one) =>
           catalog.ruleset.flag(one.namespace ?? namespace, one.key),
@@ -121,7 +118,6 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         throw new FlagsError('NOT_FOUND', 'This node cannot export the format flagd.')
       }
       requireRole(request, 'read', 'This export')
-      checkLoaded({ catalog, node })
       const { view } = request
       const namespaces = view.namespacesAsked(request.query.namespace)
       const { at } = request.query

@@ -18,6 +18,9 @@
 {{- range $name, $value := .Values.settings }}
 {{- $_ := set $env $name $value }}
 {{- end }}
+{{- if not (or $env.FLAGS_PUBLIC_URL (hasKey $env "FLAGS_BALANCER_URL")) }}
+{{- $_ := set $env "FLAGS_BALANCER_URL" (printf "%s://%s:8080" (ternary "http" "https" (empty $env.FLAGS_TLS_CERT)) .Release.Name) }}
+{{- end }}
 {{- $stopMs := add ($env.FLAGS_DRAIN_MS | int) ($env.FLAGS_HAND_OVER_MS | int) }}
 {{- $scheme := ternary ", scheme: HTTPS" "" ($env.FLAGS_TLS_CERT | empty | not) -}}
 apiVersion: apps/v1
