@@ -20,6 +20,7 @@ export const leveledFeatures = {
   webhookFormats: { level: 3, effect: 'the host of a webhook decides its format' },
   defaultAlgorithms: { level: 4, effect: 'percentages that name no algorithm use the algorithm flags' },
   turns: { level: 5, effect: 'writes do not take turns, so concurrent ones can replace each other' },
+  sharedClients: { level: 5, effect: 'clients behind a load balancer can count twice' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

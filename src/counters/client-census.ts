@@ -13,8 +13,20 @@ const returnStepMs = 35_000
 /** A group is published again if it has grown, or has shrunk below this share. */
 const shrunkShare = 0.9
 
-/** Clients of one scope, which contact a node again within `returnMs` after theirs is gone or back. '' is any scope. */
-export type ClientGroup = readonly [namespace: string, environment: string, returnMs: number, count: number]
+/** Traces that a stopping node publishes, of 50 bytes each. Further clients count until their time is over. */
+const tracesMax = 10_000
+
+/**
+ * Clients of one scope, which contact a node again within `returnMs` after theirs is gone or back. '' is any scope.
+ * With a trace, a receipt can find a client at its next node.
+ */
+export type ClientGroup = readonly [
+  namespace: string,
+  environment: string,
+  returnMs: number,
+  count: number,
+  traces?: readonly unknown[],
+]
 
 /** Selects clients. Without an environment, those of all environments. */
 export interface ClientScope {
@@ -27,6 +39,7 @@ export interface FormerClients {
   readonly count: number
   /** Milliseconds until all have had time to return. */
   readonly forMs: number
+  readonly traces: readonly unknown[]
 }
 
 interface Census {
@@ -67,8 +80,8 @@ export class ClientCensus implements CounterSource {
 
   /** Call it before the node closes its streams. */
   stop(wallMs: number): void {
-    this.#published = this.#count(wallMs)
     this.#isStopping = true
+    this.#published = this.#count(wallMs)
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
@@ -103,7 +116,7 @@ export class ClientCensus implements CounterSource {
     const shrunk = [...this.#published].filter(([name, [, , , count]]) => countIn(groups, name) < count * shrunkShare)
     const hasGrown = [...groups].some(([name, [, , , count]]) => count > countIn(this.#published, name))
     if (this.#isStopping) {
-      for (const [name, group] of this.#published) if (group[3] > countIn(groups, name)) groups.set(name, group)
+      for (const [name, group] of this.#published) if (group[3] >= countIn(groups, name)) groups.set(name, group)
       if (groups.size === 0 && !this.#hasPublished) return []
     } else if (!hasGrown && shrunk.length === 0) return []
     this.#published = groups
@@ -123,12 +136,18 @@ export class ClientCensus implements CounterSource {
 
   /** Includes the clients from before the start, because the node can stop again before they have returned. */
   #count(wallMs: number): Map<string, ClientGroup> {
-    const groups = new Map<string, ClientGroup>()
-    for (const [namespace, environment, ownMs, count] of [...this.#feed(), ...this.#inherited(wallMs)]) {
+    const groups = new Map<string, [string, string, returnMs: number, count: number, traces: unknown[]]>()
+    // Only the last census has traces, because clients change more often than their number.
+    let room = this.#isStopping ? tracesMax : 0
+    for (const [namespace, environment, ownMs, count, traces = []] of [...this.#feed(), ...this.#inherited(wallMs)]) {
       const returnMs = Math.max(1, Math.ceil(ownMs / returnStepMs)) * returnStepMs
       const hasRoom = groups.size < groupsMax || groups.has([namespace, environment, returnMs].join())
-      const group = hasRoom ? ([namespace, environment, returnMs] as const) : (['', '', returnMs] as const)
-      groups.set(group.join(), [...group, count + (groups.get(group.join())?.[3] ?? 0)])
+      const scope = hasRoom ? ([namespace, environment, returnMs] as const) : (['', '', returnMs] as const)
+      const group = groups.getOrInsertComputed(scope.join(), () => [...scope, 0, []])
+      const kept = traces.slice(0, room)
+      group[3] += count
+      group[4].push(...kept)
+      room -= kept.length
     }
     return groups
   }
@@ -141,15 +160,21 @@ function nodeOf(id: string): string {
 
 function isGroup(group: unknown): group is ClientGroup {
   if (!Array.isArray(group)) return false
-  const [namespace, environment, ...numbers] = group
+  const [namespace, environment, returnMs, count, traces = []] = group
   const isCount = (number: number) => Number.isSafeInteger(number) && number >= 0
-  return typeof namespace === 'string' && typeof environment === 'string' && numbers.filter(isCount).length === 2
+  return (
+    typeof namespace === 'string' &&
+    typeof environment === 'string' &&
+    isCount(returnMs) &&
+    isCount(count) &&
+    Array.isArray(traces)
+  )
 }
 
 /** Returns the groups that can still be away, with the rest of their time. */
 function remaining(groups: readonly ClientGroup[], elapsedMs: number): readonly ClientGroup[] {
-  return groups.flatMap(([namespace, environment, returnMs, count]) =>
-    returnMs > elapsedMs ? [[namespace, environment, returnMs - elapsedMs, count] as const] : [],
+  return groups.flatMap(([namespace, environment, returnMs, count, traces]) =>
+    returnMs > elapsedMs ? [[namespace, environment, returnMs - elapsedMs, count, traces] as const] : [],
   )
 }
 
@@ -161,5 +186,6 @@ function sumOf(groups: readonly ClientGroup[], scope: ClientScope): FormerClient
   return {
     count: selected.reduce((sum, [, , , count]) => sum + count, 0),
     forMs: Math.ceil(Math.max(0, ...selected.map(([, , returnMs]) => returnMs))),
+    traces: selected.flatMap(([, , , , traces = []]) => traces),
   }
 }

@@ -138,8 +138,6 @@ export interface RouteServices extends NodeApi {
   readonly reports: ReportedSequences
 
   readonly freshness: Freshness
-  /** True if all peers are gone, so that answers may be outdated. */
-  readonly isolated: () => boolean
   /** See neighbours.ts. */
   readonly nodes: () => NodeHeaders
   readonly recent: RecentChanges

@@ -1,6 +1,7 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import manifest from '../../package.json' with { type: 'json' }
+import { leveledFeatures } from '../base/feature-level.ts'
 import { nodeTime } from '../base/node-time.ts'
 import { yieldEvery } from '../base/pauses/yield-every.ts'
 import { createWarningCollector } from '../catalog/warnings/change-warnings.ts'
@@ -8,6 +9,7 @@ import type { EvaluationCounter } from '../counters/evaluations/evaluation-count
 import { AnonymousRequests } from '../counters/metering/anonymous-requests.ts'
 import { createEvaluationMeter } from '../counters/metering/evaluation-meter.ts'
 import type { OutcomeObserver } from '../counters/outcome-observer.ts'
+import { ClientPeers } from '../receipts/client-peers.ts'
 import { ConnectedClients } from '../receipts/connected-clients.ts'
 import { FlagTimes } from '../receipts/flag-times.ts'
 import { receiptHere } from '../receipts/receipt.ts'
@@ -20,6 +22,7 @@ import { ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
 import { createRegistry } from './metrics.ts'
 import { neighbours } from './neighbours.ts'
+import { liveNodes } from './other-nodes.ts'
 import { peerAgreement } from './peer-agreement.ts'
 import { mustUseOtherNode } from './reject-while-behind.ts'
 import { pageHeaders } from './server/allow-browsers.ts'
@@ -89,8 +92,9 @@ export function createSharedDeps(
     streams.review()
     changes.notify()
   })
-  const reachParts = { catalog, census: deps.census, clients: new ConnectedClients(() => changes.notify()), flagTimes }
-  deps.census?.feedFrom(() => reachParts.clients.groups())
+  const clients = new ConnectedClients(() => changes.notify(), createClientPeers(deps))
+  const reachParts = { catalog, census: deps.census, clients, flagTimes }
+  deps.census?.feedFrom(() => clients.groups())
   const callers = callersOf(deps)
   if (callers) deps.keyUses.feedFrom(() => callers.uses.lastUses())
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
@@ -107,7 +111,7 @@ export function createSharedDeps(
     budgets,
     callers,
     changes,
-    clients: reachParts.clients,
+    clients,
     reachHere: (question) => receiptHere(question, reachParts),
     documents: createResponseCache(budgets.documents, limits.documents),
     frames: createFrames(catalog, recent),
@@ -135,7 +139,6 @@ export function createSharedDeps(
     }),
     version,
     isAdmitted: admission(callers, deps),
-    isolated: node.isolated,
     headersForPages: pageHeaders(settings.corsOrigins ?? ['*']),
     keyed: callers !== undefined,
     rateLimitPerMinute: settings.rateLimitPerMinute ?? 0,
@@ -147,6 +150,14 @@ export function createSharedDeps(
       recent.stop()
     },
   }
+}
+
+function createClientPeers({ node, askNode }: AppDeps): ClientPeers {
+  const { level } = leveledFeatures.sharedClients
+  return new ClientPeers({
+    peers: () => liveNodes(node).filter(({ featureLevel }) => (featureLevel ?? level) >= level),
+    ask: async (address, question) => askNode?.(address, question),
+  })
 }
 
 /** Returns undefined without an admin key, which means that the node is open. */

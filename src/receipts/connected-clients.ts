@@ -1,16 +1,21 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { BoundedCache } from '../base/cache/bounded-cache.ts'
-import { clientsNamedMax, pollingClientsMax, streamsMax } from '../base/limits.ts'
-import type { ClientGroup, ClientScope } from '../counters/client-census.ts'
-import type { NodeReceipt } from '../schemas/receipt.ts'
+import { memoize } from '../base/cache/memoize.ts'
+import { hash } from '../base/hashing/node-crypto.ts'
+import { pollingClientsMax, streamsMax } from '../base/limits.ts'
+import { nodeTime } from '../base/node-time.ts'
+import type { ClientGroup, ClientScope, FormerClients } from '../counters/client-census.ts'
 import type { Poll } from './client.ts'
 import { type Client, type ClientDescription, pollerOf } from './client.ts'
+import type { ClientPeers } from './client-peers.ts'
+import type { Inquiry } from './inquiry.ts'
+import { inquiry, sumOf } from './inquiry.ts'
+import type { PollingClient } from './polling-clients.ts'
+import { PollingClients } from './polling-clients.ts'
 import { ProgramStreams } from './program-streams.ts'
+import { RecentReports } from './recent-reports.ts'
 import { readQuestion, StreamClient } from './stream-client.ts'
 
-/** The assumed interval of a client that has polled once. */
-const firstIntervalMs = 30_000
-const intervalMsMax = 3_600_000
 /** Milliseconds until a stream that has not answered is asked again. */
 const askAgainMs = 5_000
 /** Milliseconds to wait for responses of streams. Callers that need all answers ask repeatedly. */
@@ -22,12 +27,11 @@ const reconnectLateMs = 35_000
 /** Milliseconds without an answer to a question, after which a client is probably cut off. */
 const overdueMs = 1_000
 
-interface Polling extends Client {
-  everyMs: number
-}
+/** Reports of a program that fit into a datagram. */
+const reportsMax = 128
 
-type ClientCounts = Omit<NodeReceipt, 'hasVersion' | 'servedForMs' | 'enabled' | 'former'>
-type MissingClient = ClientCounts['missing'][number]
+/** Shortens the name of a program or poller, which other nodes receive, and which can contain an address. */
+const digestOf = memoize(2 * pollingClientsMax, (name) => hash('sha256', name, 'base64url').slice(0, 10))
 
 /**
  * The clients that keep flags in memory, with the time for which each has confirmed them:
@@ -36,59 +40,68 @@ type MissingClient = ClientCounts['missing'][number]
  * - Streams of OpenFeature clients evaluate again after the question.
  * - Streams of other SDKs confirm with their next report.
  * - Polling clients confirm with each complete response.
+ *
+ * A client counts at the node of its stream, or else at that of its last poll. Its other requests can reach any node.
  */
 export class ConnectedClients {
   readonly #streams = new Map<number, StreamClient>()
   /** The streams of one program. */
   readonly #streamsOf = new Map<string, ProgramStreams>()
-  /** The clients of recently closed streams by program, which may be reconnecting. */
-  readonly #closed = new Map<string, Set<StreamClient>>()
+  /** The programs without an open stream, whose last loads other nodes still remember. */
+  readonly #ended = new BoundedCache<string, ProgramStreams>(streamsMax)
+  /** Recently closed streams by program, each with the wall clock from which its client may have reconnected. */
+  readonly #closed = new Map<string, Map<StreamClient, number>>()
   /** By program. */
   readonly #cutOffUntilMs = new BoundedCache<string, number>(streamsMax)
-  /** In the order of their last polls. */
-  readonly #polling = new Map<string, Polling>()
-  /** Until then, clients poll that are not in the list. */
-  #unlistedUntilMs = 0
+  readonly #polling = new PollingClients()
+  readonly #reports = new RecentReports()
   /** The number of streams with a question that they have not answered. */
   #asked = 0
   /** The time of the last confirmation. */
   #answeredMs = Number.NEGATIVE_INFINITY
   #allAnswered = Promise.withResolvers<void>()
   readonly #sendQuestions: () => void
+  readonly #peers: ClientPeers
 
   /** `sendQuestions` makes the streams send their changes and questions. */
-  constructor(sendQuestions: () => void) {
+  constructor(sendQuestions: () => void, peers: ClientPeers) {
+    this.#peers = peers
     this.#sendQuestions = sendQuestions
   }
 
   /** Adds the client of an open stream. Returns a function that removes it. */
-  addStream(stream: StreamClient, program: string): () => void {
+  addStream(stream: StreamClient, programName: string): () => void {
+    const program = digestOf(programName)
     this.#streams.set(stream.id, stream)
-    const others = this.#streamsOf.get(program) ?? new ProgramStreams()
-    this.#streamsOf.set(program, others.add(stream))
-    others.openedMs = performance.now()
+    const streams = this.#streamsOf.getOrInsertComputed(program, () => new ProgramStreams())
+    streams.open(stream)
+    stream.expectLoad = () => streams.expectLoad()
     // It has loaded its flags, which looks like a poll.
-    this.#polling.delete(pollerOf(stream.description, program))
+    this.#polling.delete(digestOf(pollerOf(stream.description, programName)))
     this.#noteReturn(program)
     return () => {
       this.#remove(stream, program)
-      others.delete(stream)
-      if (others.size === 0) this.#streamsOf.delete(program)
+      streams.close(stream)
+      if (streams.size > 0) return
+      this.#streamsOf.delete(program)
+      this.#ended.set(program, streams)
     }
   }
 
   /** Adds a provider of flagd, whose protocol has no confirmations. Returns a function that removes it. */
   addProvider(provider: Pick<ClientDescription, 'address' | 'namespace' | 'environment'>): () => void {
     const stream = new StreamClient({ ...provider, kind: 'flagd provider', name: undefined }, false)
-    this.#streams.set(stream.id, stream)
-    return () => this.#remove(stream, provider.address)
+    return this.addStream(stream, provider.address)
   }
 
   /** Receives the text of a question from the client. */
   answer(question: string): void {
-    const [id, askedMs] = readQuestion(question)
+    const { id, askedMs, node } = readQuestion(question)
     const stream = this.#streams.get(id)
-    if (!stream) return
+    if (!stream) {
+      if (node !== undefined) this.#peers.forward(question)
+      return
+    }
     const confirmedMs = Math.min(askedMs, stream.askedMs)
     if (confirmedMs <= stream.currentMs) return
     stream.seenMs = performance.now()
@@ -98,25 +111,24 @@ export class ConnectedClients {
   }
 
   /** A client has received all flags, or that they are unchanged. */
-  polled({ id, description, program, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
-    const nowMs = performance.now()
+  polled(poll: Poll): void {
+    const id = digestOf(poll.id)
+    const program = digestOf(poll.program)
     const streams = this.#streamsOf.get(program)
     // Clients with a stream also load changes that do not fit an event.
-    if (streams && !isUnchanged) return
+    if (streams && !poll.isUnchanged) return
     if (!this.#polling.has(id)) {
-      // A client that reconnects loads its flags too, before or after its stream opens.
-      if (streams && nowMs - streams.openedMs < reconnectMs) return
+      if (streams?.explainsPolls(nodeTime.wallMs(), nodeTime.wallMs())) return
       this.#noteReturn(program)
     }
-    const everyMs = intervalOf(this.#polling.get(id), statedIntervalMs, nowMs)
-    this.#polling.delete(id)
-    this.#polling.set(id, { description, seenMs: nowMs, currentMs: startedMs, everyMs })
-    if (this.#polling.size > pollingClientsMax) this.#unlistOldest()
+    this.#polling.add(id, program, poll)
   }
 
   /** A client has sent a report. It counts for the streams of its program. */
-  reported(program: string, connection: object): void {
-    this.#streamsOf.get(program)?.reported(connection, performance.now())
+  reported(programName: string, connection: object): void {
+    const program = digestOf(programName)
+    this.#reports.add(program, connection, performance.now())
+    this.#streamsOf.get(program)?.takeReports(this.#reports.of(program))
   }
 
   /** Asks the clients that may lack the flags of `sinceMs`, and waits for their responses for a moment. */
@@ -139,52 +151,99 @@ export class ConnectedClients {
     if (isNew || isRecent) await Promise.race([this.#allAnswered.promise, delay(responseMs, undefined, { ref: false })])
   }
 
-  /** Counts the clients by whether they have the flags of `sinceMs`. `isOnIn` returns the switch of the flag. */
-  count(
-    { namespace, environment }: ClientScope,
-    sinceMs: number,
-    isOnIn: (environment: string) => boolean,
-  ): ClientCounts {
-    const nowMs = performance.now()
-    const counts = { confirmed: 0, expected: 0, expectedInMs: 0, unknown: nowMs < this.#unlistedUntilMs ? 1 : 0 }
-    let confirmedOn = 0
-    const missing: MissingClient[] = []
-    /** `pollInMs` is the time until the next poll, and negative if none is expected. */
-    function add(client: Client, pollInMs: number): void {
-      const own = client.description
-      if (own.namespace !== namespace || (environment !== undefined && own.environment !== environment)) return
-      if (client.currentMs >= sinceMs) {
-        counts.confirmed++
-        if (isOnIn(own.environment)) confirmedOn++
-        return
-      }
-      counts[pollInMs < 0 ? 'unknown' : 'expected']++
-      counts.expectedInMs = Math.max(counts.expectedInMs, Math.ceil(pollInMs))
-      if (missing.length < clientsNamedMax) missing.push(missingOf(client, nowMs))
-    }
-    for (const stream of this.#streams.values()) add(stream, -1)
-    for (const closed of this.#closed.values()) for (const stream of closed) add(stream, -1)
-    for (const client of this.#livePolling(nowMs)) add(client, client.seenMs + client.everyMs - nowMs)
-    return { ...counts, confirmedOn, missing }
+  /** True while clients poll that `list` does not return. */
+  get hasUnlisted(): boolean {
+    return this.#polling.hasUnlisted
   }
 
-  /** Returns each client as a group for the census. */
+  /** Returns the clients that count at this node, after asking the peers about those that can be elsewhere. */
+  async list(scope: ClientScope, sinceMs: number): Promise<readonly (Client | PollingClient)[]> {
+    const isSelected = ({ description }: Client) =>
+      description.namespace === scope.namespace &&
+      description.environment === (scope.environment ?? description.environment)
+    const open = [...this.#streams.values()].filter(isSelected)
+    const [closed, polling] = await Promise.all([
+      this.#findReconnecting(isSelected),
+      this.#findOwnPolling(isSelected),
+      this.#fetchReports((stream) => !stream.canAnswer && stream.currentMs < sinceMs && isSelected(stream)),
+    ])
+    return [...open, ...closed, ...polling]
+  }
+
+  /** Returns the clients of a stopped process without those that count at a live node. */
+  async withoutReturned({ count, forMs, traces }: FormerClients): Promise<Omit<FormerClients, 'traces'>> {
+    const valid = traces.map((trace) => inquiry.safeParse(trace).data).filter((trace) => trace !== undefined)
+    // Processes that share an identity have equal traces.
+    const groups = [...Map.groupBy(valid, String).values()] as [Inquiry, ...Inquiry[]][]
+    const found = await this.#peers.inquire(groups.map(([trace]) => trace))
+    const returned = groups.map((group, index) =>
+      Math.min(group.length, sumOf(found[index]) + sumOf(this.respond(group[0]))),
+    )
+    return { count: Math.max(0, count - sumOf(returned)), forMs }
+  }
+
+  /** See `inquiry`. */
+  respond(question: Inquiry): readonly number[] {
+    const [kind, program] = question
+    const streams = this.#streamsOf.get(program) ?? this.#ended.get(program)
+    if (kind === 'streams')
+      return [[...(streams ?? [])].filter(({ openedWallMs }) => openedWallMs > question[2]).length]
+    if (kind === 'reports')
+      return this.#reports
+        .of(program)
+        .slice(-question[2])
+        .map((atMs) => Math.ceil(performance.now() - atMs))
+    const [, , id, seenWallMs, unchangedWallMs] = question
+    return this.#polling.hasPolledAfter(id, seenWallMs) || streams?.explainsPolls(seenWallMs, unchangedWallMs)
+      ? [1]
+      : []
+  }
+
+  /** Returns each client as a group for the census, with the inquiry that finds it after this node has stopped. */
   *groups(): Generator<ClientGroup> {
-    for (const { description } of this.#streams.values()) yield [description.namespace, description.environment, 0, 1]
-    for (const { description, everyMs } of this.#livePolling(performance.now()))
-      yield [description.namespace, description.environment, Math.min(everyMs, intervalMsMax), 1]
+    const wallMs = Math.floor(nodeTime.wallMs())
+    for (const [program, streams] of this.#streamsOf)
+      for (const { description } of streams) yield groupOf(description, 0, ['streams', program, wallMs])
+    for (const { description, everyMs, program, id, unchangedWallMs } of this.#polling.live())
+      yield groupOf(description, everyMs, ['poll', program, id, 0, unchangedWallMs])
   }
 
-  /** Returns the polling clients that have missed at most one poll. */
-  #livePolling(nowMs: number): Iterable<Polling> {
-    return this.#polling.values().filter(({ seenMs, everyMs }) => nowMs < seenMs + 2 * everyMs)
+  async #findReconnecting(isSelected: (client: Client) => boolean): Promise<readonly Client[]> {
+    const closed = Array.from(this.#closed, ([program, times]) => ({
+      program,
+      sinceWallMs: Math.min(...times.values()),
+      streams: [...times.keys()],
+    }))
+    const found = await this.#peers.inquire(closed.map(({ program, sinceWallMs }) => ['streams', program, sinceWallMs]))
+    return closed.flatMap(({ streams }, index) => streams.slice(sumOf(found[index]))).filter(isSelected)
+  }
+
+  async #findOwnPolling(isSelected: (client: Client) => boolean): Promise<readonly PollingClient[]> {
+    const polling = this.#polling.live().filter(isSelected)
+    const found = await this.#peers.inquire(
+      polling.map(({ program, id, seenWallMs, unchangedWallMs }) => ['poll', program, id, seenWallMs, unchangedWallMs]),
+    )
+    return polling.filter((_client, index) => sumOf(found[index]) === 0)
+  }
+
+  async #fetchReports(needsReport: (stream: StreamClient) => boolean): Promise<void> {
+    const programs = [...this.#streamsOf].filter(([, streams]) => streams.values().some(needsReport))
+    const askedMs = performance.now()
+    const ages = await this.#peers.inquire(
+      programs.map(([program, { size }]) => ['reports', program, Math.min(size, reportsMax)]),
+    )
+    for (const [index, [program, streams]] of programs.entries())
+      streams.takeReports([...this.#reports.of(program), ...(ages[index] ?? []).map((ageMs) => askedMs - ageMs)])
   }
 
   #remove(stream: StreamClient, program: string): void {
     if (!this.#streams.delete(stream.id)) return
     const keptMs = this.#returnsLate(stream, program) ? reconnectLateMs : reconnectMs
+    // A client that was cut off can have opened its next stream before this node noticed.
+    const unansweredMs = performance.now() - (stream.owesSinceMs ?? performance.now())
+    const sinceWallMs = Math.floor(nodeTime.wallMs() - unansweredMs)
     this.#settle(stream)
-    this.#closed.set(program, (this.#closed.get(program) ?? new Set<StreamClient>()).add(stream))
+    this.#closed.getOrInsertComputed(program, () => new Map()).set(stream, sinceWallMs)
     setTimeout(() => this.#forgetClosed(program, stream), keptMs).unref()
   }
 
@@ -199,7 +258,7 @@ export class ConnectedClients {
 
   /** Lets a new stream or poll take the place of a closed stream. */
   #noteReturn(program: string): void {
-    const [earlier] = this.#closed.get(program) ?? []
+    const [earlier] = this.#closed.get(program)?.keys() ?? []
     if (earlier) this.#forgetClosed(program, earlier)
   }
 
@@ -207,12 +266,6 @@ export class ConnectedClients {
     const closed = this.#closed.get(program)
     closed?.delete(stream)
     if (closed?.size === 0) this.#closed.delete(program)
-  }
-
-  #unlistOldest(): void {
-    const [[name, { seenMs, everyMs }] = ['', { seenMs: 0, everyMs: 0 }]] = this.#polling
-    this.#polling.delete(name)
-    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, seenMs + 2 * everyMs)
   }
 
   #settle(stream: StreamClient): void {
@@ -225,15 +278,6 @@ export class ConnectedClients {
   }
 }
 
-/** Returns the interval that the SDK states, or one above the observed intervals. */
-function intervalOf(client: Polling | undefined, statedMs: number | undefined, nowMs: number): number {
-  if (statedMs !== undefined) return Math.min(statedMs, intervalMsMax)
-  return client ? Math.max(nowMs - client.seenMs, client.everyMs * 0.8) : firstIntervalMs
-}
-
-function missingOf(client: Client & Partial<Polling>, nowMs: number): MissingClient {
-  const { description, seenMs, everyMs } = client
-  const { name, instance, address, kind } = description
-  const polls = everyMs === undefined ? {} : { pollsEveryMs: Math.round(everyMs) }
-  return { name, instance, address, kind, lastSeenMs: Math.round(nowMs - seenMs), ...polls }
+function groupOf({ namespace, environment }: ClientDescription, returnMs: number, trace: Inquiry): ClientGroup {
+  return [namespace, environment, returnMs, 1, [trace]]
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { packetBytesMax } from '../base/limits.ts'
+import { clientsNamedMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import { hasVersion } from '../catalog/visibility/known-version.ts'
@@ -7,8 +7,11 @@ import type { ClientCensus, ClientScope } from '../counters/client-census.ts'
 import { isOnAt } from '../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
+import type { Client } from './client.ts'
+import { contentBytesMax, peerQuestion } from './client-peers.ts'
 import type { ConnectedClients } from './connected-clients.ts'
 import type { FlagTimes } from './flag-times.ts'
+import type { PollingClient } from './polling-clients.ts'
 
 /** A version of a flag, and the clients that need it. */
 export interface ReceiptQuestion extends ClientScope {
@@ -23,8 +26,7 @@ const receiptQuestion = z.object({
   environment: z.string().optional(),
 })
 
-/** Bytes of a response to another node, which must fit a datagram. */
-const responseBytesMax = packetBytesMax - 100
+const anyQuestion = z.union([peerQuestion, receiptQuestion])
 
 interface ReceiptDeps {
   readonly catalog: Catalog
@@ -44,35 +46,68 @@ export async function receiptHere(
   const isReached = hasVersion(catalog, scope.namespace, key, version)
   const sinceMs = isReached ? flagTimes.servedSince(scope.namespace, key, version) : Number.POSITIVE_INFINITY
   if (isReached) await clients.ask(sinceMs)
+  const before = census?.beforeStart(scope, nodeTime.wallMs())
+  const [listed, former] = await Promise.all([clients.list(scope, sinceMs), before && clients.withoutReturned(before)])
   const flag = catalog.flags.get(scope.namespace, key)
   const wallMs = nodeTime.wallMs()
   const isOnIn = (environment: string) => flag !== undefined && isOnAt(settingsIn(flag, environment), wallMs)
-  const counts = clients.count(scope, sinceMs, isOnIn)
-  const former = census?.beforeStart(scope, wallMs)
+  const counts = countClients(listed, sinceMs, isOnIn)
   return {
     hasVersion: isReached,
     ...(isReached && sinceMs > 0 && { servedForMs: Math.round(performance.now() - sinceMs) }),
     ...(flag && { enabled: isOnIn(scope.environment ?? defaultEnvironment) }),
     ...counts,
     // A node that has not read its census cannot rule out clients.
-    unknown: counts.unknown + (former?.count ?? (census ? 1 : 0)),
+    unknown: counts.unknown + Number(clients.hasUnlisted) + (former?.count ?? (census ? 1 : 0)),
     ...(former && former.count > 0 && { former }),
   }
+}
+
+/** Counts the clients by whether they have the flags of `sinceMs`. `isOnIn` returns the switch of the flag. */
+function countClients(
+  clients: readonly (Client | PollingClient)[],
+  sinceMs: number,
+  isOnIn: (environment: string) => boolean,
+): Omit<NodeReceipt, 'hasVersion'> {
+  const nowMs = performance.now()
+  const confirmed = clients.filter(({ currentMs }) => currentMs >= sinceMs)
+  const missing = clients.filter(({ currentMs }) => currentMs < sinceMs)
+  const pollsInMs = missing.flatMap((client) => ('everyMs' in client ? client.seenMs + client.everyMs - nowMs : []))
+  const expected = pollsInMs.filter((ms) => ms >= 0).length
+  return {
+    confirmed: confirmed.length,
+    expected,
+    expectedInMs: Math.ceil(Math.max(0, ...pollsInMs)),
+    unknown: missing.length - expected,
+    confirmedOn: confirmed.filter(({ description }) => isOnIn(description.environment)).length,
+    missing: missing.slice(0, clientsNamedMax).map((client) => describeMissing(client, nowMs)),
+  }
+}
+
+function describeMissing(client: Client | PollingClient, nowMs: number): NodeReceipt['missing'][number] {
+  const { name, instance, address, kind } = client.description
+  const polls = 'everyMs' in client && { pollsEveryMs: Math.round(client.everyMs) }
+  return { name, instance, address, kind, lastSeenMs: Math.round(nowMs - client.seenMs), ...polls }
 }
 
 /** Answers another node, or returns undefined for an unknown question. */
 export async function answerNode(
   question: unknown,
+  clients: ConnectedClients,
   here: (question: ReceiptQuestion) => Promise<NodeReceipt>,
-): Promise<NodeReceipt | undefined> {
-  const { data } = receiptQuestion.safeParse(question)
-  return data && shortened(await here(data))
+): Promise<unknown> {
+  const { data } = anyQuestion.safeParse(question)
+  if (!data) return undefined
+  if ('key' in data) return shortened(await here(data))
+  if ('inquiries' in data) return data.inquiries.map((inquiry) => clients.respond(inquiry))
+  for (const text of data.confirmations) clients.answer(text)
+  return true
 }
 
 /** Removes the last names of a response that does not fit a datagram. */
 function shortened(receipt: NodeReceipt): NodeReceipt {
   let missing = receipt.missing
-  while (missing.length > 0 && Buffer.byteLength(JSON.stringify({ ...receipt, missing })) > responseBytesMax)
+  while (missing.length > 0 && Buffer.byteLength(JSON.stringify({ ...receipt, missing })) > contentBytesMax)
     missing = missing.slice(0, -1)
   return { ...receipt, missing }
 }

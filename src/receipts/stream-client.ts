@@ -1,17 +1,21 @@
 import { randomInt } from 'node:crypto'
+import { nodeTime } from '../base/node-time.ts'
 import type { Client } from './client.ts'
 
 /** As many ids of 15 digits as `randomInt` allows. A client must not guess the id of another one. */
 const idMin = 1e14
 const idMax = 1e14 + 2 ** 48 - 1
 
-/** The client of a stream, with the state of its question. All times are monotonic. */
+/** The client of a stream, with the state of its question. Times are monotonic, except for `openedWallMs`. */
 export class StreamClient implements Client {
   /** A number, because a `Map` finds it faster than a text from a request. */
   readonly id = randomInt(idMin, idMax)
   readonly description: Client['description']
   /** False if the protocol of the client has no confirmations. */
   readonly canAnswer: boolean
+  readonly openedWallMs = nodeTime.wallMs()
+  /** Call it after an event without content, so that the following load does not count as a further client. */
+  expectLoad = () => {}
   seenMs = performance.now()
   currentMs = Number.NEGATIVE_INFINITY
   /** True until the stream has sent the question. */
@@ -28,17 +32,21 @@ export class StreamClient implements Client {
   }
 
   /** Returns the text of a question for the client, to send after all changes. undefined if there is none. */
-  takeQuestion(): string | undefined {
+  takeQuestion(nodeId: string): string | undefined {
     if (!this.isDue) return undefined
     this.isDue = false
     this.askedMs = performance.now()
     // Whole microseconds, so that the requests of all clients have the same length.
-    return `${this.id}:${Math.floor(this.askedMs * 1_000)}`
+    return `${this.id}:${Math.floor(this.askedMs * 1_000)}:${nodeId}`
   }
 }
 
-/** Returns the id of the client and the time in the text of a question. */
-export function readQuestion(text: string): readonly [id: number, askedMs: number] {
-  const colonAt = text.indexOf(':')
-  return [Number(text.slice(0, colonAt)), Number(text.slice(colonAt + 1)) / 1_000 || 0]
+/** Returns the client, the time and the node in the text of a question. */
+export function readQuestion(text: string): {
+  readonly id: number
+  readonly askedMs: number
+  readonly node: string | undefined
+} {
+  const [id, askedUs, node] = text.split(':', 3)
+  return { id: Number(id), askedMs: Number(askedUs) / 1_000 || 0, node }
 }

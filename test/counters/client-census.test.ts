@@ -45,7 +45,7 @@ test('peers count the clients that a node had before it closed its streams, unle
   stopping.stop(1_000)
   groups.length = 0
   pass(stopping, peer, 1_000)
-  expect(peer.ofStopped(scope, 2_000, [])).toEqual([{ node: 'node-a', count: 3, forMs: 34_000 }])
+  expect(peer.ofStopped(scope, 2_000, [])).toEqual([{ node: 'node-a', count: 3, forMs: 34_000, traces: [] }])
   expect(peer.ofStopped(scope, 2_000, ['aaaaaaaa12345678'])).toEqual([])
   expect(peer.ofStopped(scope, 36_000, [])).toEqual([])
 })

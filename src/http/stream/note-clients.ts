@@ -6,7 +6,6 @@ import type { ClientDescription, ClientKind, Poll } from '../../receipts/client.
 import { pollerOf } from '../../receipts/client.ts'
 import type { ConnectedClients } from '../../receipts/connected-clients.ts'
 import { StreamClient } from '../../receipts/stream-client.ts'
-import type { NodeReceipt } from '../../schemas/receipt.ts'
 import type { Caller } from '../access/authenticator.ts'
 import { scopeOfRequest } from '../access/scope.ts'
 import { onClose } from '../transport/on-close.ts'
@@ -21,8 +20,8 @@ declare module 'fastify' {
   }
   interface FastifyInstance {
     readonly clients: ConnectedClients
-    /** Returns what `GET /flags/:key/reach` at another node reports about this one. */
-    answerNode(question: unknown): Promise<NodeReceipt | undefined>
+    /** Returns what `GET /flags/:key/reach` at another node needs from this one. */
+    answerNode(question: unknown): Promise<unknown>
   }
 }
 

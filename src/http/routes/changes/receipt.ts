@@ -38,15 +38,23 @@ export function receiptRoute(
   {
     catalog,
     census,
+    clients,
     node,
     askNode,
     reachHere,
-  }: Pick<RouteServices, 'askNode' | 'catalog' | 'census' | 'node' | 'reachHere'>,
+  }: Pick<RouteServices, 'askNode' | 'catalog' | 'census' | 'clients' | 'node' | 'reachHere'>,
 ): void {
   async function ask(member: MeshMember, question: ReceiptQuestion): Promise<Asked> {
     if (member.state === 'dead') return [member, undefined]
     const response = nodeReceipt.safeParse(await askNode?.(member.address, question))
     return [member, response.data]
+  }
+
+  /** Returns the clients of stopped nodes that have not returned to another one. */
+  async function findAbsent(question: ReceiptQuestion, memberIds: readonly string[]) {
+    const stopped = census?.ofStopped(question, nodeTime.wallMs(), memberIds) ?? []
+    const absent = stopped.map(async (former) => ({ ...(await clients.withoutReturned(former)), node: former.node }))
+    return (await Promise.all(absent)).filter(({ count }) => count > 0)
   }
 
   app.route({
@@ -71,11 +79,12 @@ export function receiptRoute(
       // Other environments inherit from `default`.
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
       const others = otherNodes(node)
+      // First, so that the counts of the nodes include every client that has returned.
+      const stopped = await findAbsent(question, [node.id, ...others.map(({ id }) => id)])
       const all = await Promise.all([
         reachHere(question).then((response): Asked => [{ name: node.name, url: node.url, state: 'alive' }, response]),
         ...others.map((member) => ask(member, question)),
       ])
-      const stopped = census?.ofStopped(question, nodeTime.wallMs(), [node.id, ...others.map(({ id }) => id)]) ?? []
       return { key, namespace, version, ...summaryOf(all, stopped), switch: switchOf(catalog, question, all) }
     },
   })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { ProgramStreams } from '../../src/receipts/program-streams.ts'
+import { RecentReports } from '../../src/receipts/recent-reports.ts'
 import { StreamClient } from '../../src/receipts/stream-client.ts'
 
 const description = { namespace: 'default', environment: 'default', name: 'shop', address: '10.0.0.1' }
@@ -10,7 +11,11 @@ function confirmedAfter(...reports: readonly (readonly [connection: number, atMs
   const streams = new ProgramStreams()
   for (let i = 0; i < 3; i++)
     streams.add(Object.assign(new StreamClient({ ...description, kind: 'LaunchDarkly SDK' }, false), { sentMs: 0 }))
-  for (const [connection, atMs] of reports) streams.reported(connections[connection] ?? {}, atMs)
+  const recent = new RecentReports()
+  for (const [connection, atMs] of reports) {
+    recent.add('shop', connections[connection] ?? {}, atMs)
+    streams.takeReports(recent.of('shop'))
+  }
   return [...streams].filter(({ currentMs }) => currentMs === 0).length
 }
 

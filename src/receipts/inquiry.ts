@@ -1,0 +1,22 @@
+import { z } from 'zod'
+
+const name = z.string().max(16)
+const wallMs = z.number()
+
+/**
+ * What a node asks all nodes about a client, because a load balancer passes each request of the client to any of them.
+ * Each node responds with a list of numbers.
+ */
+export const inquiry = z.union([
+  // How many streams has this program opened since that time?
+  z.tuple([z.literal('streams'), name, wallMs]),
+  // With program, poller, last poll and last unchanged poll: 1 if the node counts this client itself.
+  z.tuple([z.literal('poll'), name, name, wallMs, wallMs]),
+  // How many milliseconds ago did the last processes of this program report? At most that many.
+  z.tuple([z.literal('reports'), name, z.int().min(1)]),
+])
+export type Inquiry = z.infer<typeof inquiry>
+
+export function sumOf(numbers: readonly number[] = []): number {
+  return numbers.reduce((sum, number) => sum + number, 0)
+}

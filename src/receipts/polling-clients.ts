@@ -1,0 +1,80 @@
+import { pollingClientsMax } from '../base/limits.ts'
+import { nodeTime } from '../base/node-time.ts'
+import type { Client, Poll } from './client.ts'
+
+/** The assumed interval of a client that has polled once. */
+const firstIntervalMs = 30_000
+const intervalMsMax = 3_600_000
+
+/** A client after one of its polls. */
+export interface PollingClient extends Client, Pick<Poll, 'id' | 'program'> {
+  readonly everyMs: number
+  /** The time of the poll, which nodes compare. */
+  readonly seenWallMs: number
+  /** The time of the last poll without a change, or 0. Clients with a stream send those only at known times. */
+  readonly unchangedWallMs: number
+}
+
+/** The clients that poll this node. Each counts until it has missed more than one poll. */
+export class PollingClients {
+  /** In the order of their last polls. */
+  readonly #clients = new Map<string, PollingClient>()
+  #unlistedUntilMs = 0
+
+  /** True while clients poll for which the list has no room. */
+  get hasUnlisted(): boolean {
+    return performance.now() < this.#unlistedUntilMs
+  }
+
+  /** `id` and `program` replace the long names in the poll. */
+  add(id: string, program: string, { description, isUnchanged, statedIntervalMs, startedMs }: Poll): void {
+    const earlier = this.#clients.get(id)
+    const seenMs = performance.now()
+    const seenWallMs = Math.floor(nodeTime.wallMs())
+    const unchangedWallMs = isUnchanged ? seenWallMs : (earlier?.unchangedWallMs ?? 0)
+    // Without a statement, the interval stays above the observed ones.
+    const observedMs = earlier ? Math.max(seenMs - earlier.seenMs, earlier.everyMs * 0.8) : firstIntervalMs
+    const everyMs = Math.min(statedIntervalMs ?? observedMs, intervalMsMax)
+    this.#clients.delete(id)
+    this.#clients.set(id, {
+      id,
+      program,
+      description,
+      seenMs,
+      currentMs: startedMs,
+      everyMs,
+      seenWallMs,
+      unchangedWallMs,
+    })
+    if (this.#clients.size > pollingClientsMax) this.#unlistOldest()
+  }
+
+  has(id: string): boolean {
+    return this.#clients.has(id)
+  }
+
+  delete(id: string): void {
+    this.#clients.delete(id)
+  }
+
+  /** True if the client counts here with a poll after that time. */
+  hasPolledAfter(id: string, wallMs: number): boolean {
+    const client = this.#clients.get(id)
+    return client !== undefined && client.seenWallMs > wallMs && performance.now() < endMsOf(client)
+  }
+
+  live(): readonly PollingClient[] {
+    const nowMs = performance.now()
+    return [...this.#clients.values()].filter((client) => nowMs < endMsOf(client))
+  }
+
+  #unlistOldest(): void {
+    const oldest = this.#clients.values().next().value as PollingClient
+    this.#clients.delete(oldest.id)
+    this.#unlistedUntilMs = Math.max(this.#unlistedUntilMs, endMsOf(oldest))
+  }
+}
+
+function endMsOf({ seenMs, everyMs }: PollingClient): number {
+  return seenMs + 2 * everyMs
+}
