@@ -29,6 +29,7 @@ import type { FrameSender } from './server/read-frame.ts'
 import type { ResponseCache } from './server/response-cache.ts'
 import type { ChangeRounds } from './stream/change-rounds.ts'
 import type { Frames } from './stream/frames.ts'
+import type { PeerProgress } from './stream/peer-progress.ts'
 import type { RecentChanges } from './stream/recent-changes.ts'
 import type { EventStreams } from './stream/sse.ts'
 import type { Budgets } from './transport/budgets.ts'
@@ -142,6 +143,7 @@ export interface RouteServices extends NodeApi {
   readonly nodes: () => NodeHeaders
   readonly recent: RecentChanges
   readonly changes: ChangeRounds
+  readonly peerProgress: PeerProgress
   readonly frames: Frames
   readonly streams: EventStreams
   /** The clients that keep flags in memory. */

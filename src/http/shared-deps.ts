@@ -31,6 +31,7 @@ import { createResponseCache } from './server/response-cache.ts'
 import type { NodeApi, RouteServices } from './services.ts'
 import { ChangeRounds } from './stream/change-rounds.ts'
 import { createFrames } from './stream/frames.ts'
+import { PeerProgress } from './stream/peer-progress.ts'
 import { recentChanges } from './stream/recent-changes.ts'
 import { createEventStreams } from './stream/sse.ts'
 import { createBudgets } from './transport/budgets.ts'
@@ -85,8 +86,8 @@ export function createSharedDeps(
   for (const feature of features) feature.metrics?.(registry)
   const recent = recentChanges(catalog)
   const flagTimes = new FlagTimes(catalog)
-  // After `recent`, which collects the changes that readers have missed, and after `flagTimes`, because clients confirm
-  // the time at which a round started.
+  const peerProgress = new PeerProgress({ catalog, node, onProgress: () => changes.notify() })
+  // Its readers use the three listeners above, so these must receive each change first.
   const changes = new ChangeRounds(catalog)
   node.onIsolated(() => {
     streams.review()
@@ -119,6 +120,7 @@ export function createSharedDeps(
     logError,
     nodes: neighbours(node),
     peerHeaders: () => peerAgreement(node),
+    peerProgress,
     recent,
     registry,
     relayedStreams,
@@ -146,6 +148,7 @@ export function createSharedDeps(
       stopReviewing()
       streams.close()
       changes.stop()
+      peerProgress.stop()
       reachParts.flagTimes.stop()
       recent.stop()
     },

@@ -31,11 +31,14 @@ export class StreamClient implements Client {
     this.canAnswer = canRespond
   }
 
-  /** Returns the text of a question for the client, to send after all changes. undefined if there is none. */
-  takeQuestion(nodeId: string): string | undefined {
-    if (!this.isDue) return undefined
+  /**
+   * Returns the text of a question for the client, to send after all changes. undefined if there is none. The answer
+   * confirms no change after `coveredMs`.
+   */
+  takeQuestion(nodeId: string, coveredMs: number): string | undefined {
+    if (!this.isDue || coveredMs < (this.owesSinceMs ?? 0)) return undefined
     this.isDue = false
-    this.askedMs = performance.now()
+    this.askedMs = Math.min(performance.now(), coveredMs)
     // Whole microseconds, so that the requests of all clients have the same length.
     return `${this.id}:${Math.floor(this.askedMs * 1_000)}:${nodeId}`
   }

@@ -9,8 +9,8 @@ import type { AckRequest, Replication } from './write-options.ts'
 
 /** Default time to wait for the disks of peers. */
 const diskAckMs = 500
-/** Further time for the peers to fetch and compile a large write: about 10 s for 10,000 flags. */
-const peerWaitMsPerRegister = 0.25
+/** Further time for slow peers to fetch and compile a large write. A new flag has four registers. */
+const peerWaitMsPerRegister = 1
 
 /** A write that is visible and on the disk of this node. */
 export interface DurableWrite {

@@ -17,7 +17,7 @@ const waitingMax = 500
 const pauseMs = 100
 const pauseMsMax = 2_000
 /** Milliseconds for which the page asks again for a version that the stream has announced. */
-const lagMsMax = 10_000
+const lagMsMax = 60_000
 
 interface Page {
   readonly flags: readonly Flag[]

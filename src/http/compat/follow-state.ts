@@ -85,10 +85,7 @@ export async function followState(
       address: networkOf(request.ip),
       isAdmitted: () => isAdmitted(request),
       endsMs: request.accessEndsMs,
-      catchUp: () => {
-        update()
-        return undefined
-      },
+      catchUp: update,
     })
     client = kind && noteStream(clients, reply, { kind, canAnswer: false })
     return opened

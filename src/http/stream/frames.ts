@@ -90,12 +90,17 @@ export interface Frames {
   shared(reader: Reader): Reader
   /** Returns the frame for a client that has last seen the root `lastSeen`, or undefined if it has missed nothing. */
   missed(reader: Reader, lastSeen: string): Buffer | undefined
+  /** Returns the frame that makes a client load its flags. */
+  resync(dialect: DialectName): Buffer
+  /** Returns what a frame of `missed` says about the changes. */
+  contentOf(frame: Buffer): 'definitions' | 'versions' | 'nothing'
 }
 
 export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent: RecentChanges): Frames {
   /** Keyed by reader and last seen root, which are equal for most clients. */
   const missedFrames = new BoundedCache<string, Buffer | null>(missedFramesMax)
   const readers = new BoundedCache<string, Reader>(readersMax)
+  const contents = new WeakMap<Buffer, 'definitions' | 'versions'>()
   let missedRoot = ''
   /** The last result, which most clients share. */
   let latest: { readonly reader: Reader; readonly lastSeen: string; readonly frame: Buffer | undefined } | undefined
@@ -116,7 +121,9 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
     if (count === 0) return undefined
     const dialect = dialects[reader.dialect]
     if (count > changedMax) return dialect.resync(root)
-    const frame = dialect.changed(root, change, definitionsFor(reader, change))
+    const definitions = definitionsFor(reader, change)
+    const frame = dialect.changed(root, change, definitions)
+    if (dialect !== ofrep) contents.set(frame, definitions ? 'definitions' : 'versions')
     return frame.length > streamFrameBytesMax ? dialect.resync(root) : frame
   }
 
@@ -135,6 +142,8 @@ export function createFrames(catalog: Pick<Catalog, 'root' | 'ruleset'>, recent:
     newest: recent.newest,
     question: (dialect, text) => dialects[dialect].question(text, recent.current()),
     greeting: (dialect) => dialects[dialect].greeting(recent.current()),
+    resync: (dialect) => dialects[dialect].resync(recent.current()),
+    contentOf: (frame) => contents.get(frame) ?? 'nothing',
 
     shared(reader) {
       const name = JSON.stringify(reader)

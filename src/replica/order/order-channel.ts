@@ -37,9 +37,9 @@ export class OrderChannel {
     return this.#debts.size === 0
   }
 
-  /** True if the peer has not responded for `peerWaitMs`. Its other packets do not show that it hears this node. */
-  isSilent(peer: Peer): boolean {
-    return (this.#debts.get(peer)?.sinceResponseMs ?? 0) >= peerWaitMs
+  /** True if the peer has not responded for this time. Its other packets do not show that it hears this node. */
+  isSilent(peer: Peer, forMs = peerWaitMs): boolean {
+    return (this.#debts.get(peer)?.sinceResponseMs ?? 0) >= forMs
   }
 
   send(peer: Peer, message: OrderMessage): void {

@@ -12,7 +12,8 @@ const repeatedMax = 128
 /** A change for which somebody waits. */
 interface AwaitedChange {
   readonly name: string
-  readonly deadlineMs: number
+  readonly sentMs: number
+  readonly limitMs: number
   readonly checks: readonly Check[]
   readonly lacking: Set<Peer>
 }
@@ -34,7 +35,7 @@ export class SentChecks {
   send(now: Now, name: string, witnesses: readonly Witness[], limitMs: number): void {
     const checks = witnesses.map(({ key, stamp }): Check => ({ kind: 'check', number: this.#nextNumber(), key, stamp }))
     const peers = checks.length === 0 ? [] : this.#deps.peers.all().filter(({ takesTurns }) => takesTurns !== false)
-    const change = { name, deadlineMs: now.monotonicMs + limitMs, checks, lacking: new Set(peers) }
+    const change = { name, sentMs: now.monotonicMs, limitMs, checks, lacking: new Set(peers) }
     this.#changes.set(name, change)
     for (const peer of peers)
       for (const check of checks) {
@@ -70,7 +71,7 @@ export class SentChecks {
 
   onTick(now: Now): void {
     for (const change of this.#changes.values()) {
-      if (now.monotonicMs >= change.deadlineMs) this.#end(change)
+      if (now.monotonicMs - change.sentMs >= change.limitMs) this.#end(change)
       else this.#endIfServed(change)
     }
   }
@@ -81,8 +82,9 @@ export class SentChecks {
     return this.#lastNumber
   }
 
+  /** A large change can itself keep a peer silent, so its own limit applies. */
   #endIfServed(change: AwaitedChange): void {
-    if (change.lacking.values().every((peer) => this.#channel.isSilent(peer))) this.#end(change)
+    if (change.lacking.values().every((peer) => this.#channel.isSilent(peer, change.limitMs))) this.#end(change)
   }
 
   #end({ name, checks, lacking }: AwaitedChange): void {

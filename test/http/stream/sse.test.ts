@@ -87,7 +87,7 @@ test('a stream ends when its key expires, and receives nothing afterwards', () =
 test('a reader that falls behind is sent nothing more until it has read all, and then what it missed, once', () => {
   const { streams } = createStreams()
   const [slow, quick] = [new Reader(), new Reader()]
-  const catchUp = vi.fn(() => eventFrame('resync', 'cd', 0))
+  const catchUp = vi.fn((): void => void stream.push(eventFrame('resync', 'cd', 0)))
   const stream = streams.open(options(slow, { catchUp }))
   const beside = streams.open(options(quick))
   slow.reads = false
@@ -107,7 +107,10 @@ test('a slow reader receives the missed events when it reads again', async () =>
   const opened: { push(frame: Buffer): boolean }[] = []
   const server = createServer((_request, sink) => {
     const start = () => void sink.writeHead(200)
-    opened.push(streams.open(options(sink, { start, catchUp: () => Buffer.from('the rest') })))
+    const stream = streams.open(
+      options(sink, { start, catchUp: (): void => void stream.push(Buffer.from('the rest')) }),
+    )
+    opened.push(stream)
   }).listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await once(server, 'listening')
@@ -188,7 +191,9 @@ test('streams that wait for the same large frames stay open, also with TLS', () 
 
 test('with TLS, a stream holds one slice of a large frame, and receives nothing else until its end', async () => {
   const reader = Object.assign(new Reader(), { socket: Object.assign(new Writable(), { encrypted: true }) })
-  const stream = createStreams().streams.open(options(reader, { catchUp: () => Buffer.from('the rest') }))
+  const stream = createStreams().streams.open(
+    options(reader, { catchUp: (): void => void stream.push(Buffer.from('the rest')) }),
+  )
   const frame = eventFrame('put', 'ab', 'x'.repeat(100_000))
   reader.reads = false
   expect([stream.push(frame, 'own'), stream.push(kilobyte)]).toEqual([true, false])
