@@ -10,6 +10,7 @@ import { nodeEnv } from './scripts/runtime.ts'
 const root = import.meta.dirname
 const minute = 60_000
 const netnsTests = 'test/e2e/netns/*.test.ts'
+const oneServerTests = 'test/e2e/one-server/*.test.ts'
 const slowTests = 'test/**/*.slow.test.ts'
 
 /** The tests whose number of inputs or duration a variable sets. */
@@ -47,9 +48,13 @@ export default defineConfig({
     expect: { poll: { timeout: minute } },
     projects: [
       project('unit', 10 * minute, { include: ['test/**/*.test.ts'], exclude: [slowTests, 'test/e2e/**'] }),
-      project('nodes', 10 * minute, { include: [slowTests, 'test/e2e/*.test.ts'] }),
+      project('nodes', 10 * minute, { include: [slowTests, 'test/e2e/*.test.ts', oneServerTests] }),
       // Each folder has a step of `.ci/run`, which installs the programs that it needs.
-      project('e2e', 20 * minute, { include: ['test/e2e/*/**/*.test.ts'], exclude: [netnsTests], maxWorkers: 2 }),
+      project('e2e', 20 * minute, {
+        include: ['test/e2e/*/**/*.test.ts'],
+        exclude: [netnsTests, oneServerTests],
+        maxWorkers: 2,
+      }),
       // These tests mostly wait until nodes detect a fault.
       project('netns', 10 * minute, { include: [netnsTests], maxWorkers: 4 }),
       project('sim', 30 * minute, { include: ['test/simulator/*.sim.ts'], maxWorkers: 2 }),
