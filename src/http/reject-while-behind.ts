@@ -6,7 +6,10 @@ import { checkReady } from './routes/health.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
 import type { App } from './types.ts'
 
-/** Time for which a starting node holds a request. Discovery and an ordinary join take about one second. */
+/**
+ * Time for which a starting node holds requests, from the first one. Discovery and an ordinary join take about one
+ * second. During a longer start, a proxy should try the next node at once.
+ */
 const heldMs = 3_000
 const checkEveryMs = 10
 
@@ -24,10 +27,13 @@ interface BehindDeps {
  */
 export function rejectWhileBehind(app: App, deps: BehindDeps): void {
   const { node } = deps
+  let heldUntilMs: number | undefined
 
   async function admit(request: FastifyRequest): Promise<void> {
-    for (let waitedMs = 0; node.behind() === 'starting' && waitedMs < heldMs; waitedMs += checkEveryMs)
-      await delay(checkEveryMs)
+    if (node.behind() === 'starting') {
+      heldUntilMs ??= performance.now() + heldMs
+      while (node.behind() === 'starting' && performance.now() < heldUntilMs) await delay(checkEveryMs)
+    }
     if (mustUseOtherNode(request, deps)) checkReady(node)
   }
 

@@ -30,12 +30,15 @@ test('a read continues at the next node if the first one does not respond, and a
   expect(other.heard).toHaveLength(1)
 })
 
-test('a read continues at the next node if the first one is not ready, and a change does not', async () => {
+test('a request continues at the next node if the first one is not ready, but not a change that can take effect', async () => {
   const problem = { detail: 'waiting for discovery', code: 'NOT_READY' }
   const [starting, other] = [await startFakeNode(503, problem), await startFakeNode(200, { flags: [] })]
   const client = () => createApiClient({ urls: `${starting.url},${other.url}` })
   expect(await client().request({ method: 'GET', path: '/export' })).toEqual({ flags: [] })
-  await expect(client().request({ method: 'POST', path: '/flags' })).rejects.toThrow('waiting for discovery')
+  const change = { method: 'POST', path: '/flags' } as const
+  expect(await client().request(change)).toEqual({ flags: [] })
+  const stalled = await startFakeNode(503, { detail: 'The disk does not respond.', code: 'WRITE_UNCONFIRMED' })
+  await expect(createApiClient({ urls: `${stalled.url},${other.url}` }).request(change)).rejects.toThrow('The disk')
   await expect(createApiClient({ urls: starting.url }).request({ method: 'GET', path: '/export' })).rejects.toThrow(
     'waiting for discovery',
   )

@@ -41,6 +41,7 @@ test('without options or variables the defaults of the contract hold', () => {
     advertise: null,
     advertisedPorts: { mesh: null, http: null },
     publicUrl: null,
+    balancerUrl: null,
     trustedProxies: [],
     cluster: 'flags',
     multicast: { host: '239.255.70.71', port: 7947 },

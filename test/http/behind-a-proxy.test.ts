@@ -123,6 +123,6 @@ test('a new node without the data of its peers lets the proxy try another one, i
   expect(await statuses()).toEqual([401, 200, 200])
   node.ready = 'waiting for discovery'
   expect(await statuses()).toEqual([503, 503, 503])
-  await as(key, 'POST', '/flags', { key: 'f' })
+  node.ready = null
   expect(await statuses()).toEqual([401, 200, 200])
 })

@@ -120,6 +120,6 @@ test('a node that waits for the flags of its peers exports no empty backup', asy
   node.ready = 'waiting for discovery'
   expect(await send('GET', '/export')).toMatchObject({ status: 503, json: { code: 'NOT_READY' } })
   expect((await send('POST', '/import?keepUnset=true', { flags: [{ key: 'a' }] })).status).toBe(503)
-  expect((await send('POST', '/import', { flags: [{ key: 'a' }] })).status).toBe(200)
+  node.ready = null
   expect((await send('GET', '/export')).status).toBe(200)
 })

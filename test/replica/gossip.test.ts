@@ -303,7 +303,7 @@ test('of more news than may wait the oldest are dropped', () => {
 })
 
 test('packets are filled, and what fits none is announced', () => {
-  const room = packetBytesMax - 38
+  const room = packetBytesMax - 40
   const overhead = packedBytesMax(rumorOf('k1000', 1, 0).record) + 2
   const packetsFor = (rumors: readonly Rumor[], profile: Partial<GossipProfile> = {}) => {
     const { hear, take } = gossipAmong(1, profile)

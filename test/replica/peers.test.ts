@@ -43,7 +43,14 @@ test('who comes back is unheard', () => {
   const table = tableOf(['a', 'b'])
   Object.assign(table.get('a') as Peer, { root: 'known', syncFailures: 3, awaitsAnswer: true })
   const unheard = { root: '', lastHeardMs: Number.NEGATIVE_INFINITY, differsSinceMs: null }
-  const never = { syncDueMs: 0, syncNotBeforeMs: 0, syncFailures: 0, awaitsAnswer: false, isLeaving: false }
+  const never = {
+    syncDueMs: 0,
+    syncNotBeforeMs: 0,
+    syncFailures: 0,
+    awaitsAnswer: false,
+    isLeaving: false,
+    mayLackWrites: true,
+  }
   expect(table.add('a', 'new')).toEqual({ address: 'a', id: 'new', ...unheard, ...never })
   expect(names(table.all()).sort()).toEqual(['a', 'b'])
 })

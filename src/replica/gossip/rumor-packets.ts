@@ -5,10 +5,10 @@ import { noStamp } from '../../crdt/stamp.ts'
 import type { AckTarget, Announcement, Rumor } from '../wire/wire-fields.ts'
 
 /**
- * Maximum size of a packet without its rumors: prefix 7, array 1, root 10, clock 9, lead 1 and flags 3, and the headers
- * of the lists 8.
+ * Maximum size of a packet without its rumors: prefix 7, array 1, root 10, clock 9, lead 1 and flags 5, and the headers
+ * of the lists 7.
  */
-const packetOverheadBytes = 39
+const packetOverheadBytes = 40
 const roomBytes = packetBytesMax - packetOverheadBytes
 
 export interface RumorPacket {

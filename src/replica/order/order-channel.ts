@@ -77,10 +77,11 @@ export class OrderChannel {
   }
 
   flush(now: Now): void {
+    const { outbox } = this.#deps
     for (const [{ address, takesTurns }, messages] of this.#unsent) {
-      // Any packet of a peer shows whether its release knows these messages.
-      const answer = takesTurns === undefined
-      for (const order of splitIntoPackets(messages)) this.#deps.outbox.sendPacket(now, [address], { order, answer })
+      if (takesTurns) for (const order of splitIntoPackets(messages)) outbox.sendPacket(now, [address], { order })
+      // Any packet of the peer shows whether its release knows these messages.
+      else outbox.sendPacket(now, [address], { answer: true })
     }
     this.#unsent.clear()
   }

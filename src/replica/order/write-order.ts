@@ -29,12 +29,14 @@ export class WriteOrder {
   }
 
   onPacket(now: Now, peer: Peer, { order, root }: Packet): void {
+    const isFirst = peer.takesTurns === undefined
     peer.takesTurns = order !== undefined
     if (root === this.#deps.map.root()) peer.mayLackWrites = false
     if (!order) {
       this.forget(peer)
       return
     }
+    if (isFirst) for (const request of this.#openRequestsTo(peer)) this.#channel.send(peer, request)
     for (const message of order) this.#onMessage(now, peer, message, root)
     if (order.some(isResponse)) this.#channel.onResponse(peer, this.#openRequestsTo(peer).length > 0)
   }

@@ -107,6 +107,8 @@ const toAllBit = 256
 const leavingBit = 512
 /** Position of `farewell` (16 bits). */
 const farewellShift = 10
+/** Set by releases with turns. */
+const turnsBit = 1 << 26
 
 /** `remaining` is above the bits in the flags of a sync frame. */
 const remainingUnit = 32
@@ -124,7 +126,8 @@ export function packetFields(packet: Packet): unknown[] {
     packet.rumors.map(({ record, ask }) => [packRecord(record), packAsk(ask)]),
     packet.announcements.map(({ key, stamp, ask }) => [key, packStamp(stamp), packAsk(ask)]),
     packet.acks.map(({ stamp, index }) => [packStamp(stamp), index]),
-    ...(packet.order ? [packet.order.map(packOrderMessage)] : []),
+    // The first releases reject a further field, so they receive no such messages.
+    ...(packet.order?.length ? [packet.order.map(packOrderMessage)] : []),
   ]
 }
 
@@ -147,14 +150,14 @@ export function readPacket(fields: readonly unknown[]): Packet | undefined {
   const [toAll, others] = [(flags & toAllBit) !== 0, (flags >> othersShift) & 15]
   const [leaving, farewell] = [(flags & leavingBit) !== 0, (flags >>> farewellShift) & 0xffff]
   const state = { root, wallMs, aheadMs, durable, answer, syncHint, toAll, others, leaving, farewell }
-  const order = Array.isArray(lists[3]) && lists[3].flatMap((packed) => unpackOrderMessage(packed) ?? [])
+  const order = (flags & turnsBit) !== 0 && readOrder(lists[3])
   return { ...state, rumors, announcements, acks, ...(order && { order }) }
 }
 
-function packFlags({ durable, answer, syncHint, toAll, others, leaving, farewell }: Packet): number {
+function packFlags({ durable, answer, syncHint, toAll, others, leaving, farewell, order }: Packet): number {
   const bits =
     (durable ? 1 : 0) | (answer ? 2 : 0) | (syncHint ? 4 : 0) | (toAll ? toAllBit : 0) | (leaving ? leavingBit : 0)
-  return bits | (others << othersShift) | (farewell << farewellShift)
+  return bits | (others << othersShift) | (farewell << farewellShift) | (order ? turnsBit : 0)
 }
 
 export function frameFields(frame: Frame): unknown[] {
@@ -240,6 +243,10 @@ function readAll<T>(items: unknown, read: (item: unknown) => T | undefined): T[]
     all.push(one)
   }
   return all
+}
+
+function readOrder(items: unknown): OrderMessage[] {
+  return Array.isArray(items) ? items.flatMap((packed) => unpackOrderMessage(packed) ?? []) : []
 }
 
 function readRumor(item: unknown): Rumor | undefined {

@@ -18,9 +18,10 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
     root: () => 'own',
     write: () => ({ id: ++id, stamp }),
   } as unknown as Collection
+  const servingPeers = new ServingPeers(collection, () => ({ monotonicMs: nowMs, wallMs: nowMs }))
   const writes = createDurableWrites({
     collection,
-    servingPeers: new ServingPeers(collection, () => ({ monotonicMs: nowMs, wallMs: nowMs })),
+    servingPeers,
     onWrite: () => undefined,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
     delay: (ms) => new Promise((ring) => timers.push({ atMs: nowMs + ms, ring })),
@@ -46,6 +47,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   /** Reports the result of a write, whose id is its position. */
   async function report(event: ReplicaEvent): Promise<void> {
     writes.onEvent(event)
+    servingPeers.onEvent(event)
     await pass(50)
   }
   return { writes, write, pass, report }
@@ -96,6 +98,7 @@ test('a write that waits for one peer ends with its acknowledgement, long before
   const { writes, pass, report } = createWrites(['', ''])
   const written = writes.write([{ key: 'a', value: null }], { ack: 'one', timeoutMs: 60_000 })
   await report({ type: 'written', id: 1, stamp })
+  await report({ type: 'served', name: stamp, lacking: [] })
   const results: unknown[] = []
   void written.then(async ({ replication }) => results.push((await replication)?.replicated))
   await pass(1_000)
