@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freeUdpPort } from '../../../scripts/cluster/free-ports.ts'
 import { convergence } from './api.ts'
-import { type NodeProcess, spawnMain, whenReady } from './launch.ts'
+import { type LaunchOptions, type NodeProcess, spawnMain, whenReady } from './launch.ts'
 
 /**
  * Real nodes on loopback. Each is a process with its own directory. They discover each other by multicast on a port of
@@ -15,15 +15,17 @@ export class MeshOfNodes {
   readonly directory = mkdtempSync(join(tmpdir(), 'flags-bench-'))
   readonly #children: ChildProcess[] = []
   readonly #common: readonly string[]
+  readonly #options: LaunchOptions
 
-  private constructor(multicastPort: number) {
+  private constructor(multicastPort: number, options: LaunchOptions) {
+    this.#options = options
     const place = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--cluster', `bench-${process.pid}`]
     this.#common = [...place, '--multicast', `239.255.70.71:${multicastPort}`]
   }
 
   /** Starts `count` nodes and waits until they see each other. */
-  static async start(count: number): Promise<MeshOfNodes> {
-    const mesh = new MeshOfNodes(await freeUdpPort())
+  static async start(count: number, options: LaunchOptions = {}): Promise<MeshOfNodes> {
+    const mesh = new MeshOfNodes(await freeUdpPort(), options)
     process.once('exit', () => mesh.#killAll())
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
     await Promise.all(Array.from({ length: count }, () => mesh.add()))
@@ -40,7 +42,7 @@ export class MeshOfNodes {
 
   /** Starts the process of a node without waiting for it. */
   launch(directory = this.newDirectory(), args: readonly string[] = []): ChildProcess {
-    const child = spawnMain([...this.#common, '--data-dir', directory, ...args])
+    const child = spawnMain([...this.#common, '--data-dir', directory, ...args], this.#options)
     this.#children.push(child)
     return child
   }
