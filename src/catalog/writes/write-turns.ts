@@ -6,7 +6,7 @@ import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 export interface Turn {
   /** False if the request has waited for too long. It is then concurrent with the writes at other nodes. */
   readonly isGranted: boolean
-  /** The registers of the stops that arrived while the request waited. See `WriteOptions`. */
+  /** The registers of the stops that have overtaken the request. See `WriteOptions`. */
   readonly laterStops: ReadonlySet<string>
   /** Call it when the peers serve the writes of the request, also after an error. */
   end(): void
@@ -16,7 +16,12 @@ export interface Turn {
 export class WriteTurns {
   readonly #collection: Pick<Collection, 'requestTurn' | 'endTurn'>
   readonly #now: () => Now
-  readonly #waiting = new Map<number, { readonly start: (turn: Turn) => void; readonly laterStops: Set<string> }>()
+  readonly #waiting = new Map<
+    number,
+    { readonly start: (isGranted: boolean) => void; readonly laterStops: Set<string> }
+  >()
+  /** The later stops of all requests that wait or run. */
+  readonly #open = new Set<Set<string>>()
   #lastId = 0
 
   constructor(collection: Pick<Collection, 'requestTurn' | 'endTurn'>, now: () => Now) {
@@ -27,25 +32,30 @@ export class WriteTurns {
   /** Resolves within `turnWaitMs`, and never rejects. */
   take(): Promise<Turn> {
     const id = ++this.#lastId
-    return new Promise((start) => {
-      this.#waiting.set(id, { start, laterStops: new Set() })
+    const laterStops = new Set<string>()
+    const end = () => {
+      this.#open.delete(laterStops)
+      this.#collection.endTurn(this.#now(), id)
+    }
+    this.#open.add(laterStops)
+    return new Promise((resolve) => {
+      this.#waiting.set(id, { start: (isGranted) => resolve({ isGranted, laterStops, end }), laterStops })
       this.#collection.requestTurn(this.#now(), id)
     })
   }
 
-  /** Takes registers that a peer has changed, or that this node has begun to write. */
-  noteRegisters(registerKeys: readonly string[]): void {
-    if (this.#waiting.size === 0) return
+  /** Takes the registers of a local write. It cannot overtake requests that run, because locks keep their order. */
+  onWrite(registerKeys: readonly string[]): void {
     for (const key of registerKeys.filter(isStopKey))
       for (const { laterStops } of this.#waiting.values()) laterStops.add(key)
   }
 
   onEvent(event: ReplicaEvent): void {
-    if (event.type === 'changed' && !event.local) this.noteRegisters(event.keys)
-    if (event.type !== 'turn') return
-    const { id, isGranted } = event
-    const waiting = this.#waiting.get(id)
-    this.#waiting.delete(id)
-    waiting?.start({ isGranted, laterStops: waiting.laterStops, end: () => this.#collection.endTurn(this.#now(), id) })
+    if (event.type === 'turn') {
+      this.#waiting.get(event.id)?.start(event.isGranted)
+      this.#waiting.delete(event.id)
+    } else if (event.type === 'changed' && !event.local) {
+      for (const key of event.keys.filter(isStopKey)) for (const laterStops of this.#open) laterStops.add(key)
+    }
   }
 }
