@@ -15,3 +15,8 @@ test('nodes without stops lose switch-offs', async () => {
   const releases = { isEarlier: () => true, checksEarlier: true }
   await expect(runStopChaos(12, 3, 10_000, releases)).rejects.toThrow(/is on in .* although .* turned it off/)
 })
+
+test('a switch-off that arrives while another node plans the rename of its flag stays in effect', async () => {
+  const { renames } = await runStopChaos(1_004, 5, 6_000)
+  expect(renames).toBeGreaterThan(0)
+})
