@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks all states of the models (test/simulator/model) with Spin, and that each rejects two wrong rules. Prints the
-# shortest trace of each failure.
+# Checks all states of the models (test/simulator/model) with Spin, and that each rejects some wrong rules. Prints
+# the shortest trace of each failure.
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 
 install_packages spin gcc libc6-dev
@@ -33,3 +33,11 @@ model=switch-off.pml
 check 'The rules for switch-offs' 0
 check 'A switch-off that is only a value' 1 -DVALUE
 check 'A switch-off that is dropped if the flag is off' 1 -DSKIP
+check 'A write that ends the stops from its wait for the turn' 1 -DLATE
+
+model=turns.pml
+check 'The rules for turns' 0
+check 'Writes end without any message' 0 -DALONE
+check 'Writes of connected nodes end without a limit' 0 -DPATIENT
+check 'A turn that ends before the peers serve the write' 1 -DPATIENT -DEARLY
+check 'A grant that counts for a later request' 1 -DPATIENT -DSTALE

@@ -4,12 +4,13 @@ import { runChaos } from './chaos.ts'
 import { runImportChaos } from './import-chaos.ts'
 import { runStopChaos } from './stop-chaos.ts'
 import { runSwimChaos } from './swim-chaos.ts'
+import { runTurnChaos } from './turn-chaos.ts'
 import { runUsageChaos } from './usage-chaos.ts'
 import { runVersionChaos } from './version-chaos.ts'
 import { runWeeks } from './weeks.ts'
 
 const usage =
-  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports | --stops] | --weeks ROUNDS] [--runs N]'
+  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports | --stops | --turns] | --weeks ROUNDS] [--runs N]'
 
 const kinds = {
   members: tellMembers,
@@ -18,12 +19,13 @@ const kinds = {
   approvals: tellApprovals,
   imports: tellImports,
   stops: tellStops,
+  turns: tellTurns,
 }
 
 /**
  * Runs one seed after another with all faults and prints the results. `--members` runs only the membership, `--usage`
  * the counters, `--versions` the versions of flags, `--approvals` protected changes, `--imports` imports of several
- * flags, and `--stops` switch-offs.
+ * flags, `--stops` switch-offs, and `--turns` the order of writes.
  */
 async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -38,6 +40,7 @@ async function main(): Promise<void> {
       approvals: { type: 'boolean', default: false },
       imports: { type: 'boolean', default: false },
       stops: { type: 'boolean', default: false },
+      turns: { type: 'boolean', default: false },
       runs: { type: 'string', default: '1' },
     },
   })
@@ -92,6 +95,11 @@ async function tellApprovals(seed: number, nodes: number, durationMs: number): P
 async function tellStops(seed: number, nodes: number, durationMs: number): Promise<string> {
   const { switchOffs, contested, renames, deletions } = await runStopChaos(seed, nodes, durationMs)
   return `${switchOffs} switch-offs, ${contested} against a later write, ${renames} renames, ${deletions} deletions`
+}
+
+function tellTurns(seed: number, nodes: number, durationMs: number): string {
+  const { written, incomplete, missedTurns } = runTurnChaos(seed, nodes, durationMs)
+  return `${written} writes, ${incomplete} that a peer did not confirm, ${missedTurns} without their turn`
 }
 
 function tellWeeks(seed: number, nodes: number, rounds: number): string {

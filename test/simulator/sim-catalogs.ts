@@ -44,6 +44,8 @@ export class SimCatalogs {
       heads: () => rules.heads(),
       root: () => rules.root(),
       peers: () => rules.peers(),
+      requestTurn: (now, id) => void (node.life === life && rules.requestTurn(now, id)),
+      endTurn: (now, id) => void (node.life === life && rules.endTurn(now, id)),
       write(...request) {
         // A crash ends all work of the catalog.
         if (node.life !== life) throw new FlagsError('NOT_READY', 'The machine is off.')

@@ -33,7 +33,7 @@ export async function runStopChaos(seed: number, nodes: number, durationMs: numb
   faults.stop()
   for (let round = 0; round <= settlings; round++) {
     // Pending writes end before the comparison.
-    for (let i = 0; i < 4; i++) await advance(simulation, everyMs)
+    for (let i = 0; i < 4 || switchOffs.isBusy; i++) await advance(simulation, everyMs)
     simulation.converge(120_000)
     await advance(simulation, everyMs)
     if (round < settlings) switchOffs.settle(simulation.running)

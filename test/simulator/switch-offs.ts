@@ -4,6 +4,7 @@ import type { RegisterChange } from '../../src/base/register.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
 import { intentOfPatch } from '../../src/catalog/writes/stops/intent.ts'
+import type { Turn } from '../../src/catalog/writes/write-turns.ts'
 import type { Collection } from '../../src/replica/ports.ts'
 import { withoutStops } from './earlier-release.ts'
 import { finished, SimCatalogs } from './sim-catalogs.ts'
@@ -13,6 +14,8 @@ import type { Simulation } from './simulation.ts'
 const namespace = 'default'
 const environments = ['default', 'production'] as const
 const actor = { id: 'sim', name: 'sim', from: '' }
+/** Most writes wait for no peer, which makes more of them concurrent. */
+const options = { actor, ack: { ack: 'none' } } as const
 /** Few changes of many flags, because a later request to turn a flag on hides an earlier fault. */
 const flagCount = 12
 const changedAtOnce = 3
@@ -27,6 +30,8 @@ interface Request {
   readonly key: string
   readonly kind: 'off' | 'hold' | 'on' | 'import' | 'other'
   readonly environments: readonly string[]
+  /** The stamps at its node before it waited for the turn. It has not seen what arrived later. */
+  readonly knownStamps?: ReadonlySet<string>
 }
 
 interface Write extends Request {
@@ -73,7 +78,7 @@ export class SwitchOffs {
   async begin(): Promise<void> {
     const flags = Array.from({ length: flagCount }, (_, index) => fileOf(`f${index}`))
     const catalog = this.#catalogs.of(this.#simulation.node(0))
-    await finished(this.#simulation, catalog.importDocument({ flags }, 'merge', namespace, { actor }))
+    await finished(this.#simulation, catalog.importDocument({ flags }, 'merge', namespace, options))
     this.#simulation.converge()
   }
 
@@ -85,6 +90,10 @@ export class SwitchOffs {
       const key = unit(random) < 0.3 && this.#catalogs.of(node).flags.get(namespace, `${first}-renamed`)
       this.#change(node, key ? key.key : first)
     }
+  }
+
+  get isBusy(): boolean {
+    return this.#simulation.running.some((node) => this.#requests.get(this.#catalogs.of(node))?.size)
   }
 
   /** Does the work of `watchStops`, at the given nodes. */
@@ -126,26 +135,34 @@ export class SwitchOffs {
     const run = (kind: Request['kind'], places: readonly string[], write: () => Promise<unknown>) =>
       this.#run(node, { key, kind, environments: places }, write)
     const isOnIn = (name: string) => catalog.ruleset.find(namespace, name, key)?.isOn(0) === true
-    const patch = (enabled: boolean, hold = false) => {
+    const patch = (enabled: boolean, hold = false, turn?: Turn) => {
       const body = patchOf(environment, enabled)
-      return catalog.flags.patch(namespace, key, body, { actor, intentOf: () => intentOfPatch(body, { hold }) })
+      return catalog.flags.patch(namespace, catalog.currentKey(namespace, key), body, {
+        ...(turn ? { actor, laterStops: turn.laterStops } : options),
+        intentOf: () => intentOfPatch(body, { hold }),
+      })
     }
     const choice = below(random, 20)
-    if (!flag) run('import', environments, () => catalog.flags.create(namespace, fileOf(key), { actor }))
+    if (!flag) run('import', environments, () => catalog.flags.create(namespace, fileOf(key), options))
     else if (choice < 6) {
       const hold = choice < 2 && !isEarlier
       // An earlier release drops a switch-off that changes nothing.
       if (!isEarlier || isOnIn(environment)) run(hold ? 'hold' : 'off', [environment], () => patch(false, hold))
+    } else if (choice < 8 && !isEarlier) {
+      this.#run(node, { key, kind: 'on', environments: [environment], knownStamps: stampsAt(node) }, async () => {
+        const turn = await catalog.turns.take()
+        await patch(true, false, turn).finally(turn.end)
+      })
     } else if (choice < 10) run('on', [environment], () => patch(true))
     else if (choice < 13)
-      run('import', environments, () => catalog.importDocument({ flags: [fileOf(key)] }, 'merge', namespace, { actor }))
+      run('import', environments, () => catalog.importDocument({ flags: [fileOf(key)] }, 'merge', namespace, options))
     else if (choice < 17) {
       const body = { ...withoutProvenance(flag), description: `edition ${below(random, 1_000)}` }
-      run('on', environments.filter(isOnIn), () => catalog.flags.put(namespace, key, body, { actor }))
-    } else if (choice < 19) run('other', [], () => catalog.flags.remove(namespace, key, { actor }))
+      run('on', environments.filter(isOnIn), () => catalog.flags.put(namespace, key, body, options))
+    } else if (choice < 19) run('other', [], () => catalog.flags.remove(namespace, key, options))
     else if (!isEarlier && key === flagOf(key)) {
       const to = `${key}-renamed`
-      this.#run(node, { key: to, kind: 'other', environments }, () => catalog.rename({ namespace, key, to }, { actor }))
+      this.#run(node, { key: to, kind: 'other', environments }, () => catalog.rename({ namespace, key, to }, options))
     }
   }
 
@@ -181,7 +198,7 @@ export class SwitchOffs {
     const request = this.#requests.get(this.#catalogs.of(node))?.get(first)
     if (entry === undefined || request === undefined) return
     const records = [...node.rules.records()]
-    const stamps = new Set<string>(records.map((record) => record.stamp))
+    const stamps = request.knownStamps ?? stampsAt(node)
     const writes = this.#writes.getOrInsert(first, [])
     const seen = new Set(writes.filter((other) => stamps.has(other.stamp)).flatMap((other) => [other, ...other.seen]))
     const own = records.filter(({ key }) => key.startsWith(`flag|${namespace}|${request.key}|switch|`))
@@ -228,6 +245,10 @@ export class SwitchOffs {
       }
     }
   }
+}
+
+function stampsAt(node: SimNode): ReadonlySet<string> {
+  return new Set(Array.from(node.rules.heads(), ({ stamp }) => stamp))
 }
 
 function mayEnd(write: Write, off: Write): boolean {

@@ -9,9 +9,12 @@
  * Checked after every step: at a node that has a switch-off, the flag is on only if a write that had seen this
  * switch-off asked for that. An import counts as asking, unless the switch-off is held.
  *
- * Two options replace a rule by that of commit 8042f97a, and must fail:
+ * A request to turn the flag on can wait for its turn (turns.pml), while switch-offs overtake it.
+ *
+ * Three options break a rule, and must fail:
  * -DVALUE  A switch-off is only a value of the switch.
  * -DSKIP   A node drops a switch-off if it shows the flag as off.
+ * -DLATE   A request ends the stops that arrived while it waited for its turn.
  */
 
 #ifndef WRITES
@@ -34,6 +37,7 @@ byte stored = 1 /* They write the switch. If they are switch-offs, they also wri
 byte turnsOn = 1
 byte asking
 byte at[NODES] = 1
+byte beforeTurn /* What node 0 had seen when a request began to wait there, or 0. The nodes are interchangeable. */
 
 /* Variables within a step. See whole-writes.pml. */
 #ifndef SHORTEST
@@ -120,6 +124,22 @@ active proctype mesh() {
             asking = asking | bit(writes);
             printf("Node %d turns the flag on in write %d\n", node, writes)
           }
+        :: d_step {
+            node == 0 && beforeTurn != 0 ->
+            write(node);
+            past[writes] = beforeTurn;
+#ifdef LATE
+            turnOn();
+#else
+            if
+            :: (stops & ~beforeTurn) == 0 -> turnOn()
+            :: else
+            fi;
+#endif
+            asking = asking | (turnsOn & bit(writes));
+            beforeTurn = 0;
+            printf("Node 0 has the turn, and makes write %d\n", writes)
+          }
         :: d_step { /* Also stands for a rollback, and for a deletion with a new creation. */
             write(node);
             if
@@ -129,6 +149,12 @@ active proctype mesh() {
             printf("Node %d imports a file in which the flag is on in write %d\n", node, writes)
           }
         fi
+      :: d_step {
+          node == 0 && beforeTurn == 0 && writes < WRITES ->
+          read(0);
+          beforeTurn = seen;
+          printf("Node 0 waits for the turn, to turn the flag on\n")
+        }
       :: writes > 0 ->
         select(other : 1 .. writes);
         skip;
