@@ -4,24 +4,26 @@ import type { Cluster } from './cluster.ts'
 
 /** A client that loses its node tries the others for a while before it returns. */
 const agreementDeadlineMs = 60_000
+const balancerUrl = 'http://balancer'
 const subject = { targetingKey: 'u' }
 
 /**
- * Applications that evaluate locally, one SDK client for each node. A node's port changes with each start, so clients
- * use stable names such as `http://node-3`.
+ * Applications that evaluate locally, one SDK client for each node. Each of their requests goes to the next node, as
+ * behind a load balancer with round robin.
  */
 export class Followers {
   readonly #cluster: Cluster
   #clients: readonly FlagsClient[] = []
+  #requests = 0
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
   }
 
   async start(): Promise<void> {
-    const urls = this.#cluster.nodes.map((node) => `http://node-${node}`)
+    const options = { urls: [balancerUrl], discover: false, reportMs: 0 }
     const locate: typeof fetch = async (input, init) => fetch(this.#locate(String(input)), init)
-    this.#clients = await Promise.all(urls.map(() => FlagsClient.connect({ urls, reportMs: 0, fetch: locate })))
+    this.#clients = await Promise.all(this.#cluster.nodes.map(() => FlagsClient.connect({ ...options, fetch: locate })))
     // Lost connections are expected. Without a listener, the clients print them.
     for (const client of this.#clients) client.on('error', () => undefined)
   }
@@ -48,23 +50,22 @@ export class Followers {
 
   /** Returns the values that a node serves, by flag key. */
   async #evaluated(): Promise<ReadonlyMap<string, unknown>> {
-    const response = await fetch(this.#locate('http://node-0/ofrep/v1/evaluate/flags'), {
+    const response = await fetch(this.#locate(`${balancerUrl}/ofrep/v1/evaluate/flags`), {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ context: subject }),
     })
-    if (!response.ok) throw new Error(`node 0 does not evaluate: status ${response.status}`)
+    if (!response.ok) throw new Error(`a node does not evaluate: status ${response.status}`)
     const { flags } = (await response.json()) as { flags: readonly { readonly key: string; readonly value: unknown }[] }
     return new Map(flags.map(({ key, value }) => [key, value]))
   }
 
-  /** Returns the current URL. Throws if a fault affects the node. */
+  /** Returns the URL at the next running node. Throws if there is none. */
   #locate(url: string): string {
-    const [, node, path = ''] = /^http:\/\/node-(\d+)(.*)$/.exec(url) ?? []
-    if (node === undefined) return url
-    const life = this.#cluster.serving(Number(node))
-    if (life === null) throw new TypeError(`node ${node} is struck`)
-    return life.process.url + path
+    const lives = this.#cluster.nodes.flatMap((node) => this.#cluster.serving(node) ?? [])
+    const life = lives[this.#requests++ % lives.length]
+    if (!life) throw new TypeError('no node is running')
+    return url.replace(balancerUrl, life.process.url)
   }
 }
 

@@ -103,8 +103,8 @@ export class Writers {
     const other = this.#cluster.serving((life.node + 1) % this.#cluster.nodes.length) ?? life
     const [enabled, variation] = [unit(this.#random) < 0.5, unit(this.#random) < 0.5 ? 'on' : 'off']
     await Promise.all([
-      ask(life.process, 'PATCH', `/flags/${key}`, { enabled }),
-      ask(other.process, 'PATCH', `/flags/${key}`, { fallthrough: { variation } }),
+      ask(life.process, 'PATCH', `/flags/${key}?ack=none`, { enabled }),
+      ask(other.process, 'PATCH', `/flags/${key}?ack=none`, { fallthrough: { variation } }),
     ])
   }
 }
