@@ -115,7 +115,7 @@ export class ApprovedChanges {
       approvalsOf(catalog).protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
     if (!knows) this.#exempt.add(requestId)
     const { id, name, view } = person
-    const options = { actor: { id, name, from: '' }, view, requestId }
+    const options = { actor: { id, name, from: '' }, view, requestId, ack: { ack: 'none' } } as const
     const action = unit(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options)
     action.catch((error: unknown) => {
       // The clock is wrong, the disk does not respond, or another person was faster.

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { createTestbed } from './testbed.ts'
+
+interface Operation {
+  readonly parameters?: readonly { readonly name: string }[]
+}
+
+async function listRoutes() {
+  const bed = await createTestbed()
+  const { paths } = (await bed.send('GET', '/openapi.json')).json as {
+    paths: Record<string, Record<string, Operation>>
+  }
+  const routes = Object.entries(paths).flatMap(([path, operations]) =>
+    Object.entries(operations).map(([method, operation]) => ({ ...operation, method: method.toUpperCase(), path })),
+  )
+  return { ...bed, routes }
+}
+
+test('a starting node answers only requests about itself', async () => {
+  const { send, node, routes } = await listRoutes()
+  node.ready = 'waiting for discovery'
+  const answered: string[] = []
+  for (const { method, path } of routes) {
+    const { status } = await send(method as 'GET', path.replaceAll(/\{\w+\}/g, 'x'))
+    if (status !== 503) answered.push(`${method} ${path}`)
+  }
+  expect(answered.sort()).toMatchInlineSnapshot()
+})
+
+test('every route that changes stored data takes turns, except for alerts', async () => {
+  const { routes } = await listRoutes()
+  const others = routes.filter(
+    ({ method, parameters = [] }) => method !== 'GET' && !parameters.some(({ name }) => name === 'ack'),
+  )
+  expect(others.map(({ method, path }) => `${method} ${path}`).sort()).toMatchInlineSnapshot()
+})
