@@ -24,7 +24,21 @@ test('a starting node answers only requests about itself', async () => {
     const { status } = await send(method as 'GET', path.replaceAll(/\{\w+\}/g, 'x'))
     if (status !== 503) answered.push(`${method} ${path}`)
   }
-  expect(answered.sort()).toMatchInlineSnapshot()
+  expect(answered.sort()).toMatchInlineSnapshot(`
+    [
+      "DELETE /mesh/members/{id}",
+      "GET /docs",
+      "GET /docs/{asset}",
+      "GET /health/live",
+      "GET /internal-backstage/health",
+      "GET /mesh",
+      "GET /metrics",
+      "GET /openapi.json",
+      "GET /schema/flag.json",
+      "GET /sign-in",
+      "GET /whoami",
+    ]
+  `)
 })
 
 test('every route that changes stored data takes turns, except for alerts', async () => {
@@ -32,5 +46,26 @@ test('every route that changes stored data takes turns, except for alerts', asyn
   const others = routes.filter(
     ({ method, parameters = [] }) => method !== 'GET' && !parameters.some(({ name }) => name === 'ack'),
   )
-  expect(others.map(({ method, path }) => `${method} ${path}`).sort()).toMatchInlineSnapshot()
+  expect(others.map(({ method, path }) => `${method} ${path}`).sort()).toMatchInlineSnapshot(`
+    [
+      "DELETE /mesh/members/{id}",
+      "POST /alerts/{secret}",
+      "POST /edge/validate",
+      "POST /evaluate",
+      "POST /evaluate/batch",
+      "POST /hooks/{id}/deliveries/{message}/again",
+      "POST /hooks/{id}/test",
+      "POST /ofrep/v1/evaluate/flags",
+      "POST /ofrep/v1/evaluate/flags/{key}",
+      "POST /sign-in/begin",
+      "POST /sign-in/device",
+      "POST /sign-in/device/finish",
+      "POST /sign-in/finish",
+      "POST /sign-in/renew",
+      "POST /stream",
+      "POST /track",
+      "POST /usage",
+      "POST /whatif",
+    ]
+  `)
 })
