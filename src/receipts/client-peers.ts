@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { packetBytesMax } from '../base/limits.ts'
+import { splitBySize } from '../base/split-by-size.ts'
 import { type Inquiry, inquiry } from './inquiry.ts'
 import { readQuestion } from './stream-client.ts'
 
@@ -80,18 +81,7 @@ function bytesOf(question: Inquiry): number {
 }
 
 function splitIntoDatagrams<Item>(items: readonly Item[], measure: (item: Item) => number): Item[][] {
-  const batches: Item[][] = []
-  let room = 0
-  for (const item of items) {
-    const bytes = measure(item) + ','.length
-    if (bytes > room) {
-      batches.push([])
-      room = contentBytesMax
-    }
-    batches.at(-1)?.push(item)
-    room -= bytes
-  }
-  return batches
+  return splitBySize(items, contentBytesMax, (item) => measure(item) + ','.length)
 }
 
 /** Sends several batches at a time. `send` resolves with false if more would be in vain. */

@@ -1,5 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { packetBytesMax, peerWaitMs } from '../../base/limits.ts'
+import { splitBySize } from '../../base/split-by-size.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import { type OrderMessage, orderMessageBytes } from '../wire/wire-order.ts'
@@ -79,7 +80,9 @@ export class OrderChannel {
   flush(now: Now): void {
     const { outbox } = this.#deps
     for (const [{ address, takesTurns }, messages] of this.#unsent) {
-      if (takesTurns) for (const order of splitIntoPackets(messages)) outbox.sendPacket(now, [address], { order })
+      if (takesTurns)
+        for (const order of splitBySize(messages, roomBytes, orderMessageBytes))
+          outbox.sendPacket(now, [address], { order })
       // Any packet of the peer shows whether its release knows these messages.
       else outbox.sendPacket(now, [address], { answer: true })
     }
@@ -89,19 +92,4 @@ export class OrderChannel {
 
 function noDebt(): Debt {
   return { sinceResponseMs: 0, sinceRequestMs: 0 }
-}
-
-function splitIntoPackets(messages: readonly OrderMessage[]): OrderMessage[][] {
-  const packets: OrderMessage[][] = []
-  let room = 0
-  for (const message of messages) {
-    const bytes = orderMessageBytes(message)
-    if (bytes > room) {
-      packets.push([])
-      room = roomBytes
-    }
-    packets.at(-1)?.push(message)
-    room -= bytes
-  }
-  return packets
 }
