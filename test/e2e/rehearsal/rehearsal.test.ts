@@ -56,15 +56,13 @@ const release = (percentage: number) =>
     fallthrough: { rollout: { algorithm: 'launchdarkly', weights: share(percentage), guards } },
   })
 
-async function apply(): Promise<string> {
-  const output = await run('apply', '--file', repository, '--yes')
-  await convergence(company.running(), company.adminKey)
-  return output
+function apply(): Promise<string> {
+  return run('apply', '--file', repository, '--yes')
 }
 
 async function createKey(name: string, browser?: true): Promise<string> {
   const key = { name, role: 'evaluate', browser, namespaces: ['default'], environments: ['production'] }
-  return String((await company.call('POST', '/keys?ack=all', key))?.body.secret)
+  return String((await company.call('POST', '/keys', key))?.body.secret)
 }
 
 /** Returns whether a visitor of the page gets the flag. Each visitor has an address of their own. */
@@ -102,7 +100,6 @@ beforeAll(async () => {
   company = await startCompany(process.env.REHEARSAL_PROXY ?? 'nginx', whenOver)
   await convergence(company.running(), company.adminKey)
   for (const name of ['staging', 'production']) await run('environments', 'create', name)
-  await convergence(company.running(), company.adminKey)
   release(10)
   commit('search', { enabled: true, fallthrough: { rollout: { algorithm: 'unleash', weights: share(50) } } })
   commit('banner', { enabled: true })
@@ -116,7 +113,7 @@ beforeAll(async () => {
   await apply()
   browserKey = await createKey('page', true)
   const { url, plainUrl } = company.proxy
-  // The proxy sends each address to one node, also while this node hangs.
+  // These connect directly, so that a later step can find their node and stop it.
   for (const language of installedLanguages) {
     const options = { urls: company.urls, apiKey: await createKey(language), discover: false, workers: 2 }
     processes.push(await startService(language, options, whenOver))
@@ -158,7 +155,7 @@ test('a rule for the network of the office matches only its employees', async ()
 
 test('the audit log has the address of the person who changed a flag', async () => {
   const operator = { from: '127.0.0.7', key: company.adminKey }
-  expect(await company.visit('/flags?ack=all', { ...operator, body: { key: 'team/x' } })).toMatchObject({ status: 201 })
+  expect(await company.visit('/flags', { ...operator, body: { key: 'team/x' } })).toMatchObject({ status: 201 })
   expect(await company.visit('/flags/team%2Fx', operator)).toMatchObject({ status: 200 })
   expect((await company.visit('/audit?key=team%2Fx', operator)).text).toContain('"from":"127.0.0.7"')
 })
@@ -249,7 +246,7 @@ test.for(faults)('a switch-off reaches each worker in $language after $signal to
   if (signal === 'SIGKILL') await company.endNode(index, signal)
   else process.kill(own.pid, signal)
   try {
-    const turnOff = () => ask(other, 'PATCH', `/flags/${key}`, switched(false), company.adminKey)
+    const turnOff = () => ask(other, 'PATCH', `/flags/${key}?ack=none`, switched(false), company.adminKey)
     await expect.poll(turnOff).toMatchObject({ status: 200 })
     const writtenMs = performance.now()
     const isOff = async () => {
