@@ -37,6 +37,8 @@ const regionDelays = [
 ]
 const agent = new Agent({ keepAlive: true })
 let writeCount = 0
+// Each mesh ends its nodes when this process ends.
+process.setMaxListeners(20)
 
 type Nodes = readonly NodeProcess[]
 

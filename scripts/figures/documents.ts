@@ -10,6 +10,7 @@ import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
 import { smallTable, wearTable } from './small.ts'
 import { testedClientsTable } from './tested-clients.ts'
+import { turnsTable } from './turns.ts'
 
 /** The generated texts in documents. Each stands between the comments with its name. */
 export const documents: readonly { readonly path: string; readonly name: string; readonly text: () => string }[] = [
@@ -17,6 +18,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/performance.md', name: 'node times', text: nodeTimesTable },
   { path: 'docs/performance.md', name: 'in process', text: inProcessTable },
   { path: 'docs/performance.md', name: 'mesh times', text: meshTimesTable },
+  { path: 'docs/performance.md', name: 'turns', text: turnsTable },
   { path: 'docs/performance.md', name: 'mesh costs', text: meshCostsTable },
   { path: 'docs/performance.md', name: 'client times', text: clientTimesTable },
   { path: 'docs/performance.md', name: 'client costs', text: clientCostsTable },
