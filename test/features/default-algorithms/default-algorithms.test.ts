@@ -94,3 +94,21 @@ test('a percentage gets the hash of Unleash that fits, and ours if it names it o
   expect(algorithms.flat()).toEqual(['unleash', 'unleashVariants', 'flags', 'flags', 'flags'])
   expect((await run('list', '--for', 'unleash')).out).not.toMatch(/algorithm/)
 })
+
+test('an export keeps its users wherever it is imported, and changes nothing at its source', async () => {
+  const source = await nodeWith()
+  const rules = [{ if: { all: [] }, serve: split('on', 'off') }]
+  const named = { rollout: { ...split('on', 'off').rollout, algorithm: 'flags' } }
+  await source.send('PUT', '/flags/f', { rolloutPercentage: 50, environments: { qa: { rules, fallthrough: named } } })
+  const exported = await source.send('GET', '/export')
+  expect(await source.send('POST', '/import', exported)).toMatchObject({ flags: { unchanged: 1 } })
+
+  const target = await nodeWith('launchdarkly')
+  for (const hasFlag of [false, true]) {
+    if (hasFlag) await target.send('PUT', '/flags/f', { rolloutPercentage: 50 })
+    await target.send('POST', '/import', exported)
+    expect(await target.algorithmsOf('f')).toEqual(['flags', 'flags', 'flags'])
+    expect(await target.send('GET', '/export')).toEqual(exported)
+    await target.run('delete', 'f', '--yes')
+  }
+})

@@ -3,6 +3,7 @@ import { type DocumentFormat, documentFormats } from '../../../base/document-for
 import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { yieldEvery } from '../../../base/pauses/yield-every.ts'
+import { withNamedAlgorithms } from '../../../catalog/model/named-algorithms.ts'
 import type { ImportOptions } from '../../../catalog/ports.ts'
 import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
 import { keepStoredForms } from '../../../formats/ambiguous-numbers.ts'
@@ -129,7 +130,9 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         if (then.size === 0) then.add(request.query.namespace ?? 'default')
         const { ruleset } = catalog
         warn((namespaces ?? ruleset.namespaces()).filter((name) => !then.has(name) && ruleset.isUsed(name)))
-        const bytes = await bytesOf(jsonParts({}, { flags: flags.values().map((flag) => view.flag(flag)), segments }))
+        const bytes = await bytesOf(
+          jsonParts({}, { flags: flags.values().map((flag) => withNamedAlgorithms(view.flag(flag))), segments }),
+        )
         return reply.type('application/json; charset=utf-8').send(bytes)
       }
       warn()
@@ -137,7 +140,10 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         const { flags, segments } = catalog.exportDocument(namespaces)
         // A long segment has its version and author.
         const shown = segments.map((segment) => view.authored(segment))
-        return jsonParts({}, { flags: flags.values().map((flag) => view.flag(flag)), segments: shown })
+        return jsonParts(
+          {},
+          { flags: flags.values().map((flag) => withNamedAlgorithms(view.flag(flag))), segments: shown },
+        )
       }
       const name = `export ${JSON.stringify([namespaces, view.environments])}`
       return documents.send(request, reply, { name, version: catalog.root(), parts })
