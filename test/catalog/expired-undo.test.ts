@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { createTestMesh, type TestNode } from './testbed.ts'
 
-test('an undo that needs an expired version names its flag', async () => {
+test('an undo restores a flag whose earlier entries have left a full log', async () => {
   const [{ catalog, actor }] = createTestMesh(1, { logEntriesMax: 8 }).nodes as [TestNode]
   const create = (flag: object) => catalog.flags.create('default', flag, { actor })
   await create({ key: 'base' })
@@ -9,7 +9,6 @@ test('an undo that needs an expired version names its flag', async () => {
   await create({ key: 'top', prerequisites: [{ flag: 'base', variations: ['on'] }] })
   await catalog.importDocument({ flags: [{ key: 'new' }] }, 'replace', 'default', { actor })
   const version = catalog.flags.get('default', 'new')?.version ?? ''
-  await expect(catalog.undo({ version }, { actor })).rejects.toThrow(
-    'base had an earlier version that the audit log no longer has',
-  )
+  await catalog.undo({ version }, { actor })
+  expect(['base', 'top', 'new'].filter((key) => catalog.flags.get('default', key))).toEqual(['base', 'top'])
 })

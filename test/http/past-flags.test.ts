@@ -28,7 +28,13 @@ test('an export of a day whose entries have expired fails, also if the log is em
   // After a restart, the first entry refers to no other, like the first one of a mesh.
   const [entry] = catalog.log.query({ limit: 1 }).entries
   const oldest = () => entry && { ...entry, prev: null }
-  const completeSinceMs = createLogHorizon({ collection: replica, oldest, limits: {}, now: () => nodeTime.now() })
+  const completeSinceMs = createLogHorizon({
+    collection: replica,
+    oldest,
+    limits: {},
+    isNearlyFull: () => false,
+    now: () => nodeTime.now(),
+  })
   expect(completeSinceMs()).toBe(Date.parse(day(10)))
 })
 

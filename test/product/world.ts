@@ -27,8 +27,6 @@ export interface World {
   readonly held: Map<string, Place>
   /** The flags whose percentages an emergency has stopped, by `placeOf`. */
   readonly heldPercentages: Set<string>
-  /** True once entries of the audit log have expired. The node may then fail to return to an earlier state. */
-  hasForgotten: boolean
   /** Returns the current flags, evaluated at a time. Default: now. */
   observe(atMs?: number): State
   /** Sends a request, by default as the owner. */
@@ -66,7 +64,6 @@ export async function createWorld(): Promise<World> {
     past: [],
     held: new Map(),
     heldPercentages: new Set(),
-    hasForgotten: false,
     observe: (atMs = Date.now()) => stateOf(bed.catalog.ruleset, atMs),
     send(line, details) {
       const [method, path] = line.split(' ') as [Request['method'], string]
@@ -82,7 +79,6 @@ export async function createWorld(): Promise<World> {
       const expired = bed.replica.forgetExpired(retention, Date.now())
       if (expired.length === 0) return
       bed.catalog.onForgotten(expired)
-      world.hasForgotten = true
     },
     async close() {
       bed.app.server.closeAllConnections()

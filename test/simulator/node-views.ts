@@ -81,7 +81,7 @@ export class NodeViews {
       const life = model.generation(namespace, key)
       const changed = registersOf(model, before, after, { ...life, by: actor.name })
       const change = after ? 'updated' : 'deleted'
-      const entry = { change, namespace, key, before: before?.version ?? null, after, life } as const
+      const entry = { change, namespace, key, before, after, life } as const
       return logged(log, model, { ...entry, resources: flags.size }, changed, { actor })
     })
     node.write(registers.flat())

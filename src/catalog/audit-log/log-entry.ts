@@ -1,12 +1,15 @@
 import { parseJson } from '../../base/json/parse-json.ts'
+import { registerValueBytesMax } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
 import { isLogKey, parseLogKey } from '../../base/register-keys.ts'
+import { utf8Length } from '../../crdt/bytes.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import { noStamp, type Stamp, stampWallMsMax } from '../../crdt/stamp.ts'
 import type { LoggedStop } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Generation } from '../../evaluation/ruleset/registers.ts'
 import { type Compression, openEntry, packEntry } from './entry-form.ts'
+import type { ReplacedDefinition } from './replaced-definition.ts'
 
 /** The author of a change. */
 export interface Actor {
@@ -69,6 +72,11 @@ export interface LoggedChange {
   readonly before: string | null
   /** The definition after the change, or null for a deletion. */
   readonly after: unknown
+  /**
+   * The flag or segment before the change, because the entry that wrote it can expire first. Missing in entries of
+   * earlier releases, and if both definitions together exceed a register.
+   */
+  readonly replaced?: ReplacedDefinition | undefined
   /** Number of flags and segments of the same write. Default: 1. */
   readonly resources?: number
   /** The flag or segment on the author's node, and the life of the change. Missing in entries of version 0.1.0. */
@@ -130,7 +138,10 @@ export function encodeEntry(
 ): Uint8Array {
   const { namespace: _n, kind: _o, key: _k, ...rest } = change
   const atMs = Math.min(Math.max(0, Math.floor(wallMs)), stampWallMsMax)
-  return packEntry(atMs, JSON.stringify({ ...rest, ...context }), compression)
+  const text = JSON.stringify({ ...rest, ...context })
+  // All releases reject an entry whose text exceeds a register.
+  const isTooLong = text.length > registerValueBytesMax / 3 && utf8Length(text) > registerValueBytesMax
+  return packEntry(atMs, isTooLong ? JSON.stringify({ ...rest, ...context, replaced: undefined }) : text, compression)
 }
 
 /** Returns the wall clock of the author's node in ms, or the time of the stamp if the entry does not contain it. */

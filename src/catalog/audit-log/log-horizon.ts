@@ -1,4 +1,5 @@
 import type { Now } from '../../base/clock.ts'
+import { wallMsOf } from '../../base/register.ts'
 import { parseRulesetKey } from '../../base/register-keys.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { LogEntry } from './log-entry.ts'
@@ -9,6 +10,8 @@ export interface LogHorizonDeps {
   /** Returns null for an empty log, and undefined if the entry is unreadable. */
   readonly oldest: () => Pick<LogEntry, 'at' | 'prev' | 'version'> | null | undefined
   readonly limits: { readonly keptMs?: number | undefined }
+  /** True if the log may have dropped entries before their time. */
+  readonly isNearlyFull: () => boolean
   readonly now: () => Now
 }
 
@@ -18,7 +21,7 @@ export interface LogHorizonDeps {
  * An entry without `prev` was written to an empty log. That is the first change of a mesh, or the first after all
  * entries have expired. Older flags reveal the second case, in which nothing has changed for the lifetime of an entry.
  */
-export function createLogHorizon({ collection, oldest, limits, now }: LogHorizonDeps): () => number {
+export function createLogHorizon({ collection, oldest, limits, isNearlyFull, now }: LogHorizonDeps): () => number {
   const { keptMs = defaultLogMs } = limits
   /** The search reads all registers. */
   let searched: { readonly version: string; readonly hasOlder: boolean } | undefined
@@ -34,7 +37,12 @@ export function createLogHorizon({ collection, oldest, limits, now }: LogHorizon
     // `~` sorts after all stamps.
     if (!first) return hasOlderThan('~') ? now().wallMs - keptMs : Number.NEGATIVE_INFINITY
     const { at, prev, version } = first
-    if (prev !== null) return Date.parse(at)
+    if (prev !== null) {
+      // If the entry before it has expired, nothing has changed since the start of the retention time.
+      const keptSinceMs = now().wallMs - keptMs
+      const hasExpired = wallMsOf(String(prev?.version)) < keptSinceMs && !isNearlyFull()
+      return hasExpired ? Math.min(Date.parse(at), keptSinceMs) : Date.parse(at)
+    }
     if (searched?.version !== version) searched = { version, hasOlder: hasOlderThan(version) }
     return searched.hasOlder ? Date.parse(at) - keptMs : Number.NEGATIVE_INFINITY
   }

@@ -7,6 +7,7 @@ import { partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
 import { referencesOf } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { stampIn } from '../../evaluation/model/version-order.ts'
 import { type Generation, othersOf } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Collection } from '../../replica/ports.ts'
@@ -18,7 +19,7 @@ import { overridingStops } from './past-stops.ts'
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
   readonly flags: ResourceModel<FlagDefinition, F>
   readonly segments: ResourceModel<SegmentDefinition, S>
-  readonly log: Pick<ChangeLog, 'history' | 'entriesOf' | 'completeSinceMs' | 'environments'>
+  readonly log: Pick<ChangeLog, 'history' | 'entriesOf' | 'definitionBefore' | 'completeSinceMs' | 'environments'>
   /** The current flags and segments. */
   readonly ruleset: Pick<Ruleset, 'namespaces' | 'startingOff'>
   readonly collection: Pick<Collection, 'get'>
@@ -107,12 +108,15 @@ export function* registersAt<D, T extends D & Stored>(
   const since = history.filter(isLater)
   const isComplete = log.completeSinceMs() <= atMs
   const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))
+  const registers = new Map<string, RegisterValue>()
   if (then.length === 0 && !isUnchanged) {
-    if (isFirstLife(since[0], atMs, isComplete)) return []
-    throw notRemembered(model.kind, key, history[0])
+    const [first] = since
+    if (isFirstLife(first, atMs, isComplete)) return []
+    const before = first?.before && (isComplete || wallMsOf(first.before) <= atMs) && log.definitionBefore(first)
+    if (!first || !isObject(before)) throw notRemembered(model.kind, key, first)
+    for (const register of replacedBy(model, first, before)) registers.set(register.key, register)
   }
 
-  const registers = new Map<string, RegisterValue>()
   // The newest entry of each register decides.
   for (const entry of then.toReversed()) {
     const named = entry.registers.map((name) => (name === model.kind ? prefix : `${prefix}|${name}`))
@@ -129,6 +133,28 @@ export function* registersAt<D, T extends D & Stored>(
     if (record && !changed.has(name.slice(prefix.length + 1) || model.kind)) registers.set(name, record)
   }
   return [...registers.values(), ...overridingStops({ namespace, key, registers, since, current: generation })]
+}
+
+/** Returns the registers of the definition that an entry has replaced. */
+function replacedBy<D, T extends D & Stored>(
+  model: ResourceModel<D, T>,
+  { namespace, key, before, life }: LogEntry,
+  definition: Record<string, unknown>,
+): readonly RegisterValue[] {
+  const { birth = '', ended = '', parts = {} } = life ?? {}
+  return model
+    .split(definitionIn<D>({ namespace, key }, definition), { birth, ended })
+    .map((register) => ({ ...register, stamp: parts[partName(register.key)] ?? stampIn(before ?? '') }))
+}
+
+/** A holder of the mesh key can forge entries of any shape. */
+function definitionIn<D>({ namespace, key }: Pick<LogEntry, 'namespace' | 'key'>, logged: Record<string, unknown>): D {
+  return {
+    ...logged,
+    namespace,
+    key,
+    environments: isObject(logged.environments) ? logged.environments : undefined,
+  } as D
 }
 
 /** True if the resource did not exist before its first change after the given time. */
@@ -151,11 +177,9 @@ function writtenBy<D, T extends D & Stored>(
   model: ResourceModel<D, T>,
   { entry, named, history }: { readonly entry: LogEntry; readonly named: string[]; readonly history: LogEntry[] },
 ): ReadonlyMap<string, Uint8Array | null> {
-  const { namespace, key, after, actor } = entry
+  const { after, actor } = entry
   if (!isObject(after)) return new Map()
-  // A holder of the mesh key can forge entries of any shape.
-  const environments = isObject(after.environments) ? after.environments : undefined
-  const definition = { ...after, namespace, key, environments } as D
+  const definition = definitionIn<D>(entry, after)
   const life = entry.life ?? lifeOf(entry, history)
   const left = new Set(model.split(definition, life).map((register) => register.key))
   const others = othersOf(life, new Map(named.map((name) => [partName(name), left.has(name) ? definition : null])))

@@ -7,6 +7,7 @@ import { splitFlag } from '../../evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../evaluation/ruleset/ruleset.ts'
 import { withoutProvenance } from '../model/resource-change.ts'
 import type { LogEntry, ResourceKind } from './log-entry.ts'
+import { decodeReplaced } from './replaced-definition.ts'
 
 /** Stamps of the registers of a version of a flag or segment, by the part of their key after the resource's key. */
 export interface MadeOf {
@@ -22,7 +23,7 @@ export interface VersionFinder {
   madeOf(namespace: string, kind: ResourceKind, key: string, version: string): MadeOf | undefined
   /** Returns the definition with this version, or null if the log no longer has all of its entries. */
   definitionOf(namespace: string, kind: ResourceKind, key: string, version: string): unknown
-  /** Returns the definition before the entry, or null if the log no longer has all of its entries. */
+  /** Returns the definition before the entry, or null if there was none or the log does not have it. */
   definitionBefore(entry: LogEntry): unknown
 }
 
@@ -48,6 +49,9 @@ export function createVersionFinder(
       const record = records.find(({ stamp }) => stamp === version)
       return record && read(record)
     }
+    // Views of the log change the definitions of their entries, and add entries for scheduled changes.
+    const stored = entryOf(entry.version)
+    if (stored?.replaced && stored.before === before) return decodeReplaced(stored.replaced, stored.after) ?? null
     const author = entryOf(before)
     return (author ? author.after : mergedFlag(entry, entryOf)) ?? null
   }

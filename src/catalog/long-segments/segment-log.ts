@@ -3,6 +3,7 @@ import type { SegmentDefinition } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import type { ChangedDefinitions, LogPage, LogQuery, LogReader } from '../audit-log/change-log.ts'
 import type { LogEntry } from '../audit-log/log-entry.ts'
+import { decodeReplaced } from '../audit-log/replaced-definition.ts'
 import { wholeKeyOf, withoutParts } from '../model/segment-parts.ts'
 
 /** The stored segments, including parts. */
@@ -24,8 +25,12 @@ export function ownerOf(
   )
 }
 
+/** Returns the definitions of a history, the newest first, including the one whose own entry has expired. */
 export function definitionsIn(history: readonly LogEntry[]): readonly SegmentDefinition[] {
-  return history.flatMap(({ key, after }) => (after ? [{ ...(after as SegmentDefinition), key }] : []))
+  const oldest = history.at(-1)
+  const replaced = oldest?.replaced && { key: oldest.key, after: decodeReplaced(oldest.replaced, oldest.after) }
+  const versions = replaced ? [...history, replaced] : history
+  return versions.flatMap(({ key, after }) => (after ? [{ ...(after as SegmentDefinition), key }] : []))
 }
 
 /** Returns an entry of a segment, or of its part, as an entry of the segment `key`. */

@@ -81,7 +81,8 @@ test('the error names the oldest known change, and flags created later do not ex
   clockAt(startMs + 30_000)
   await catalog.flags.patch(ns, 'f', { enabled: false }, node)
   const at = (key: string, atMs: number) => catalog.rulesetAt({ namespace: ns, key, atMs: startMs + atMs })
-  await expect(at('f', 25_000)).rejects.toThrow('starts with a change on 2026-11-20T10:00:30.000Z')
+  await expect(at('f', 1)).rejects.toThrow('starts with a change on 2026-11-20T10:00:30.000Z')
+  expect((await at('f', 25_000)).flag(ns, 'f')).toMatchObject({ enabled: true, description: 'dear' })
   expect((await at('f', 30_000)).flag(ns, 'f')).toMatchObject({ enabled: false, description: 'dear' })
   expect((await at('c', 10_000)).flag(ns, 'c')).toBeUndefined()
 })
@@ -91,7 +92,13 @@ function withoutLives({ catalog, rules }: TestNode): PastDeps<Flag, Segment> {
   const { ruleset, flags } = catalog
   const history = () => flags.history(ns, 'f').map(({ life: _, ...entry }) => entry)
   const entriesOf = () => history().toReversed()
-  const log = { history, entriesOf, completeSinceMs: () => Number.NEGATIVE_INFINITY, environments: () => [] }
+  const log = {
+    history,
+    entriesOf,
+    definitionBefore: catalog.log.definitionBefore,
+    completeSinceMs: () => Number.NEGATIVE_INFINITY,
+    environments: () => [],
+  }
   const models = { flags: flagModelOf(ruleset), segments: segmentModelOf(ruleset) }
   return { ...models, log, ruleset, collection: rules }
 }

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { defaultLogMs } from '../../../src/catalog/audit-log/rules-retention.ts'
 import type { RulesetDocument } from '../../../src/catalog/ports.ts'
 import { splitFlag, splitSegment } from '../../../src/evaluation/ruleset/registers.ts'
 import { createRuleset } from '../../../src/evaluation/ruleset/ruleset.ts'
@@ -20,7 +21,6 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   world.wait(1_000)
   for (const version of new Set(writes)) {
     const undone = await world.send('POST /undo', { query: { emergency: 'true', reason: 'undo' }, body: { version } })
-    if (world.hasForgotten && undone.out.includes('the audit log no longer has')) return
     if (!undone.isDone) return yield `cannot be undone: ${undone.out}`
   }
   await world.settle()
@@ -32,10 +32,10 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
     yield `is not undone: ${unexplained.map(placeOf)} ${JSON.stringify([unexplained[0]?.before?.flag, unexplained[0]?.after?.flag])}`
 }
 
-/** Checks that an export and evaluations as of an earlier time return what was served, unless the log lacks it. */
+/** Checks that an export and evaluations as of an earlier time return what was served, within the time of the log. */
 export async function* checkPast(world: World, then: State, pick: Transition['pick']): AsyncIterable<string> {
   const at = new Date(then.atMs).toISOString()
-  const mayBeUnknown = world.hasForgotten
+  const mayBeUnknown = then.atMs < Date.now() - defaultLogMs
   const exported = await world.send('GET /export', { query: { at } })
   if (exported.isDone) {
     const differing = differencesOf(then, stateOf(rulesetOf(exported.json as RulesetDocument), then.atMs))
