@@ -93,8 +93,8 @@ export function runRollout(seed: number, rollout: Rollout, look: (look: Look) =>
         exchangedMs = nowMs
       }
       if (!isLook) continue
-      const everywhere = () => mesh.all.map(({ tracker }) => tracker.guards(flag, 'default'))
-      const guards = () => mesh.all[0]?.tracker.guards(flag, 'default') ?? []
+      const everywhere = () => mesh.all.map(({ tracker }) => tracker.guards(flag, 'default', startMs))
+      const guards = () => mesh.all[0]?.tracker.guards(flag, 'default', startMs) ?? []
       const report = () => mesh.all[0]?.tracker.experiment(flag, 'default', nowMs + 1_000) as ExperimentReport
       if (look({ visits, all, guards, everywhere, report })) return visits
     }

@@ -1,5 +1,7 @@
+import type { Now } from '../base/clock.ts'
 import type { RegisterChange } from '../base/register.ts'
 import { type CounterSource, counterKey, parseCounterKey, type RunId } from './counter-register.ts'
+import { countsKeptMs } from './evaluations/slice.ts'
 import { readJson, writeJson } from './json-value.ts'
 
 const kind = 'keys'
@@ -31,6 +33,7 @@ export class KeyUses implements CounterSource {
   readonly #publishedMs = new Map<string, number>()
   /** Uses that the feed does not contain. */
   readonly #noted = new Map<string, number>()
+  #keptSinceMs = 0
   #feed: KeyUseSource = () => []
 
   constructor(run: RunId) {
@@ -77,7 +80,10 @@ export class KeyUses implements CounterSource {
     return [...this.#lastUsedMs].map(([id, lastMs]) => [id, Math.min(lastMs, wallMs)])
   }
 
-  flush(): readonly RegisterChange[] {
+  flush({ wallMs }: Pick<Now, 'wallMs'>): readonly RegisterChange[] {
+    this.#keptSinceMs = wallMs - countsKeptMs
+    for (const times of [this.#lastUsedMs, this.#publishedMs, this.#noted])
+      for (const [id, usedMs] of times) if (usedMs < this.#keptSinceMs) times.delete(id)
     const used = this.#collect()
     if (!used.some(([id, usedMs]) => usedMs - (this.#publishedMs.get(id) ?? 0) >= publishEveryMs)) return []
     for (const [id, usedMs] of used) this.#publishedMs.set(id, usedMs)
@@ -92,7 +98,7 @@ export class KeyUses implements CounterSource {
   }
 
   #collect(): (readonly [string, number])[] {
-    const used = [...this.#feed(), ...this.#noted]
+    const used = [...this.#feed(), ...this.#noted].filter(([, usedMs]) => usedMs >= this.#keptSinceMs)
     for (const [id, usedMs] of used) this.#note(id, usedMs)
     return used
   }

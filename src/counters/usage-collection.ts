@@ -10,6 +10,8 @@ import { countsKeptMs, isCovered, sliceOf } from './evaluations/slice.ts'
 export const usageName = 'usage'
 /** The kind of the counters in which nodes note the messages that they have delivered to webhooks. */
 export const deliveryKind = 'hook'
+/** The kind of the subjects of experiments. They stay until their comparison ends, which empties them. */
+export const sampleKind = 'sample'
 
 /**
  * Counter registers are never deleted. They expire: slices after their time if a longer one contains them, and others a
@@ -18,7 +20,7 @@ export const deliveryKind = 'hook'
 const usageRetention: Retention = {
   tombstoneMs: Number.POSITIVE_INFINITY,
   keptMsOf,
-  isCounted: () => true,
+  isCounted: (key) => parseCounterKey(key).kind !== sampleKind,
   newestMax: usageRegistersMax,
   newestBytesMax: Number.POSITIVE_INFINITY,
   isGenuine: () => true,
@@ -48,6 +50,8 @@ export function usageCollection(effects: CollectionEffects): CollectionDeclarati
 
 function keptMsOf({ key }: RegisterHead, get: GetRegister): number {
   const slice = sliceOf(key)
-  if (slice === undefined) return keptMsByKind[parseCounterKey(key).kind] ?? countsKeptMs
-  return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
+  if (slice !== undefined) return isCovered(slice, get) ? slice.level.keptMs : countsKeptMs
+  const { kind } = parseCounterKey(key)
+  if (kind === sampleKind && get(key)?.value?.length !== 0) return Number.POSITIVE_INFINITY
+  return keptMsByKind[kind] ?? countsKeptMs
 }

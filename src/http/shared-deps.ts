@@ -77,7 +77,7 @@ export function createSharedDeps(
     ruleset: catalog.ruleset,
   })
   const counted = { meter, reports: new ReportedSequences(deps.claim) }
-  deps.evaluations.feedFrom(meter.drain)
+  deps.evaluations.feedFrom(meter.drain, ({ flag: key, ...scope }) => meter.isDeleted({ ...scope, key }))
   const budgets = createBudgets()
   const relayedStreams = new RelayedStreams()
   const { sinkOf } = relayedStreams

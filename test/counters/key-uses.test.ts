@@ -16,7 +16,7 @@ test('each node knows when a key was last used at any of them', () => {
   const [a, b] = [using('aaaaaaaa00000001'), using('bbbbbbbb00000001')]
   a.used.set('shop', startMs + 30_000)
   b.used.set('shop', startMs - 60 * minuteMs).set('tv', startMs)
-  const published = [...a.uses.flush(), ...b.uses.flush()]
+  const published = [...a.uses.flush({ wallMs: 0 }), ...b.uses.flush({ wallMs: 0 })]
   for (const { key, value } of published) for (const { uses } of [a, b]) uses.take(key, value)
   const nowMs = startMs + minuteMs
   // A node knows its own uses to the millisecond, and those of others to the minute.
@@ -30,7 +30,7 @@ test('the use of a key is reported every ten minutes', () => {
   let tellings = 0
   for (let second = 0; second < 3_600; second += 5) {
     used.set('shop', startMs + second * 1_000)
-    tellings += uses.flush().length
+    tellings += uses.flush({ wallMs: 0 }).length
   }
   expect(tellings).toBe(6)
 })
@@ -47,7 +47,7 @@ test('uses in the future and invalid registers are ignored', () => {
 test('with many keys, only the most recent uses are reported', () => {
   const [a, b] = [using('aaaaaaaa00000001'), using('bbbbbbbb00000001')]
   for (let key = 0; key < 1_500; key++) a.used.set(`key-${key}`, startMs + key * minuteMs)
-  const published = a.uses.flush()
+  const published = a.uses.flush({ wallMs: 0 })
   for (const { key, value } of published) b.uses.take(key, value)
   const nowMs = startMs + 2_000 * minuteMs
   expect(['key-499', 'key-500'].map((key) => b.uses.lastUsedMs(key, nowMs))).toEqual([

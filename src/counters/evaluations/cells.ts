@@ -30,6 +30,11 @@ const pageCells = 64
 /** Pages are published again after this time, so that they outlive the slices that refer to them. */
 const republishEveryMs = 86_400_000
 
+/** Time without an evaluation after which a cell need not keep its place. */
+const idleMs = 86_400_000
+/** The share of a limit that a new run must free at least, because it publishes all its cells again. */
+const freedShareMin = 0.05
+
 /** The cell for everything beyond all limits. Its flag is empty. */
 const others: Cell = { namespace: '', environment: '', flag: '', variation: '', reason: '' }
 /** The cell that counts the evaluations of marked flags. Earlier releases take it for `others`. */
@@ -48,6 +53,8 @@ export class CellNumbers {
   readonly #limits: () => CellLimits
   readonly #used: CellLimits = { counts: 0, marks: 0 }
   readonly #cells: Cell[] = [others]
+  /** The wall clock of the last count of each cell. */
+  readonly #countedMs: number[] = []
   readonly #numbers = new Map<string, number>()
   /** Pages that have changed since they were published. */
   readonly #changed = new Set<number>()
@@ -64,7 +71,7 @@ export class CellNumbers {
     const name = nameOf(cell)
     const held = this.#numbers.get(name)
     if (held !== undefined) return held
-    const kind = reason === markReason ? 'marks' : 'counts'
+    const kind = kindOf(cell)
     if (this.#used[kind] >= this.#limits()[kind]) return 0
     this.#used[kind]++
     const number = this.#cells.push({ namespace, environment, flag, variation, reason }) - 1
@@ -76,6 +83,22 @@ export class CellNumbers {
   /** Returns the cell with this number. */
   cell(number: number): Cell {
     return this.#cells[number] ?? others
+  }
+
+  noteCounted(numbers: Iterable<number>, wallMs: number): void {
+    for (const number of numbers) this.#countedMs[number] = wallMs
+  }
+
+  /** True if deleted and idle cells take more places than remain free. Only a new run frees them. */
+  isWorthRenewing(isDeleted: (cell: Cell) => boolean, wallMs: number): boolean {
+    const hasEnded = (cell: Cell, number: number) =>
+      wallMs - (this.#countedMs[number] ?? wallMs) > idleMs || (cell.reason !== missingReason && isDeleted(cell))
+    return (['counts', 'marks'] as const).some((kind) => {
+      const limit = this.#limits()[kind]
+      const needed = Math.max(limit - this.#used[kind], limit * freedShareMin)
+      if (this.#used[kind] < needed) return false
+      return this.#cells.filter((cell, number) => kindOf(cell) === kind && hasEnded(cell, number)).length >= needed
+    })
   }
 
   /** Returns the pages that peers do not have, or will soon remove. */
@@ -91,6 +114,10 @@ export class CellNumbers {
     this.#changed.clear()
     return changes
   }
+}
+
+function kindOf({ reason }: Cell): keyof CellLimits {
+  return reason === markReason ? 'marks' : 'counts'
 }
 
 function nameOf({ namespace, environment, flag, reason, variation }: Cell): string {

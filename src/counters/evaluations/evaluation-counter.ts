@@ -15,6 +15,9 @@ import {
 } from './cells.ts'
 import { SliceWriter } from './slice-writer.ts'
 
+/** Interval of the search for cells that have ended, while no new ones arrive. It takes some milliseconds. */
+const reviewEveryMs = 600_000
+
 /** Passes on the counts of another component since the last call. */
 export type CountSource = (wallMs: number, take: (cell: Cell, count: number) => void) => void
 
@@ -33,6 +36,8 @@ export class EvaluationCounter implements CounterSource {
   readonly #nodes: () => number
   /** The numbers of the marks in this period. */
   readonly #marked = new Set<number>()
+  #isDeleted: (cell: Cell) => boolean = () => false
+  #reviewedMs = 0
   #period = 0
   #total = 0
 
@@ -76,8 +81,9 @@ export class EvaluationCounter implements CounterSource {
     this.#counts.set(number, (this.#counts.get(number) ?? 0) + count)
   }
 
-  /** Adds a component that is read before each flush. */
-  feedFrom(feed: CountSource): void {
+  /** Adds a component that is read before each flush. `isDeleted` frees the places of cells before they are idle. */
+  feedFrom(feed: CountSource, isDeleted = this.#isDeleted): void {
+    this.#isDeleted = isDeleted
     this.#feeds.push(feed)
   }
 
@@ -89,12 +95,14 @@ export class EvaluationCounter implements CounterSource {
 
   flush(now: Now, isLast: boolean): readonly RegisterChange[] {
     this.#collect(now.wallMs)
-    const changes: RegisterChange[] = []
-    if (this.#slices.isBehind(now.wallMs)) changes.push(...this.#beginAgain(now))
-    else changes.push(...this.#slices.add(now, this.#counts, isLast))
+    this.#cells.noteCounted(this.#counts.keys(), now.wallMs)
+    const pages = this.#cells.flush(now.monotonicMs)
+    // A run also ends after the clock was set back.
+    const endsRun = this.#slices.isBehind(now.wallMs) || this.#needsPlaces(now, pages.length > 0)
+    const slices = this.#slices.add(now, this.#counts, isLast || endsRun)
     this.#counts.clear()
-    changes.push(...this.#cells.flush(now.monotonicMs))
-    return changes
+    if (endsRun) this.#startRun(this.#newRun(), now)
+    return [...slices, ...pages]
   }
 
   /** Counts that no register contains yet continue in the new run. */
@@ -119,11 +127,10 @@ export class EvaluationCounter implements CounterSource {
     for (const feed of this.#feeds) feed(wallMs, (cell, count) => this.add(cell, count))
   }
 
-  /** Starts a new run after the clock was set back, and closes the old one as it is. */
-  #beginAgain(now: Now): RegisterChange[] {
-    const changes = [...this.#slices.add(now, this.#counts, true), ...this.#cells.flush(now.monotonicMs)]
-    this.#startRun(this.#newRun(), now)
-    return changes
+  #needsPlaces({ wallMs, monotonicMs }: Now, hasNewCells: boolean): boolean {
+    if (!hasNewCells && monotonicMs - this.#reviewedMs < reviewEveryMs) return false
+    this.#reviewedMs = monotonicMs
+    return this.#cells.isWorthRenewing(this.#isDeleted, wallMs)
   }
 
   #startRun(run: RunId, { wallMs }: Now): void {

@@ -44,6 +44,8 @@ export interface EvaluationMeter extends Enrollment {
   countMissing(flag: CountedFlag, times?: number): void
   /** Passes on the counts since the last call. */
   drain(nowMs: number, take: (cell: Cell, count: number) => void): void
+  /** True if the flag or its environment no longer exists. An empty environment stands for any. */
+  isDeleted(flag: CountedFlag): boolean
   totals(): Readonly<Counts>
   /** Returns the number of requests for missing flags. */
   missed(): number
@@ -63,6 +65,8 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset }: Met
   const flags = new FlagTallies(exists)
   const missing = new FrequentNames()
   let missedCount = 0
+  const isDeleted = ({ namespace, environment, key }: CountedFlag) =>
+    !exists(namespace, key) || (environment !== '' && ruleset.environment(namespace, environment) !== environment)
 
   const add: EvaluationMeter['add'] = (flag, { variation = '', reason }, { times, userAgent }) => {
     const tally = flags.of(flag)
@@ -79,6 +83,7 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset }: Met
 
   return {
     add,
+    isDeleted,
     weightOf: ({ trust, context, nowMs }) => trustFor(visitorOf(trust, context), nowMs),
     expose,
     count: counting(add, enroll),
@@ -110,7 +115,7 @@ export function createEvaluationMeter({ outcomes, events, exists, ruleset }: Met
       for (const tally of tallies) tally.drainClients(nowMs, take)
       flags.drainMarks(take)
       missing.drain((name, count) => take(missingCell(name), count))
-      flags.endDeleted()
+      flags.endDeleted(isDeleted)
     },
 
     unnamedEnvironments: new UnnamedEnvironments(ruleset),

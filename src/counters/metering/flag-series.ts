@@ -19,6 +19,8 @@ interface Series {
   sum: Counts
   /** Evaluations that the common series contains, or that an ended one had. */
   before: Counts
+  /** The part of `sum` in environments that were deleted. */
+  readonly ofDeleted: Counts
   isNamed: boolean
 }
 
@@ -63,17 +65,27 @@ export class FlagSeries {
     )
   }
 
-  /** The flag was deleted, and its tallies begin again if it returns. Call `of` before. */
-  forget({ namespace, key }: Pick<FlagTally, 'namespace' | 'key'>): void {
-    this.#flags.delete(`${namespace}|${key}`)
+  /** The flag or its environment was deleted, and the tally begins again if it returns. Call `of` before. */
+  forget(tally: FlagTally): void {
+    const { namespace, key } = tally
+    const series = this.#flags.get(`${namespace}|${key}`)
+    if (series && this.#exists(namespace, key)) tally.addTo(series.ofDeleted)
+    else this.#flags.delete(`${namespace}|${key}`)
   }
 
   #sum(tallies: readonly FlagTally[]): void {
-    for (const flag of this.#flags.values()) flag.sum = noCounts()
+    for (const flag of this.#flags.values()) flag.sum = { ...flag.ofDeleted }
     for (const tally of tallies) {
       const { namespace, key } = tally
       const name = `${namespace}|${key}`
-      const flag = this.#flags.get(name) ?? { namespace, key, sum: noCounts(), before: noCounts(), isNamed: false }
+      const flag = this.#flags.get(name) ?? {
+        namespace,
+        key,
+        sum: noCounts(),
+        before: noCounts(),
+        ofDeleted: noCounts(),
+        isNamed: false,
+      }
       this.#flags.set(name, flag)
       tally.addTo(flag.sum)
     }

@@ -17,7 +17,7 @@ export class FlagTallies {
   readonly #marks = new Map<string, Cell>()
   #marked = new WeakSet<CountedFlag>()
   readonly #series: FlagSeries
-  /** The evaluations of deleted flags. */
+  /** The evaluations of deleted flags and environments. */
   readonly #ended = noCounts()
 
   constructor(exists: Exists) {
@@ -50,9 +50,12 @@ export class FlagTallies {
     this.#marked = new WeakSet()
   }
 
-  /** Removes the tallies of deleted flags, so that new flags have places. Their counts must have been passed on. */
-  endDeleted(): void {
-    const deleted = [...this.#byName].filter(([, { namespace, key }]) => !this.#exists(namespace, key))
+  /**
+   * Removes the tallies of deleted flags and environments, so that new ones have places. Their counts must have been
+   * passed on.
+   */
+  endDeleted(isDeleted: (flag: CountedFlag) => boolean): void {
+    const deleted = [...this.#byName].filter(([, tally]) => isDeleted(tally))
     if (deleted.length === 0) return
     this.#series.of(this.all())
     for (const [name, tally] of deleted) {

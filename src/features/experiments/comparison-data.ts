@@ -41,7 +41,7 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
       const nowMs = performance.now()
       if (nowMs - foundMs >= validMs) {
         foundMs = nowMs
-        found = find(inForce.at(root()).compared)
+        found = find(inForce.at(root(), nodeTime.wallMs()).compared)
       }
       return found
     },

@@ -26,7 +26,7 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
   const { sha256 } = secrets
   const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })
   const comparisons = new ComparisonsInForce(ruleset, sha256)
-  const inForce = () => comparisons.at(catalog.root())
+  const inForce = () => comparisons.at(catalog.root(), now().wallMs)
   const arrived = new ArrivedEvents(counting.newRun())
   const leftOut = new LeftOutSubjects(counting.newRun())
   const tracker = new OutcomeTracker(ruleset, samples, sha256, arrived, leftOut)

@@ -56,6 +56,8 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
   })
 }
 
+const guardsEnded = 'The rollout serves one variation and has no further step, so its guards compare nobody.'
+
 /** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
 export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentDeps): void {
   app.route({
@@ -80,7 +82,11 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
       const measured = request.view.measured(environment, inForce)
       const missing = await comparisons.missingOf(flag, measured)
       const own = missing.filter(({ kind }) => kind !== 'experiment')
-      return { guards: tracker.guards(flag, measured), warnings: own.map(({ message }) => message) }
+      const nowMs = nodeTime.wallMs()
+      const warnings = tracker.haveGuardsEnded(flag, measured, nowMs)
+        ? [guardsEnded]
+        : own.map(({ message }) => message)
+      return { guards: tracker.guards(flag, measured, nowMs), warnings }
     },
   })
 }
@@ -104,7 +110,11 @@ export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, compar
       const rollouts: GuardedRollout[] = []
       await forEachYielding(guarded, (flag) => {
         const warnings = missing.filter(({ key }) => key === flag.key).map(({ message }) => message)
-        rollouts.push({ key: flag.key, guards: tracker.guards(flag, measured).map((one) => ({ ...one })), warnings })
+        rollouts.push({
+          key: flag.key,
+          guards: tracker.guards(flag, measured, nodeTime.wallMs()).map((one) => ({ ...one })),
+          warnings,
+        })
       })
       return { rollouts }
     },

@@ -110,13 +110,16 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
       if (environment !== undefined)
         warnOfEnvironment(reply, meter, { namespace, environment }, ruleset.environment(namespace, environment))
       const query = { namespace, flag, fromMs, toMs, by, environments: environmentsAsked(request) }
-      const { evaluations, lastEvaluatedMs, counts, clients, services } = await yieldEvery(flagUsage(usage, now, query))
+      const { evaluations, isPartial, lastEvaluatedMs, counts, clients, services } = await yieldEvery(
+        flagUsage(usage, now, query),
+      )
       return {
         namespace,
         key: flag,
         from: timeOf(fromMs),
         to: timeOf(toMs),
         evaluations,
+        partial: isPartial || undefined,
         lastEvaluatedAt: timeOf(lastEvaluatedMs),
         counts: counts.map(({ fromMs: from, toMs: to, ...part }) =>
           from === undefined || to === undefined ? part : { from: timeOf(from), to: timeOf(to), ...part },

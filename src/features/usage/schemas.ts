@@ -24,6 +24,7 @@ export const flagUsageResponse = () =>
     from: instant,
     to: instant,
     evaluations: z.int(),
+    partial: z.literal(true).optional().describe('True if the flag had further evaluations beyond the limit of a node'),
     lastEvaluatedAt: instant
       .nullable()
       .describe(

@@ -113,6 +113,17 @@ test('a guard whose control no user gets, and an event that stops, are named', a
   })
   for (let i = 0; i < 120; i++) await bed.send('GET', `/flags/full/evaluate?user_id=${i}`)
   expect((await bed.send('GET', '/flags/full/guards')).json).toMatchObject({
+    warnings: ['The rollout serves one variation and has no further step, so its guards compare nobody.'],
+  })
+  const weights = Object.entries({ on: 5000, also: 5000, off: 0 }).map(([variation, weight]) => ({ variation, weight }))
+  await bed.send('PUT', '/flags/split', {
+    enabled: true,
+    variations: { on: true, also: true, off: false },
+    offVariation: 'off',
+    fallthrough: { rollout: { weights, guards } },
+  })
+  for (let i = 0; i < 120; i++) await bed.send('GET', `/flags/split/evaluate?user_id=${i}`)
+  expect((await bed.send('GET', '/flags/split/guards')).json).toMatchObject({
     warnings: ['No user got "off", with which the others are compared. Give it a share of the users.'],
   })
 })

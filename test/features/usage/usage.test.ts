@@ -147,8 +147,9 @@ test('flags beyond the limit of counts keep the time of their last evaluation, s
   const nowMs = Date.now()
   const at = (agoMs: number) => ({ monotonicMs: nowMs - agoMs, wallMs: nowMs - agoMs })
   // In a mesh of this size, each node has 2 counts and 6 marks.
+  let runs = 0
   const counter = new EvaluationCounter(
-    () => 'ffffffff00000001',
+    () => `ffffffff0000000${++runs}`,
     nowMs - 89 * dayMs,
     () => 48_000,
   )
@@ -178,6 +179,6 @@ test('flags beyond the limit of counts keep the time of their last evaluation, s
     evaluations: 0,
     lastEvaluatedAt: expect.any(String),
   })
-  evaluate(dayMs, 'efghid')
+  evaluate(dayMs, 'efghijklmd')
   expect((await send('GET', '/reports/stale')).json).toMatchObject({ partial: true, flags: [] })
 })

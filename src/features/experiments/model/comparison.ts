@@ -1,4 +1,4 @@
-import type { Flag, Guard, OutcomeEvent } from '../../../evaluation/model/model.ts'
+import type { Flag, Guard, OutcomeEvent, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 
@@ -13,6 +13,8 @@ export interface Comparison {
   /** In the order of the flag. Samples refer to variations by index. */
   readonly variations: readonly string[]
   readonly events: readonly OutcomeEvent[]
+  /** The wall clock from which guards have nobody to compare, because all users get one variation for good. */
+  readonly endsMs?: number | undefined
 }
 
 /** What a comparison measures. */
@@ -48,7 +50,20 @@ export function guardedIn(
   // A user who enables a rollout again after a guard has stopped it starts without evidence. All other changes keep it.
   const written = ruleset.lastWrites(flag.namespace, flag.key, environment)
   const since = guards.map((guard) => (guard.then === 'off' ? written?.switch : written?.targeting))
-  return comparison('guards', flag, [environment, flag.createdAt, 'guards', all, since], all, sha256)
+  const endsMs = endMsOf(rolloutIn(flag, environment) as Rollout)
+  return { ...comparison('guards', flag, [environment, flag.createdAt, 'guards', all, since], all, sha256), endsMs }
+}
+
+function endMsOf({ weights, schedule = [] }: Rollout): number | undefined {
+  const last = schedule.at(-1)
+  const isDivided = (last?.weights ?? weights).filter(({ weight }) => weight > 0).length > 1
+  if (isDivided) return undefined
+  return last ? Date.parse(last.at) : 0
+}
+
+/** A comparison that has ended takes no data, and counts for no limit. */
+export function hasEnded({ endsMs }: Comparison, nowMs: number): boolean {
+  return endsMs !== undefined && endsMs <= nowMs
 }
 
 /** Returns the active guards in an environment. */

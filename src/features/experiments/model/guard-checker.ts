@@ -48,7 +48,7 @@ export class GuardChecker {
     rank: number,
     onPowerless: (report: GuardReport) => void = () => {},
   ): FlagChange | undefined {
-    const reports = this.#outcomes.guards(flag, environment)
+    const reports = this.#outcomes.guards(flag, environment, nowMs)
     const { namespace, key } = flag
     const known = reports.map(({ event, variation, evidence, needed }) => {
       return { namespace, key, environment, event, variation, ratio: Math.min(1, evidence / needed) }

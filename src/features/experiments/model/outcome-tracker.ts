@@ -6,7 +6,15 @@ import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { ArrivedEvents } from './arrived-events.ts'
 import { armOf, firstServed, type Subjects } from './compare.ts'
-import { banditIn, type Comparison, comparisonsOf, experimentIn, guardedIn, type Sha256 } from './comparison.ts'
+import {
+  banditIn,
+  type Comparison,
+  comparisonsOf,
+  experimentIn,
+  guardedIn,
+  hasEnded,
+  type Sha256,
+} from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
 import { mayCompare } from './comparisons-in-force.ts'
 import type { ExperimentReport } from './experiment-report.ts'
@@ -101,10 +109,17 @@ export class OutcomeTracker implements OutcomeObserver {
   }
 
   /** Returns the results of a flag's guards for each variation. */
-  guards(flag: Flag, environment: string): GuardReport[] {
+  guards(flag: Flag, environment: string, nowMs: number): GuardReport[] {
     const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
-    const sample = comparison && this.#samples.of(comparison)
-    return sample ? reportGuards(flag, environment, comparison, sample) : []
+    if (!comparison) return []
+    const sample = hasEnded(comparison, nowMs) ? undefined : this.#samples.of(comparison)
+    return reportGuards(flag, environment, comparison, sample ?? new ComparisonSample(comparison))
+  }
+
+  /** True if the rollout has guards that no longer compare anybody. */
+  haveGuardsEnded(flag: Flag, environment: string, nowMs: number): boolean {
+    const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    return comparison !== undefined && hasEnded(comparison, nowMs)
   }
 
   /** Returns the names of the events that programs report in an environment, at any node. */
@@ -127,9 +142,11 @@ export class OutcomeTracker implements OutcomeObserver {
     )
   }
 
-  /** Returns the data of each comparison of a flag. */
+  /** Returns the data of each active comparison of a flag. */
   received(flag: Flag, environment: string, nowMs: number): Received[] {
-    return comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 }).map((comparison) => ({
+    const all = comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    const active = all.filter((comparison) => !hasEnded(comparison, nowMs))
+    return active.map((comparison) => ({
       ...receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
       leftOut: (cause: LeftOutCause) => this.#leftOut.of(comparison.id, cause, nowMs),
     }))

@@ -2,14 +2,13 @@ import type { Now } from '../../../base/clock.ts'
 import { sampledVariationsMax } from '../../../base/limits.ts'
 import type { RegisterChange } from '../../../base/register.ts'
 import { type CounterSource, counterKey, parseCounterKey, type RunId } from '../../../counters/counter-register.ts'
-import type { Comparison } from './comparison.ts'
+import { sampleKind } from '../../../counters/usage-collection.ts'
+import { type Comparison, hasEnded } from './comparison.ts'
 import { ComparisonSample, findingsName, type SampledEvent, type SampledSubject } from './comparison-sample.ts'
 import { decodeEarlierChunk } from './earlier-chunk.ts'
 import { decodeChunk } from './sample-chunk.ts'
 import type { Stratum } from './stratum.ts'
 
-/** Registers of this kind are named `COMPARISON.STRATUM.PLACE`, or `COMPARISON.found.PLACE` for findings. */
-const sampleKind = 'sample'
 /** The value of the registers of a finished comparison, so that no data about subjects outlives its purpose. */
 const nothing = new Uint8Array()
 /** Peers can know a comparison before this node does, so its registers stay for this time. */
@@ -27,7 +26,10 @@ export interface SamplesDeps {
   readonly read: (key: string) => Uint8Array | null | undefined
 }
 
-/** The samples of all comparisons that this node uses, with the data of all nodes. */
+/**
+ * The samples of all comparisons that this node uses, with the data of all nodes. Their registers are named
+ * `COMPARISON.STRATUM.PLACE`, or `COMPARISON.found.PLACE` for findings.
+ */
 export class Samples implements CounterSource {
   #run: RunId
   readonly #read: SamplesDeps['read']
@@ -46,11 +48,13 @@ export class Samples implements CounterSource {
   }
 
   expose(served: ServedSubject, nowMs: number): void {
+    if (hasEnded(served.comparison, nowMs)) return
     const sample = this.#openOf(served.comparison)
     if (!sample?.expose(served.stratum, served, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }
 
   track(served: ServedSubject, event: SampledEvent, nowMs: number): void {
+    if (hasEnded(served.comparison, nowMs)) return
     const sample = this.#openOf(served.comparison)
     if (!sample?.track(served.stratum, served, event, Math.floor(nowMs / 1_000))) this.counters.dropped++
   }

@@ -4,6 +4,7 @@ import { type Start, talking } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { StaleFlag, StaleReport } from '../schemas.ts'
+import { partialNotice } from './partial-notice.ts'
 import { findInSource, type SourceReference } from './source-references.ts'
 
 interface ListedFlag extends StaleFlag {
@@ -60,7 +61,7 @@ function sourceText(source: readonly SourceReference[]): string {
   return `${first.file}:${first.line}${others.length > 0 ? ` and ${others.length} more` : ''}`
 }
 
-function describe({ days, countedSince, flags }: StaleResponse): string {
+function describe({ days, countedSince, flags, partial }: StaleResponse): string {
   const hasSource = flags.some(({ source }) => source !== undefined)
   const rows = flags.map(({ namespace, key, lastEvaluatedAt, owner = '', blockedBy, source = [], ...flag }) => [
     namespace === 'default' ? key : `${namespace} ${key}`,
@@ -74,6 +75,7 @@ function describe({ days, countedSince, flags }: StaleResponse): string {
   const table = formatTable([head, ...rows])
   const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
   const notice = isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : ''
+  if (partial) return `${rows.length === 0 ? '' : table}${notice}${partialNotice} The list can lack stale flags.\n`
   return (rows.length === 0 ? 'No flag is stale.\n' : table) + notice
 }
 

@@ -6,6 +6,7 @@ import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import type { FlagUsage } from '../schemas.ts'
+import { partialNotice } from './partial-notice.ts'
 
 const dayMs = 86_400_000
 
@@ -28,10 +29,11 @@ export function addUsageCommand(program: Command, start: Start): void {
 }
 
 function describeUsage(
-  { evaluations, lastEvaluatedAt, counts, clients, services = clients }: FlagUsage,
+  { evaluations, partial, lastEvaluatedAt, counts, clients, services = clients }: FlagUsage,
   days: number,
 ): string {
-  if (evaluations === 0) return `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
+  const notice = partial ? `${partialNotice}\n` : ''
+  if (evaluations === 0) return notice || `No evaluations in ${days === 1 ? '1 day' : `${days} days`}.\n`
   const rows = counts.map(({ variation, count }) => [
     variation || '(none)',
     String(count),
@@ -39,5 +41,5 @@ function describeUsage(
   ])
   const last = lastEvaluatedAt === null ? '' : `The last one was ${lastEvaluated(lastEvaluatedAt)}`
   const by = services.length > 0 ? `, by ${printable(services.join(', '))}` : ''
-  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n`
+  return `${formatTable([['VARIATION', 'EVALUATIONS', 'SHARE'], ...rows])}${last}${by}.\n${notice}`
 }

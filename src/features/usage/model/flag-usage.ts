@@ -1,5 +1,11 @@
 import type { Now } from '../../../base/clock.ts'
-import { type Cell, clientReason, markReason, missingReason } from '../../../counters/evaluations/cells.ts'
+import {
+  type Cell,
+  clientReason,
+  markPeriodMs,
+  markReason,
+  missingReason,
+} from '../../../counters/evaluations/cells.ts'
 import { type Clients, clientsOf } from './clients.ts'
 import type { TakeCount } from './read-counts.ts'
 import type { Usage } from './usage.ts'
@@ -28,6 +34,8 @@ export interface PartialCount {
 
 export interface FlagUsage extends Clients {
   readonly evaluations: number
+  /** True if a node was beyond its limit, and has only marked some evaluations of the flag. */
+  readonly isPartial: boolean
   /** End of the last minute, hour or day with an evaluation, or null if there was none in the last 90 days. */
   readonly lastEvaluatedMs: number | null
   /** Periods are in chronological order, other counts in descending order. */
@@ -44,9 +52,17 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
   const clients = new Set<string>()
   let evaluations = 0
   let lastMs = 0
+  let isPartial = false
 
   function takerOf(cell: Cell): TakeCount | undefined {
     if (cell.flag !== flag || cell.namespace !== namespace || cell.reason === missingReason) return undefined
+    if (cell.reason === markReason) {
+      return (_count, beganMs, endMs) => {
+        isPartial ||= endMs + markPeriodMs >= fromMs && beganMs < toMs
+        // A mark names no environment.
+        if (!environments) lastMs = Math.max(lastMs, Math.min(endMs, now.wallMs))
+      }
+    }
     if (environments?.includes(cell.environment) === false) return undefined
     return (count, beganMs, endMs) => {
       const isAsked = endMs >= fromMs && beganMs < toMs
@@ -55,7 +71,7 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
         return
       }
       lastMs = Math.max(lastMs, Math.min(endMs, now.wallMs))
-      if (!isAsked || cell.reason === markReason) return
+      if (!isAsked) return
       evaluations += count
       const part = partOf(cell, by, [beganMs, endMs])
       const name = Object.values(part).join('|')
@@ -68,6 +84,7 @@ export function* flagUsage(usage: Usage, now: Now, query: FlagUsageQuery): Gener
   const order = (a: PartialCount, b: PartialCount) => (a.fromMs ?? 0) - (b.fromMs ?? 0) || b.count - a.count
   return {
     evaluations,
+    isPartial,
     lastEvaluatedMs: lastMs === 0 ? null : lastMs,
     counts: [...parts.values()].sort(order),
     ...clientsOf(clients),

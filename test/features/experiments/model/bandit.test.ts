@@ -35,7 +35,7 @@ test('after each slice all nodes find the same weights: more for what does bette
   }
   exchange()
   exchange()
-  const [moved] = new ComparisonsInForce(ruleset, sha256).at('root').bandits
+  const [moved] = new ComparisonsInForce(ruleset, sha256).at('root', 0).bandits
   const keepers = all.map(({ tracker }) => new BanditUpdater(tracker))
   const judged = (afterMs: number) =>
     keepers.map((keeper, rank) => keeper.judge(moved!, startMs + hourMs + afterMs, rank))

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
+import { sampledVariationsMax } from '../../../../src/base/limits.ts'
 import { seededRandom, unit } from '../../../../src/base/random.ts'
+import type { RegisterChange } from '../../../../src/base/register.ts'
+import { usageCollection } from '../../../../src/counters/usage-collection.ts'
 import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { Guard } from '../../../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../../../src/evaluation/ruleset/registers.ts'
@@ -17,7 +20,7 @@ const guard: Guard = { event: 'error', against: 'off', [action]: 'off' }
 
 function guarded(nodes: number, rollout: object, more: object = {}) {
   const mesh = meshOf(nodes, { key: 'risky', enabled: true, fallthrough: { rollout }, ...more })
-  const [watched] = new ComparisonsInForce(mesh.ruleset, sha256).at('root').guarded
+  const [watched] = new ComparisonsInForce(mesh.ruleset, sha256).at('root', 0).guarded
   const keepers = mesh.all.map(({ tracker }) => new GuardChecker(tracker))
   /** Serves users on one node and reports their errors on another. `rates` are the error rates of `on` and `off`. */
   function happen(users: number, rates: { readonly on: number; readonly off: number }, seed = 1) {
@@ -51,7 +54,7 @@ test('every one of five nodes finds the harm that each saw a part of; they act i
 test('a node waits for its turn again after the harm has gone', () => {
   const { happen, watched, all } = guarded(1, { weights: weights(5_000), guards: [guard] })
   happen(4_000, { on: 0.2, off: 0.05 })
-  let guards = all[0]!.tracker.guards(watched.flag, watched.environment)
+  let guards = all[0]!.tracker.guards(watched.flag, watched.environment, startMs)
   const keeper = new GuardChecker({ guards: () => guards })
   const judgeAfter = (ms: number) => keeper.judge(watched, startMs + ms, 1)
   const harm = guards
@@ -113,7 +116,7 @@ test('where an environment inherits the rollout, its guards judge by its own sub
     { weights: weights(5_000), guards: [guard] },
     { environments: { qa: { enabled: true } } },
   )
-  const { guarded: watched } = new ComparisonsInForce(ruleset, sha256).at('root')
+  const { guarded: watched } = new ComparisonsInForce(ruleset, sha256).at('root', 0)
   expect(watched.map(({ environment }) => environment)).toEqual(['default', 'qa'])
   expect(new Set(watched.map(({ id }) => id)).size).toBe(2)
 })
@@ -131,7 +134,7 @@ test('evidence survives all changes except the one that the guard would make', (
       const [part] = 'description' in change ? ['definition'] : 'enabled' in change ? ['switch'] : ['targeting']
       const changed = splitFlag(parseFlag('default', document), life).filter(({ key }) => key.includes(`|${part}`))
       ruleset.apply(changed.map((write) => ({ ...write, stamp })))
-      return watched.at(stamp).guarded[0]!.id
+      return watched.at(stamp, 0).guarded[0]!.id
     }
   }
   const stops = idsAfter('off')
@@ -143,4 +146,39 @@ test('evidence survives all changes except the one that the guard would make', (
   const begun = pauses({ description: 'a' })
   expect(pauses({ enabled: true })).toBe(begun)
   expect(pauses({ fallthrough: { rollout: rollout('pause') } })).not.toBe(begun)
+})
+
+test('the guards of a release free their place with its last step, and then lack no data', () => {
+  const endMs = startMs + 3_600_000
+  const schedule = [{ at: new Date(endMs).toISOString(), weights: weights(10_000) }]
+  const { happen, ruleset, watched, all } = guarded(1, { weights: weights(5_000), schedule, guards: [guard] })
+  const { samples, tracker, serve } = all[0]!
+  const comparisons = new ComparisonsInForce(ruleset, sha256)
+  const variations = Array.from({ length: sampledVariationsMax }, String)
+  function stateAt(nowMs: number) {
+    samples.retain(comparisons.at('root', nowMs).ids, nowMs)
+    serve({ targetingKey: 'late' }, nowMs)
+    const reported = tracker.guards(watched.flag, 'default', nowMs).length
+    return {
+      reported,
+      watched: tracker.received(watched.flag, 'default', nowMs).length,
+      isFull: samples.isFull({ variations }),
+    }
+  }
+  happen(100, { on: 0, off: 0 })
+  expect(stateAt(endMs - 1)).toEqual({ reported: 1, watched: 1, isFull: true })
+  expect(stateAt(endMs)).toEqual({ reported: 1, watched: 0, isFull: false })
+})
+
+test('the subjects of a running comparison never expire, and those of an ended one do', () => {
+  const { samples, serve } = meshOf(1).all[0]!
+  serve({ targetingKey: 'first' })
+  const [{ key, value }] = samples.flush({ wallMs: startMs }) as [RegisterChange]
+  const { keptMsOf, isCounted } = usageCollection({} as never).retention!
+  const keptMs = (value: unknown) => keptMsOf({ key } as never, () => ({ value }) as never)
+  expect([keptMs(value), keptMs(new Uint8Array()), isCounted(key)]).toEqual([
+    Number.POSITIVE_INFINITY,
+    90 * 86_400_000,
+    false,
+  ])
 })
