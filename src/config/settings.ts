@@ -164,6 +164,14 @@ export const settings = {
     // Otherwise the node would start with an empty database in a directory of that name.
     readDirectory,
   ),
+  restore: setting(
+    {
+      value: 'FILE',
+      help: 'Start a new mesh from a file of flags-mesh backup; for one start, with an empty data directory.',
+    },
+    'the path of a file',
+    (text) => ({ path: text === '' ? null : text }),
+  ),
   /** AES-256 keys. Several keys allow a rotation without downtime. */
   meshKey: setting(
     {

@@ -1,3 +1,4 @@
+import type { FileHandle } from 'node:fs/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
 import type { Registry } from 'prom-client'
@@ -92,6 +93,8 @@ export interface NodeApi {
   readonly claim: Claim
   /** Remembers the number of clients beyond the end of a node. */
   readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped'> | undefined
+  /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
+  readonly backUp?: (() => Promise<FileHandle>) | undefined
   /** Asks another node. Resolves with undefined if it does not answer. */
   readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
   /** Returns the package of a client. By default, a checkout packs it and others read the packed file. */

@@ -30,6 +30,8 @@ export type Step =
 export type Request =
   | { readonly type: 'coming'; readonly page: RecordPage }
   | { readonly type: 'commit'; readonly steps: readonly Step[] }
+  /** One at a time. Commits continue meanwhile. */
+  | { readonly type: 'backUp'; readonly path: string }
   | { readonly type: 'close' }
 
 /** Messages from the storage thread: pages, then `opened` or `refused`, then results. */
@@ -49,5 +51,6 @@ export type Reply =
   | { readonly type: 'refused'; readonly reason: string }
   /** `failure` is null if the steps are durable. Otherwise none of them is. */
   | { readonly type: 'committed'; readonly failure: string | null }
+  | { readonly type: 'backedUp'; readonly failure: string | null }
   /** A permanent failure that was detected without a write. Null when it ends. */
   | { readonly type: 'standing'; readonly failure: string | null }

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import { DatabaseSync, type StatementSync } from 'node:sqlite'
+import { backup, DatabaseSync, type StatementSync } from 'node:sqlite'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { Stamp } from '../crdt/stamp.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
@@ -143,6 +143,11 @@ export class RegisterFile {
 
   note(notes: ReplicaNotes): void {
     this.#nodeTable.write({ id: this.node.id, notes })
+  }
+
+  /** Uses the online backup of SQLite, which also copies the transactions that happen meanwhile. */
+  async copyTo(path: string): Promise<void> {
+    await backup(this.#database, path)
   }
 
   /** Writes a row without changing it. Throws if the file cannot be written. */

@@ -1,3 +1,5 @@
+import { type FileHandle, open, rm } from 'node:fs/promises'
+import { resolve as resolvePath } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { MessagePort } from 'node:worker_threads'
 import { FlagsError } from '../base/errors.ts'
@@ -43,6 +45,9 @@ export class SqliteStore implements RegisterStore {
   #committingSinceMs = 0
   #isGathering = false
   #failure: string | null = null
+  readonly #backupPath: string
+  #lastBackup: Promise<unknown> = Promise.resolve()
+  #onBackedUp: ((failure: string | null) => void) | undefined
   #closing = false
   #hasEnded = false
 
@@ -51,6 +56,7 @@ export class SqliteStore implements RegisterStore {
    * mesh gets this name. Stores can share a thread.
    */
   constructor(directory: string, cluster: string | null = null, thread = new StorageThread(), renames = false) {
+    this.#backupPath = resolvePath(directory, 'flags.backup')
     this.#port = thread.open({ directory, cluster, renames }, (error) =>
       this.#end(`the storage thread failed: ${String(error)}`),
     )
@@ -79,6 +85,14 @@ export class SqliteStore implements RegisterStore {
     return this.#enqueue({ type: 'remove', keys })
   }
 
+  /** Resolves with a copy that includes all earlier appends. Closing it frees its space. */
+  backUp(): Promise<FileHandle> {
+    // An empty step ends with the commit of the steps before it.
+    const copy = Promise.all([this.remove([]), this.#lastBackup]).then(() => this.#copy())
+    this.#lastBackup = Promise.allSettled([this.#lastBackup, copy]).then(() => undefined)
+    return copy
+  }
+
   failure(): string | null {
     if (this.#failure !== null) return this.#failure
     const lateMs = performance.now() - this.#committingSinceMs - diskStallMs
@@ -96,6 +110,16 @@ export class SqliteStore implements RegisterStore {
     await this.#ended
   }
 
+  async #copy(): Promise<FileHandle> {
+    if (this.#closing || this.#hasEnded) throw unavailable('the store is closed')
+    const failure = await new Promise<string | null>((resolve) => {
+      this.#onBackedUp = resolve
+      this.#send({ type: 'backUp', path: this.#backupPath })
+    })
+    if (failure !== null) throw unavailable(failure)
+    return open(this.#backupPath).finally(() => rm(this.#backupPath, { force: true }))
+  }
+
   #receive(): Promise<Loaded> {
     let received = nothing()
     return new Promise((resolve, reject) => {
@@ -110,6 +134,7 @@ export class SqliteStore implements RegisterStore {
           received = nothing()
         } else if (reply.type === 'standing') this.#failure = reply.failure
         else if (reply.type === 'refused') reject(new FlagsError('STORAGE_UNAVAILABLE', reply.reason))
+        else if (reply.type === 'backedUp') this.#onBackedUp?.(reply.failure)
         else this.#settle(reply.failure)
       })
       this.#port.once('close', () => {
@@ -188,6 +213,7 @@ export class SqliteStore implements RegisterStore {
   #end(reason: string): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
+    this.#onBackedUp?.(reason)
     if (!this.#closing) this.#failure = reason
     for (const { reject } of [...this.#committing, ...this.#waiting.splice(0)]) reject(unavailable(reason))
     this.#committing = []

@@ -3,6 +3,7 @@ import { recordPageBytes } from '../base/limits.ts'
 import { packHashes } from '../crdt/record-hashes.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { noNotes } from '../replica/ports.ts'
+import { writeBackup } from './backup.ts'
 import { DataDirectory, ReadOnlyDirectoryError, type Rescue } from './data-directory.ts'
 import type { RescueReport } from './loaded.ts'
 import { newNodeId } from './new-node-id.ts'
@@ -119,6 +120,7 @@ export class StorageWorker {
       known = failure
     }
     const looking = setInterval(look, lookEveryMs).unref()
+    let backingUp = Promise.resolve()
     let coming: RecordPage[] = []
     this.#port.on('message', (request: Request) => {
       if (request.type === 'coming') return coming.push(request.page)
@@ -128,10 +130,21 @@ export class StorageWorker {
         known = file === null ? this.#unwritable : (commit(file, pages, request.steps) ?? this.#displacementOf(file))
         return this.#send({ type: 'committed', failure: known })
       }
+      if (request.type === 'backUp') {
+        backingUp = this.#backUp(file, request.path)
+        return
+      }
       clearInterval(looking)
-      file?.close()
-      this.#port.close()
+      void backingUp.then(() => {
+        file?.close()
+        this.#port.close()
+      })
     })
+  }
+
+  async #backUp(file: RegisterFile | null, path: string): Promise<void> {
+    const failure = file === null ? this.#unwritable : await writeBackup(file, path).then(() => null, reasonOf)
+    this.#send({ type: 'backedUp', failure })
   }
 
   /** The replica still has the writes from the meantime and sends them again. */

@@ -42,6 +42,7 @@ test('without options or variables the defaults of the contract hold', () => {
     advertisedPorts: { mesh: null, http: null },
     publicUrl: null,
     balancerUrl: null,
+    restore: null,
     trustedProxies: [],
     cluster: 'flags',
     multicast: { host: '239.255.70.71', port: 7947 },

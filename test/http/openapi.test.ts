@@ -143,6 +143,7 @@ const calls: readonly (readonly [operation: string, ...calls: Call[]])[] = [
   ['DELETE /freezes/{environment}', { status: 404 }],
   ['DELETE /key-patterns/{namespace}', { status: 404 }],
   ['GET /audit/export', {}],
+  ['GET /backup', { status: 404 }],
   ['GET /proposals/{id}', { key: 'none', status: 404 }],
   ['DELETE /proposals/{id}', { key: 'none', status: 404 }],
   ...['apply', 'approve', 'decline'].map(

@@ -13,7 +13,7 @@ const readingCommands = [
   ...['serve', 'members', 'top', 'list', 'get', 'environments list', 'rule list', 'segments list', 'eval', 'why'],
   ...['whatif', 'diff', 'export', 'watch', 'audit export', 'audit verify', 'history', 'login', 'logout', 'profiles'],
   ...['open', 'keys list', 'keygen', 'stale', 'rollouts', 'usage', 'proposals list', 'proposals show', 'people list'],
-  ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help'],
+  ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help', 'backup'],
 ]
 
 test('every operation of /openapi.json that writes has a generator', async () => {

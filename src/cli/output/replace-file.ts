@@ -1,29 +1,31 @@
 import { createReadStream, type Stats } from 'node:fs'
-import { type FileHandle, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { chmod, type FileHandle, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { CommandError } from '../command-error.ts'
 
 type Content = string | AsyncIterable<Uint8Array>
 
 /**
  * Writes a file. If it exists, replaces it when the new content is complete and on the disk, so that a full disk or a
- * lost connection never destroys an earlier backup. Throws CommandError.
+ * lost connection never destroys an earlier backup. `mode` replaces the permissions of an earlier file. Throws
+ * CommandError.
  */
-export async function replaceFile(file: string, content: Content): Promise<void> {
+export async function replaceFile(file: string, content: Content, mode?: number): Promise<void> {
   try {
-    await replace(file, content)
+    await replace(file, content, mode)
   } catch (error) {
     throw new CommandError(`${file} cannot be written (${error instanceof Error ? error.message : error}).`)
   }
 }
 
-async function replace(file: string, content: Content): Promise<void> {
+async function replace(file: string, content: Content, mode?: number): Promise<void> {
   const earlier = await stat(file).catch(() => undefined)
   // Pipes and devices, such as /dev/stdout, cannot be replaced.
   if (earlier && !earlier.isFile()) return writeFile(file, content)
   // Keeps a symbolic link.
   const path = earlier ? await realpath(file) : file
+  if (earlier && mode !== undefined) await chmod(path, mode)
   const newPath = `${path}.${process.pid}.new`
-  const newFile = await open(newPath, 'wx', earlier?.mode).catch((error: NodeJS.ErrnoException) => {
+  const newFile = await open(newPath, 'wx', mode ?? earlier?.mode).catch((error: NodeJS.ErrnoException) => {
     // The user can write the file, but not create others in its folder.
     if (earlier && (error.code === 'EACCES' || error.code === 'EPERM')) return undefined
     throw error
@@ -31,7 +33,7 @@ async function replace(file: string, content: Content): Promise<void> {
   if (newFile === undefined) return writeFile(path, content)
   try {
     try {
-      if (earlier) await keepAccess(newFile, earlier)
+      if (earlier) await keepAccess(newFile, earlier, mode)
       await newFile.writeFile(content)
       await newFile.sync()
     } finally {
@@ -50,9 +52,9 @@ async function replace(file: string, content: Content): Promise<void> {
 }
 
 /** Gives the new file the owner, group and mode of the earlier one, as far as the user and the file system allow. */
-async function keepAccess(file: FileHandle, { uid, gid, mode }: Stats): Promise<void> {
+async function keepAccess(file: FileHandle, earlier: Stats, mode = earlier.mode): Promise<void> {
   const sameOwner = -1
-  await file.chown(process.getuid?.() === 0 ? uid : sameOwner, gid).catch(() => undefined)
+  await file.chown(process.getuid?.() === 0 ? earlier.uid : sameOwner, earlier.gid).catch(() => undefined)
   // `open` has applied the umask.
   await file.chmod(mode).catch(() => undefined)
 }

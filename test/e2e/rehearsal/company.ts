@@ -47,10 +47,10 @@ export async function startCompany(proxyName: string, whenOver: (end: () => unkn
   }
 
   /** Starts a node with an empty disk. */
-  function startNode(index: number): Promise<NodeProcess> {
+  function startNode(index: number, args: readonly string[] = []): Promise<NodeProcess> {
     const { port, meshPort } = places[index] as (typeof places)[number]
     const own = { FLAGS_PORT: `${port}`, FLAGS_MESH_PORT: `${meshPort}`, FLAGS_DATA_DIR: makeDirectory(whenOver) }
-    return whenReady(spawnForTest([], { program, env: { ...settings, ...own } }, whenOver))
+    return whenReady(spawnForTest(args, { program, env: { ...settings, ...own } }, whenOver))
   }
 
   const nodes: (NodeProcess | undefined)[] = await Promise.all(places.map((_, index) => startNode(index)))
@@ -70,8 +70,8 @@ export async function startCompany(proxyName: string, whenOver: (end: () => unkn
       return node?.end(signal)
     },
 
-    async addNode(index: number): Promise<void> {
-      nodes[index] = await startNode(index)
+    async addNode(index: number, args: readonly string[] = []): Promise<void> {
+      nodes[index] = await startNode(index, args)
     },
 
     /** Runs the command line of an operator, through the proxy. */

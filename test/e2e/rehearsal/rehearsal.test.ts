@@ -261,3 +261,28 @@ test.for(faults)('a switch-off reaches each worker in $language after $signal to
   }
   await convergence(company.running(), company.adminKey)
 })
+
+test('a backup from a time with writes restores the service after the loss of all nodes', async () => {
+  const file = join(makeDirectory(whenOver), 'flags.backup')
+  const count = (number: number) => company.call('PUT', '/segments/counter', { description: `${number}` })
+  const variations = () => Promise.all(Array.from({ length: 50 }, (_, visitor) => visit('search', visitor)))
+  await run('on', 'search', ...production)
+  const before = { variations: await variations(), stops: (await company.call('GET', '/stops'))?.body }
+  await checkServices()
+  await count(0)
+  let isSaved = false
+  const saving = run('backup', file).finally(() => {
+    isSaved = true
+  })
+  for (let number = 1; !isSaved; number++) expect((await count(number))?.status).toBe(200)
+  await saving
+
+  await Promise.all([0, 1, 2].map((index) => company.endNode(index, 'SIGKILL')))
+  await company.addNode(0, ['--restore', file])
+  await Promise.all([1, 2].map((index) => company.addNode(index)))
+  await convergence(company.running(), company.adminKey)
+  await expect.poll(async () => (await company.call('GET', '/segments/counter'))?.status).toBe(200)
+  expect({ variations: await variations(), stops: (await company.call('GET', '/stops'))?.body }).toEqual(before)
+  await run('audit', 'verify')
+  await switchBanner(true)
+})
