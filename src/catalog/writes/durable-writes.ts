@@ -109,7 +109,10 @@ export function createDurableWrites({
       const since = (monotonicMs: number) => Math.round(monotonicMs - begun.monotonicMs)
       const wanted = disksWanted(ack.ack, alive)
       const isAwaited = ack.ack !== 'none' && alive > 1
-      const limitMs = Math.max(ack.timeoutMs ?? 0, peerWaitMs + changes.length * peerWaitMsPerRegister)
+      // A caller that asks for some nodes does not extend the wait for all of them.
+      const asksForSome = ack.ack === 'one' || ack.ack === 'majority'
+      const requestedMs = asksForSome ? 0 : (ack.timeoutMs ?? 0)
+      const limitMs = Math.max(requestedMs, peerWaitMs + changes.length * peerWaitMsPerRegister)
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
       onWrite(changes.map(({ key }) => key))
