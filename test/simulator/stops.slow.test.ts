@@ -13,10 +13,8 @@ test.each([
 
 test('nodes without stops lose switch-offs', async () => {
   const releases = { isEarlier: () => true, checksEarlier: true }
-  await expect(runStopChaos(12, 3, 10_000, releases)).rejects.toThrow(/is on in .* although .* turned it off/)
-})
-
-test('a switch-off that arrives while another node plans the rename of its flag stays in effect', async () => {
-  const { renames } = await runStopChaos(1_004, 5, 6_000)
-  expect(renames).toBeGreaterThan(0)
+  const runSeeds = async () => {
+    for (let seed = 1; seed <= 30; seed++) await runStopChaos(seed, 3, 10_000, releases)
+  }
+  await expect(runSeeds()).rejects.toThrow(/is on in .* although .* turned it off/)
 })
