@@ -8,7 +8,7 @@ import type { App } from './types.ts'
 
 /**
  * Time for which a starting node holds requests, from the first one. Discovery and an ordinary join take about one
- * second. During a longer start, a proxy should try the next node at once.
+ * second. During a longer start, a proxy should try the next node immediately.
  */
 const heldMs = 3_000
 const checkEveryMs = 10

@@ -30,7 +30,7 @@ export interface ClientPeersDeps {
   readonly ask: (address: string, question: z.infer<typeof peerQuestion>) => Promise<unknown>
 }
 
-/** Exchanges what nodes know about clients. It sends nothing unless somebody asks for a receipt. */
+/** Exchanges what nodes know about clients. It sends messages only when a caller requests a receipt. */
 export class ClientPeers {
   readonly #deps: ClientPeersDeps
   readonly #confirmations: string[] = []

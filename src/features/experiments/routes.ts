@@ -56,7 +56,7 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
   })
 }
 
-const guardsEnded = 'The rollout serves one variation and has no further step, so its guards compare nobody.'
+const guardsEnded = 'The rollout serves one variation and has no further step, so its guards have ended.'
 
 /** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
 export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ExperimentDeps): void {

@@ -23,7 +23,7 @@ interface PeerProgressDeps {
 }
 
 /**
- * Finds out when the peers serve the changes of this node, because a client that hears of a change here can load it
+ * Tracks when the peers serve the changes of this node, because a client that is notified of a change here can load it
  * from any of them. It asks them only on demand. See `ReloadEvents`.
  */
 export class PeerProgress {

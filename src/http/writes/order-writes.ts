@@ -25,7 +25,7 @@ const missedTurnWarning = `other writes took more than ${turnWaitMs / 1_000} s, 
 /**
  * Runs the handlers of writes in the turn of this node, so that no other node changes what they read. Covers all later
  * routes that accept `ack`. The turn begins after the body has arrived and ends before the response leaves, so a slow
- * client delays nobody.
+ * client delays no other write.
  */
 export function orderWrites(app: App, { turns, servingPeers }: Pick<Catalog, 'turns' | 'servingPeers'>): void {
   const begin: preHandlerHookHandler = (request, _reply, done) => {

@@ -12,7 +12,7 @@ const firstTickMs = 60
 /** Rumors from peers are collected for this time, so that a node relays at most 100 pushes per second. */
 const pushIntervalMs = 10
 /**
- * Consecutive local writes that a node sends immediately, and to many peers, although nobody waits for them. At more
+ * Consecutive local writes that a node sends immediately, and to many peers, although no caller waits for them. At more
  * than 100 per second, later ones spread like rumors from peers, which limits the datagrams of the writer.
  */
 const writeBurst = 20
@@ -24,7 +24,7 @@ const distantRepeatTrips = 1.5
 export const deltaRecordsMax = 64
 /** Records per push or tick and peer. Others wait for the next one. */
 const burstRecordsMax = 64
-/** Bursts that a commit sends at once. More would overflow the socket buffers of the peers. */
+/** Bursts that a commit sends without a pause. More would overflow the socket buffers of the peers. */
 const awaitedBurstsMax = 4
 
 interface Queued {

@@ -38,7 +38,7 @@ export class OrderChannel {
     return this.#debts.size === 0
   }
 
-  /** True if the peer has not responded for this time. Its other packets do not show that it hears this node. */
+  /** True if the peer has not responded for this time. Its other packets do not show that it receives ours. */
   isSilent(peer: Peer, forMs = peerWaitMs): boolean {
     return (this.#debts.get(peer)?.sinceResponseMs ?? 0) >= forMs
   }

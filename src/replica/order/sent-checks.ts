@@ -9,7 +9,7 @@ import type { Witness } from './witnesses.ts'
 /** Checks that a peer receives again at a time, the oldest first. */
 const repeatedMax = 128
 
-/** A change for which somebody waits. */
+/** A change for which a caller waits. */
 interface AwaitedChange {
   readonly name: string
   readonly sentMs: number

@@ -47,7 +47,7 @@ export class Turns {
     this.#channel = channel
   }
 
-  /** True if nobody waits for the turn. */
+  /** True if no local write and no peer waits for the turn. */
   get isIdle(): boolean {
     return this.#waiting.size === 0 && this.#deferred.size === 0
   }

@@ -113,7 +113,7 @@ test('a guard whose control no user gets, and an event that stops, are named', a
   })
   for (let i = 0; i < 120; i++) await bed.send('GET', `/flags/full/evaluate?user_id=${i}`)
   expect((await bed.send('GET', '/flags/full/guards')).json).toMatchObject({
-    warnings: ['The rollout serves one variation and has no further step, so its guards compare nobody.'],
+    warnings: ['The rollout serves one variation and has no further step, so its guards have ended.'],
   })
   const weights = Object.entries({ on: 5000, also: 5000, off: 0 }).map(([variation, weight]) => ({ variation, weight }))
   await bed.send('PUT', '/flags/split', {

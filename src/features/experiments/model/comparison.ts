@@ -13,7 +13,7 @@ export interface Comparison {
   /** In the order of the flag. Samples refer to variations by index. */
   readonly variations: readonly string[]
   readonly events: readonly OutcomeEvent[]
-  /** The wall clock from which guards have nobody to compare, because all users get one variation for good. */
+  /** The wall clock at which guards end, because all users get one variation and no step follows. */
   readonly endsMs?: number | undefined
 }
 

@@ -116,7 +116,7 @@ export class OutcomeTracker implements OutcomeObserver {
     return reportGuards(flag, environment, comparison, sample ?? new ComparisonSample(comparison))
   }
 
-  /** True if the rollout has guards that no longer compare anybody. */
+  /** True if the rollout has guards, and their comparison has ended. */
   haveGuardsEnded(flag: Flag, environment: string, nowMs: number): boolean {
     const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
     return comparison !== undefined && hasEnded(comparison, nowMs)
