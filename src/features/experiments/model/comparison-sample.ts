@@ -51,6 +51,8 @@ interface EarlyEvent {
 /** The data of all nodes about one comparison, and the log that this node publishes. Times are seconds since 1970. */
 export class ComparisonSample {
   readonly comparison: Compared
+  /** See `Comparison`. A change of the schedule moves it, and keeps the sample. */
+  endsMs: number | undefined
   readonly variations: number
   readonly findings = new Findings()
   readonly strata: Stratum[] = []
@@ -72,6 +74,7 @@ export class ComparisonSample {
   constructor(comparison: Compared) {
     const { variations, events, kind } = comparison
     this.comparison = comparison
+    this.endsMs = comparison.endsMs
     this.variations = variations.length
     this.#isBandit = kind === 'bandit'
     this.served = Array.from(

@@ -1,3 +1,4 @@
+import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import type { Flag, Guard, OutcomeEvent, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
@@ -58,12 +59,20 @@ function endMsOf({ weights, schedule = [] }: Rollout): number | undefined {
   const last = schedule.at(-1)
   const isDivided = (last?.weights ?? weights).filter(({ weight }) => weight > 0).length > 1
   if (isDivided) return undefined
-  return last ? Date.parse(last.at) : 0
+  return last ? parseInstant(last.at) : 0
 }
 
 /** A comparison that has ended takes no data, and counts for no limit. */
-export function hasEnded({ endsMs }: Comparison, nowMs: number): boolean {
+export function hasEnded({ endsMs }: Pick<Comparison, 'endsMs'>, nowMs: number): boolean {
   return endsMs !== undefined && endsMs <= nowMs
+}
+
+/** Time that the last data of a comparison needs to reach a node, and that node to act in its turn. */
+const lateEvidenceMs = 60_000
+
+/** Returns the wall clock until which guards act on the data of a comparison. */
+export function judgedUntilMs({ endsMs = Number.POSITIVE_INFINITY }: Comparison): number {
+  return endsMs + lateEvidenceMs
 }
 
 /** Returns the active guards in an environment. */

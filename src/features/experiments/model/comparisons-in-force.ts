@@ -1,7 +1,7 @@
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Serve } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import { banditIn, type Comparison, experimentIn, guardedIn, hasEnded, type Sha256 } from './comparison.ts'
+import { banditIn, type Comparison, experimentIn, guardedIn, judgedUntilMs, type Sha256 } from './comparison.ts'
 
 /** A rollout with guards or a bandit in one environment. */
 export interface Compared {
@@ -56,8 +56,8 @@ export class ComparisonsInForce {
 
   #findActiveGuards(flag: Flag, environment: string, nowMs: number): Comparison | undefined {
     const guards = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
-    if (!guards || hasEnded(guards, nowMs)) return undefined
-    this.#nextEndMs = Math.min(this.#nextEndMs, guards.endsMs ?? this.#nextEndMs)
+    if (!guards || nowMs >= judgedUntilMs(guards)) return undefined
+    this.#nextEndMs = Math.min(this.#nextEndMs, judgedUntilMs(guards))
     return guards
   }
 

@@ -13,6 +13,7 @@ import {
   experimentIn,
   guardedIn,
   hasEnded,
+  judgedUntilMs,
   type Sha256,
 } from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
@@ -112,7 +113,7 @@ export class OutcomeTracker implements OutcomeObserver {
   guards(flag: Flag, environment: string, nowMs: number): GuardReport[] {
     const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
     if (!comparison) return []
-    const sample = hasEnded(comparison, nowMs) ? undefined : this.#samples.of(comparison)
+    const sample = nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
     return reportGuards(flag, environment, comparison, sample ?? new ComparisonSample(comparison))
   }
 

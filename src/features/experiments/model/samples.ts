@@ -39,6 +39,8 @@ export class Samples implements CounterSource {
   readonly #open = new Map<string, ComparisonSample>()
   /** Maps comparisons to the time since which no flag on this node has them. */
   readonly #unknownSince = new Map<string, number>()
+  /** The time of the last call of `retain`. */
+  #retainedMs = 0
   /** Evaluations and events beyond the limits for variations and for changes of weights. */
   readonly counters = { dropped: 0 }
 
@@ -72,14 +74,17 @@ export class Samples implements CounterSource {
   /** True if one more comparison with these variations would get no data. */
   isFull({ variations }: Pick<Comparison, 'variations'>): boolean {
     let sampled = variations.length
-    for (const other of this.#open.values()) sampled += other.variations
+    for (const other of this.#open.values()) if (!hasEnded(other, this.#retainedMs)) sampled += other.variations
     return sampled > sampledVariationsMax
   }
 
   #openOf(comparison: Comparison): ComparisonSample | undefined {
     const { id } = comparison
     const held = this.#open.get(id)
-    if (held) return held
+    if (held) {
+      held.endsMs = comparison.endsMs
+      return held
+    }
     if (this.isFull(comparison)) return undefined
     const sample = new ComparisonSample(comparison)
     this.#open.set(id, sample)
@@ -130,6 +135,7 @@ export class Samples implements CounterSource {
    * all writers.
    */
   retain(ids: ReadonlySet<string>, nowMs: number): RegisterChange[] {
+    this.#retainedMs = nowMs
     for (const id of this.#open.keys()) if (!ids.has(id)) this.#open.delete(id)
     for (const id of ids) this.#unknownSince.delete(id)
     return [...this.#registers].flatMap(([id, keys]) => {

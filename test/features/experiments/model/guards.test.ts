@@ -182,3 +182,19 @@ test('the subjects of a running comparison never expire, and those of an ended o
     false,
   ])
 })
+
+test('harm from just before the last step stops the release, although the turn of the node comes after it', () => {
+  const endMs = startMs + 3_600_000
+  const schedule = [{ at: new Date(endMs).toISOString(), weights: weights(10_000) }]
+  const { happen, ruleset, keepers, all } = guarded(2, { weights: weights(5_000), schedule, guards: [guard] })
+  const comparisons = new ComparisonsInForce(ruleset, sha256)
+  function stopsAt(nowMs: number) {
+    const { ids, guarded } = comparisons.at('root', nowMs)
+    all[1]!.samples.retain(ids, nowMs)
+    return guarded.flatMap((rollout) => keepers[1]!.judge(rollout, nowMs, 1) ?? [])
+  }
+  happen(4_000, { on: 0.2, off: 0.05 })
+  expect(stopsAt(endMs - 1)).toHaveLength(0)
+  expect(stopsAt(endMs + 4_000)).toHaveLength(1)
+  expect(comparisons.at('root', endMs + 60_000).ids.size).toBe(0)
+})
