@@ -22,10 +22,8 @@ type Work =
   | { readonly type: 'append'; readonly records: readonly RegisterRecord[]; readonly notes: ReplicaNotes }
   | Extract<Step, { readonly type: 'remove' }>
 
-interface Waiting {
+interface Waiting extends PromiseWithResolvers<void> {
   readonly work: Work
-  readonly resolve: () => void
-  readonly reject: (error: Error) => void
 }
 
 /**
@@ -85,10 +83,10 @@ export class SqliteStore implements RegisterStore {
     return this.#enqueue({ type: 'remove', keys })
   }
 
-  /** Resolves with a copy that includes all earlier appends. Closing it frees its space. */
+  /** Resolves with a copy that includes all pending appends, and rejects if one fails. Closing it frees its space. */
   backUp(): Promise<FileHandle> {
-    // An empty step ends with the commit of the steps before it.
-    const copy = Promise.all([this.remove([]), this.#lastBackup]).then(() => this.#copy())
+    const pending = [...this.#committing, ...this.#waiting].map(({ promise }) => promise)
+    const copy = Promise.all([...pending, this.#lastBackup]).then(() => this.#copy())
     this.#lastBackup = Promise.allSettled([this.#lastBackup, copy]).then(() => undefined)
     return copy
   }
@@ -148,10 +146,10 @@ export class SqliteStore implements RegisterStore {
     if (this.#closing || this.#hasEnded) return Promise.reject(unavailable(this.#failure ?? 'the store is closed'))
     if (this.#waiting.length >= pendingStepsMax)
       return Promise.reject(unavailable('too many writes are waiting for the disk'))
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ work, resolve, reject })
-      this.#gather()
-    })
+    const waiting = { work, ...Promise.withResolvers<void>() }
+    this.#waiting.push(waiting)
+    this.#gather()
+    return waiting.promise
   }
 
   /** Starts the next commit after the first turn of the event loop that adds no step, or after `gatherMsMax`. */
