@@ -19,7 +19,8 @@ export function addBackupCommand(program: Command, start: Start): void {
         throw new CommandError(`${api.url} did not return a backup. Nothing was saved. Check the URL.`)
       await replaceFile(file, body, 0o600)
       terminal.err(`Saved a backup to ${file}. To start a new mesh from it: flags-mesh serve --restore ${file}\n`)
-      await print({ file }, () => '')
+      // JSON or YAML after the database would damage it.
+      if (file !== '/dev/stdout') await print({ file }, () => '')
     }),
   )
 }
