@@ -193,6 +193,12 @@ async function readStreams(
         stream: response.stream(),
       }))
     let text = ''
+    const readUntil = async (end: RegExp) => {
+      for await (const part of stream.iterator({ destroyOnReturn: false })) {
+        text += part
+        if (statusCode !== 200 || end.test(text)) break
+      }
+    }
     if (statusCode === 200) {
       const url = `/flags/${flag.key}`
       // Streams tell each new version of a flag. Without `production`, an equal definition has one.
@@ -203,12 +209,12 @@ async function readStreams(
         ? await bed.as(adminKey, 'PATCH', `${url}?environment=production`, { rules })
         : await bed.as(adminKey, 'PUT', url, (await bed.as(adminKey, 'GET', url)).json)
       expect(changed.status).toBe(200)
+      // Otherwise the timing decides whether both writes share an event.
+      if (request === 'GET /stream') await readUntil(/event: change/)
       await bed.as(adminKey, 'POST', '/flags', { key: `marker-${found.size}` })
     }
-    for await (const part of stream) {
-      text += part
-      if (statusCode !== 200 || /marker-|refetchEvaluation|event: ping/.test(text)) break
-    }
+    await readUntil(/marker-|refetchEvaluation|event: ping/)
+    stream.destroy()
     found.set(request, learned({ status: statusCode, headers, text }))
   }
 }
