@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Outcome, Plan } from '../../src/sdk/connection/plan.ts'
 
@@ -34,6 +35,26 @@ test('a node that was away for a moment is followed as soon as it answers again'
     10_000,
   )
   expect(asked.find(({ what }) => what === 'follow')?.atMs).toBeLessThan(1_000)
+})
+
+test('after an outage behind a load balancer, a client follows again within its length and three seconds', () => {
+  const outages = fc.record({ shortStreams: fc.nat(4), lengthMs: fc.oneof(fc.nat(3), fc.nat(20_000)) })
+  fc.assert(
+    fc.property(outages, ({ shortStreams, lengthMs }) => {
+      let streams = 0
+      let endMs: number | undefined
+      const balancer = (_node: string, what: string, nowMs: number): Outcome => {
+        if (what === 'follow' && streams++ < shortStreams) return { what: 'ended', livedMs: 3_000 }
+        if (what === 'follow') endMs ??= nowMs + lengthMs
+        // These are the outcomes of the status 502.
+        if (nowMs <= (endMs ?? -1)) return { what: what === 'follow' ? 'blocked' : 'unreadable' }
+        return what === 'load' ? { what: 'loaded' } : { what: 'ended', livedMs: 600_000 }
+      }
+      const last = play(['balancer'], balancer, 300_000).at(-1)
+      expect(last?.what).toBe('follow')
+      expect(last?.atMs).toBeLessThan((endMs ?? 0) + lengthMs + 3_000)
+    }),
+  )
 })
 
 test('where no stream comes through, the ruleset is asked for at each interval, and the stream ever less', () => {

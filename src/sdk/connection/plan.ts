@@ -28,13 +28,13 @@ export type Outcome =
 /** Milliseconds to avoid a node after a failure, if there are others. */
 const restMs = 10_000
 /**
- * Milliseconds until the next attempt to use a node's stream. The first delay is short, because the node may only have
- * been busy.
+ * Milliseconds until the next attempt to use a node's stream. A single failure proves nothing, because a load balancer
+ * also returns an error while a node restarts.
  */
-const blockedMs = { first: 10_000, last: 5 * 60_000 }
+const blockedMs = { single: 1_000, first: 10_000, last: 5 * 60_000 }
 /**
- * Minimum milliseconds of a successful stream. More than two shorter ones in a row count as failures. Rolling restarts
- * can end a few streams early.
+ * Minimum milliseconds of a successful stream. More than two shorter ones in a row delay the next. Rolling restarts can
+ * end a few streams early.
  */
 const shortLivedMs = 5_000
 /** Consecutive failures after which the client changes between near and distant nodes. */
@@ -81,6 +81,7 @@ export class Plan {
   #current = ''
   #preferred: string | undefined
   #failures = 0
+  #shortStreams = 0
   #rejections = 0
   #spreadMs = 1_000
 
@@ -143,28 +144,32 @@ export class Plan {
         return this.#wait(this.#pollMs, 0.8)
       case 'ended':
         this.#rejections = 0
-        this.#failures = outcome.livedMs < shortLivedMs ? this.#failures + 1 : 0
+        this.#failures = 0
+        this.#shortStreams = outcome.livedMs < shortLivedMs ? this.#shortStreams + 1 : 0
         current.restsUntilMs = nowMs + restMs
         current.streamBlocks = 0
-        return this.#wait(this.#spreadMs + (this.#failures > 2 ? backoff(backoffMs, this.#failures - 2) : 0), 0)
+        return this.#wait(this.#spreadMs + (this.#shortStreams > 2 ? backoff(backoffMs, this.#shortStreams - 2) : 0), 0)
       case 'blocked':
-        current.streamBlockedUntilMs = nowMs + (outcome.retryAfterMs ?? backoff(blockedMs, current.streamBlocks++))
+        current.streamBlockedUntilMs = nowMs + (outcome.retryAfterMs ?? blockedMsAfter(current.streamBlocks++))
         return { do: 'load', node: this.#current }
       case 'refused':
         return this.#wait(backoff(rejectedMs, this.#rejections++), 0.5)
       case 'unreadable':
         this.#hasRuleset = false
         current.restsUntilMs = nowMs + restMs
-        return this.#afterFailure(nowMs)
+        return this.#afterFailure(current, nowMs)
       case 'failed':
         current.busyUntilMs = nowMs + (outcome.retryAfterMs ?? 0)
         current.restsUntilMs = Math.max(nowMs + restMs, current.busyUntilMs)
-        return this.#afterFailure(nowMs)
+        return this.#afterFailure(current, nowMs)
     }
   }
 
   /** Tries another node immediately. After all have failed, waits with an increasing delay. */
-  #afterFailure(nowMs: number): Step {
+  #afterFailure(failed: NodeNotes, nowMs: number): Step {
+    // Nothing works at this node, so earlier failures say nothing about its streams.
+    failed.streamBlocks = 0
+    failed.streamBlockedUntilMs = 0
     this.#failures++
     if (this.#rested(nowMs).length > 0) return this.#ask(nowMs)
     const rounds = Math.floor(this.#failures / this.#nodes.size)
@@ -186,7 +191,7 @@ export class Plan {
   /** Returns the current node if it is in the list, otherwise a random one: first a near one, then a distant one. */
   #choose(nodes: readonly string[]): string | undefined {
     if (nodes.includes(this.#current)) return this.#current
-    const wantsNear = this.#failures % (2 * failuresPerSide) < failuresPerSide
+    const wantsNear = (this.#failures + this.#shortStreams) % (2 * failuresPerSide) < failuresPerSide
     const preferred = nodes.filter((node) => !this.#nodes.get(node)?.isDistant === wantsNear)
     const choices = preferred.length > 0 ? preferred : nodes
     return choices[Math.floor(this.#random() * choices.length)]
@@ -221,6 +226,10 @@ export class Plan {
 
 function notesOf(configured: boolean): NodeNotes {
   return { configured, restsUntilMs: 0, busyUntilMs: 0, streamBlockedUntilMs: 0, streamBlocks: 0 }
+}
+
+function blockedMsAfter(earlierBlocks: number): number {
+  return earlierBlocks === 0 ? blockedMs.single : backoff(blockedMs, earlierBlocks - 1)
 }
 
 function backoff({ first, last }: { readonly first: number; readonly last: number }, times: number): number {

@@ -47,13 +47,21 @@ export function processService(service: ClientService, failures: string[]): Serv
 
 export function launchDarklyService(name: string, url: string, key: string): Service {
   const uri = `${url}/ld`
-  const logger = { error() {}, warn() {}, info() {}, debug() {} }
+  // The SDK doubles its delay of one second each time that a stream ends within a minute. How often this happens
+  // depends on the nodes that the proxy selects.
+  let intervalMs = 1_000
+  const info = (message: string) => {
+    const [, delayMs = 0] = /Will retry stream connection in (\d+)/.exec(message) ?? []
+    intervalMs = Math.max(intervalMs, Number(delayMs))
+  }
+  const logger = { error() {}, warn() {}, info, debug() {} }
   const client = init(key, { baseUri: uri, streamUri: uri, eventsUri: uri, flushInterval: 1, logger })
   return {
     name,
     flags: ['checkout', 'banner'],
-    // The SDK doubles its delay of one second each time that a stream ends within a minute, here up to four times.
-    intervalMs: 8_000,
+    get intervalMs() {
+      return intervalMs
+    },
     isOn: (flag, user) => client.boolVariation(flag, { kind: 'user', key: user }, false),
     close: () => client.close(),
   }
@@ -75,7 +83,7 @@ export function unleashService(name: string, url: string, key: string, type: 'po
   return {
     name,
     flags: ['search', 'banner'],
-    // The SDK doubles its delay of two seconds each time that a stream ends within a minute, here up to four times.
+    // The SDK doubles its delay of two seconds each time that a stream ends within a minute. The fifth time, it polls.
     intervalMs: type === 'streaming' ? 16_000 : 1_000,
     isOn: (flag, userId) => client.isEnabled(flag, { userId }),
     close() {
