@@ -13,13 +13,17 @@ trap 'rm -rf "$work"' EXIT
 . scripts/ci/client-services.sh
 install_client_services test/e2e/clients/requirements.txt
 
+from_conda_forge() {
+  need_programs micromamba
+  micromamba create --yes --quiet --prefix "$work/${1%=*}" --channel conda-forge "$1"
+  PATH="$work/${1%=*}/bin:$PATH"
+}
+
 for proxy; do
-  if [ "$proxy" != traefik ]; then
-    have "${proxy%-prefix}" || install_packages "${proxy%-prefix}"
-  elif ! have traefik; then
-    need_programs micromamba
-    micromamba create --yes --quiet --prefix "$work/traefik" --channel conda-forge traefik=3.7
-    PATH="$PATH:$work/traefik/bin"
-  fi
+  case "$proxy" in
+    caddy) from_conda_forge caddy=2.11.2 ;;
+    traefik) from_conda_forge traefik=3.7 ;;
+    *) have "${proxy%-prefix}" || install_packages "${proxy%-prefix}" ;;
+  esac
   REHEARSAL_PROXY="$proxy" test_folder rehearsal
 done
