@@ -58,7 +58,8 @@ async function serve(config: import('./config/config.ts').Config, thread?: Stora
   // immediately.
   nodeModule.flushCompileCache()
   onStarted()
-  node.logger.info({ signal: await signalled }, 'stopping')
+  const signal = await Promise.race([signalled, node.refusal.then((reason) => Promise.reject(reason))])
+  node.logger.info({ signal }, 'stopping')
   await node.stop()
 }
 

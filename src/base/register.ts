@@ -8,3 +8,6 @@ export interface RegisterChange {
 export function wallMsOf(stamp: string): number {
   return Number.parseInt(stamp.slice(0, 12), 16) || 0
 }
+
+/** Milliseconds for which a deletion can be concurrent with other writes. Version 0.4.0 and earlier then forget it. */
+export const recentDeletionMs = 30 * 86_400_000

@@ -18,7 +18,7 @@ export const sampleKind = 'sample'
  * fixed time after the last write. Kinds with another time are in `keptMsByKind`.
  */
 const usageRetention: Retention = {
-  tombstoneMs: Number.POSITIVE_INFINITY,
+  hasDeletions: false,
   keptMsOf,
   isCounted: (key) => parseCounterKey(key).kind !== sampleKind,
   newestMax: usageRegistersMax,

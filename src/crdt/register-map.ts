@@ -105,6 +105,10 @@ export class RegisterMap {
     return { values: this.#values, tombstones: this.#tombstones }
   }
 
+  get isEmpty(): boolean {
+    return this.#entries.size === 0
+  }
+
   root(): string {
     return this.#digest.root()
   }

@@ -1,6 +1,5 @@
 import type { Random } from '../base/random.ts'
 import type { RegisterMap } from '../crdt/register-map.ts'
-import type { AbsenceTracker } from './absence-tracker.ts'
 import type { ClockCheck } from './clock-check.ts'
 import type { Counters } from './counters.ts'
 import type { GossipProfile } from './gossip/gossip-profile.ts'
@@ -21,7 +20,6 @@ export interface CollectionDeps {
   readonly counters: Counters
   readonly outbox: Outbox
   readonly profile: GossipProfile
-  readonly absences: AbsenceTracker
 }
 
 /**
@@ -31,7 +29,7 @@ export interface CollectionDeps {
 export interface CollectionDeclaration {
   readonly name: string
   readonly effects: CollectionEffects
-  /** Default: values until they are replaced, and deletions for 30 days. */
+  /** Default: `keepAll`. */
   readonly retention?: Retention
   /** The registers that become visible together. Default: each on its own. */
   readonly format?: WriteFormat

@@ -11,11 +11,8 @@ const sweepMs = 600_000
 
 /** Defines what a collection keeps. All functions must be pure, so that the roots of all nodes agree. */
 export interface Retention {
-  /**
-   * Lifetime of a deletion in ms. A node that was away for longer takes over the state of the mesh. Infinity if nothing
-   * is ever deleted.
-   */
-  readonly tombstoneMs: number
+  /** False if registers only expire. */
+  readonly hasDeletions: boolean
   /**
    * Returns the lifetime of a register in ms after its stamp, or Infinity. `get` reads other registers of the
    * collection.
@@ -29,11 +26,11 @@ export interface Retention {
   isGenuine(record: RegisterRecord): boolean
 }
 
-/** Keeps all values until they are replaced, and deletions for this time. */
-export function keepAll(tombstoneMs = 30 * 86_400_000): Retention {
+/** Keeps all values and tombstones until they are replaced. */
+export function keepAll(): Retention {
   return {
-    tombstoneMs,
-    keptMsOf: ({ isTombstone }) => (isTombstone ? tombstoneMs : Number.POSITIVE_INFINITY),
+    hasDeletions: true,
+    keptMsOf: () => Number.POSITIVE_INFINITY,
     isCounted: () => false,
     newestMax: Number.POSITIVE_INFINITY,
     newestBytesMax: Number.POSITIVE_INFINITY,

@@ -13,11 +13,15 @@ export interface NodeRow {
 
 /**
  * Not a step of `schema.ts`, because earlier releases reject files with unknown steps, but ignore additional columns.
- * They do not update these columns, so `time_checksum` also covers the others.
+ * They do not update these columns, so each checksum also covers the columns before it.
  */
 const addTime = `BEGIN;
   ALTER TABLE node ADD COLUMN wall_ms INTEGER;
   ALTER TABLE node ADD COLUMN time_checksum INTEGER;
+  COMMIT`
+const addHorizon = `BEGIN;
+  ALTER TABLE node ADD COLUMN forgot_at_wall_ms INTEGER;
+  ALTER TABLE node ADD COLUMN forgot_at_checksum INTEGER;
   COMMIT`
 
 /** The table `node`, which has one row. */
@@ -36,25 +40,33 @@ export class NodeTable {
     }
     const columns = find() ?? []
     if (columns.length === 5) database.exec(addTime)
+    if (columns.length <= 7) database.exec(addHorizon)
     this.row = readNode(columns)
     this.#update = database.prepare(
-      'UPDATE node SET id = ?, issued = ?, last_contact_wall_ms = ?, checksum = ?, wall_ms = ?, time_checksum = ?',
+      `UPDATE node SET id = ?, issued = ?, last_contact_wall_ms = ?, checksum = ?, wall_ms = ?, time_checksum = ?,
+        forgot_at_wall_ms = ?, forgot_at_checksum = ?`,
     )
   }
 
   write({ id, notes }: NodeRow): void {
-    const { issued, lastContactWallMs, wallMs } = notes
+    const { issued, lastContactWallMs, wallMs, forgotAtWallMs } = notes
     const checksum = noteChecksumOf(id, notes)
-    this.#update.run(id, issued, lastContactWallMs, checksum, wallMs, timeChecksumOf(checksum, wallMs))
+    const timeChecksum = timeChecksumOf(checksum, wallMs)
+    const horizon =
+      forgotAtWallMs === undefined ? [null, null] : [forgotAtWallMs, timeChecksumOf(timeChecksum, forgotAtWallMs)]
+    this.#update.run(id, issued, lastContactWallMs, checksum, wallMs, timeChecksum, ...horizon)
   }
 }
 
 /** Returns null if the row fails its checksum. */
 export function readNode(columns: readonly Column[]): NodeRow | null {
-  const [, id, issued, lastContactWallMs, checksum, wallMs, timeChecksum] = columns
+  const [, id, issued, lastContactWallMs, checksum, wallMs, timeChecksum, forgotAtWallMs, forgotAtChecksum] = columns
   if (typeof id !== 'string' || typeof issued !== 'string' || typeof lastContactWallMs !== 'number') return null
   const notes = { issued: issued as Stamp, lastContactWallMs }
   if (noteChecksumOf(id, notes) !== checksum) return null
   const isTimeKnown = typeof wallMs === 'number' && timeChecksumOf(checksum, wallMs) === timeChecksum
-  return { id, notes: { ...notes, wallMs: isTimeKnown ? wallMs : 0 } }
+  if (!isTimeKnown) return { id, notes: { ...notes, wallMs: 0 } }
+  const hasHorizon =
+    typeof forgotAtWallMs === 'number' && timeChecksumOf(timeChecksum, forgotAtWallMs) === forgotAtChecksum
+  return { id, notes: { ...notes, wallMs, ...(hasHorizon && { forgotAtWallMs }) } }
 }

@@ -46,11 +46,6 @@ test.each<[event: ReplicaEvent, level: number | undefined, message: string]>([
     warn,
     'a write waits for the rest of its changes',
   ],
-  [
-    { type: 'returned', absentSinceWallMs: 0, removed: ['flag|default|a|definition'] },
-    warn,
-    'removed what the mesh deleted while this node was away',
-  ],
   [{ type: 'forged', keys: ['log|a'] }, error, 'rejected forged audit log entries'],
   [{ type: 'conflict', winner: register, loser: register }, warn, 'concurrent write overwritten'],
   [{ type: 'astray', key: 'a', leadMs: 9e7, count: 1 }, warn, 'merged a write from the future'],

@@ -42,13 +42,20 @@ export class BenchReplica {
       readonly recovered?: Partial<Recovered>
       readonly self?: Address
       readonly seed?: number
+      readonly keptMs?: number
       readonly isGenuine?: (record: RegisterRecord) => boolean
     } = {},
   ) {
-    const { recovered, self = '10.0.0.1:7946', seed = 1, isGenuine = () => true } = options
+    const {
+      recovered,
+      self = '10.0.0.1:7946',
+      seed = 1,
+      keptMs = Number.POSITIVE_INFINITY,
+      isGenuine = () => true,
+    } = options
     const random = seededRandom(seed)
     const effects = this.#effects()
-    const retention = { ...keepAll(), isGenuine }
+    const retention = { ...keepAll(), keptMsOf: () => keptMs, isGenuine }
     const collections = [{ name: 'rules', effects, retention }] as const
     this.replica = createReplica({ self, id: '0'.repeat(16), random, effects, collections })
     this.rules = this.replica.collection('rules')

@@ -248,7 +248,10 @@ test("a peer's change that the disk rejects stays visible and is offered again",
 
 test('what newcomers say of a clock stops no write, but keeps what would expire by it', () => {
   const stamp = makeStamp(Date.UTC(2026, 0, 1, 12), 0, 'f'.repeat(16))
-  const bench = new BenchReplica({ recovered: { records: [{ key: 'k', stamp, seen: noStamp, value: null }] } })
+  const bench = new BenchReplica({
+    recovered: { records: [{ key: 'k', stamp, seen: noStamp, value: null }] },
+    keptMs: 86_400_000,
+  })
   bench.pass(600_000)
   bench.wallMs += 365 * 86_400_000
   bench.up(...peers)

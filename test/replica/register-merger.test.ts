@@ -4,7 +4,6 @@ import { packHashes } from '../../src/crdt/record-hashes.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { makeStamp, noStamp, stampWallMsMax } from '../../src/crdt/stamp.ts'
-import type { AbsenceTracker } from '../../src/replica/absence-tracker.ts'
 import type { ConflictLog } from '../../src/replica/conflict-log.ts'
 import { Counters } from '../../src/replica/counters.ts'
 import type { PendingWrites } from '../../src/replica/pending-writes.ts'
@@ -26,11 +25,8 @@ const recordOf = (key: string, wallMs = noon, value: Uint8Array | null = bytes('
   value,
 })
 
-/**
- * Creates the merger of a node that keeps deletions for a day. `forgotten` lists the keys that its disk removed, by
- * call.
- */
-function intakeWith(more: Partial<Retention> = {}, isAbsent = false) {
+/** Creates the merger of a node. `forgotten` lists the keys that its disk removed, by call. */
+function intakeWith(more: Partial<Retention> = {}, forgetsDeletions = true) {
   const [map, counters] = [new RegisterMap(), new Counters()]
   const [events, forgotten, unsaved, lost]: [ReplicaEvent[], (readonly string[])[], string[], string[]] = [
     [],
@@ -38,12 +34,11 @@ function intakeWith(more: Partial<Retention> = {}, isAbsent = false) {
     [],
     [],
   ]
-  let changes = 0
   const merger = new RegisterMerger({
     map,
     clock: new HybridClock(),
     pendingWrites: { noteUnsaved: (key: string) => void unsaved.push(key) } as PendingWrites,
-    absences: { isAbsent, onChanged: () => void changes++ } as unknown as AbsenceTracker,
+    forgetsDeletions: () => forgetsDeletions,
     conflicts: {
       report: ({ loser }: { loser: RegisterRecord }) => void lost.push(loser.key),
     } as unknown as ConflictLog,
@@ -52,23 +47,23 @@ function intakeWith(more: Partial<Retention> = {}, isAbsent = false) {
       forget: (keys: readonly string[]) => void forgotten.push(keys),
     } as Effects,
     counters,
-    retention: { ...keepAll(dayMs), ...more },
+    retention: { ...keepAll(), ...more },
   })
   const counted = () => Object.fromEntries(Object.entries(counters.snapshot()).filter(([, count]) => count > 0))
   const keys = () => Array.from(map.records(), ({ key }) => key).sort()
-  return { merger, map, events, forgotten, unsaved, lost, counted, keys, changes: () => changes }
+  return { merger, map, events, forgotten, unsaved, lost, counted, keys }
 }
 
 /** Log registers, of which a node keeps the newest two. */
 const windowOfTwo = { isCounted: (key: string) => key.startsWith('log'), newestMax: 2 }
 
 test('what peers send is merged, to be saved, and told of where it changed something', () => {
-  const { merger, events, unsaved, counted, changes } = intakeWith()
+  const { merger, events, unsaved, counted } = intakeWith()
   const [old, fresh] = [recordOf('k', noon - 1), recordOf('k')]
   expect(merger.absorb(now, [old, fresh, recordOf('l')])).toEqual([old, fresh, recordOf('l')])
   expect(merger.absorb(now, [old, fresh])).toEqual([])
   expect(events).toEqual([{ type: 'changed', keys: ['k', 'l'], local: false }])
-  expect([unsaved, changes()]).toEqual([['k', 'k', 'l'], 1])
+  expect(unsaved).toEqual(['k', 'k', 'l'])
   expect(merger.absorb(now, [recordOf('malformed', stampWallMsMax + 1)])).toEqual([])
   expect(counted()).toEqual({ records_received: 6, records_applied: 3, records_malformed: 1 })
 })
@@ -159,16 +154,16 @@ test('what has outlived its retention is dropped here and on the disk, and delet
   expect([forgotten.length, events.length]).toEqual([2, 1])
 })
 
-test('who was away for too long drops nothing by its own clock, and takes all', () => {
-  const { merger, forgotten, keys } = intakeWith({}, true)
-  const deleted = recordOf('deleted', noon - 2 * dayMs, null)
+test('without a peer of an earlier release, a node takes and keeps tombstones of any age', () => {
+  const { merger, forgotten, keys } = intakeWith({}, false)
+  const deleted = recordOf('deleted', noon - 31 * dayMs, null)
   merger.absorb(at(noon), [deleted])
   merger.expire(at(noon))
   expect([keys(), forgotten]).toEqual([['deleted'], []])
 })
 
 test('for ten minutes after the full hour what has expired is not taken back, unless it replaces something', () => {
-  const late = recordOf('deleted', noon - dayMs - 1, null)
+  const late = recordOf('deleted', noon - 30 * dayMs - 1, null)
   const takenAt = (wallMs: number, held: readonly RegisterRecord[] = []) => {
     const { merger, counted } = intakeWith()
     merger.commit(at(wallMs), held)
@@ -181,7 +176,7 @@ test('for ten minutes after the full hour what has expired is not taken back, un
     false,
     true,
   ])
-  expect(takenAt(noon, [recordOf('deleted', noon - 2 * dayMs)])).toBe(true)
+  expect(takenAt(noon, [recordOf('deleted', noon - 31 * dayMs)])).toBe(true)
   expect(takenAt(noon - hourMs)).toBe(true)
 })
 

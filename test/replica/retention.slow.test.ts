@@ -22,24 +22,7 @@ function text(node: SimNode, key: string): string | null | undefined {
   return record?.value ? new TextDecoder().decode(record.value) : record?.value === null ? null : undefined
 }
 
-test('tombstones are dropped everywhere after 30 days, from the disks too, and roots stay equal', () => {
-  const { simulation, nodes } = trio(1)
-  put(nodes[0], 'kept', 'v')
-  put(nodes[0], 'gone', 'v')
-  simulation.run(1_000)
-  put(nodes[1], 'gone', null)
-  simulation.run(1_000)
-  simulation.skip(29 * dayMs)
-  for (const node of nodes) expect(node.rules.size()).toEqual({ values: 1, tombstones: 1 })
-  simulation.skip(2 * dayMs)
-  simulation.converge()
-  for (const node of nodes) {
-    expect(node.rules.size()).toEqual({ values: 1, tombstones: 0 })
-    expect([...node.disk.durable().keys()]).toEqual(['kept'])
-  }
-})
-
-test('a node that was away for longer than tombstones live brings nothing deleted back, and keeps what it wrote alone', () => {
+test('a node that was away for more than a month brings nothing deleted back, and keeps what it wrote alone', () => {
   const { simulation, nodes } = trio(2)
   const [a, b, absent] = nodes
   for (const key of ['deleted', 'recreated', 'kept', 'edited']) put(a, key, 'old')
@@ -56,35 +39,20 @@ test('a node that was away for longer than tombstones live brings nothing delete
   simulation.skip(35 * dayMs)
   put(a, 'recreated', 'new')
   simulation.run(1_000)
-  expect(a.rules.get('deleted')).toBeUndefined()
   simulation.heal()
   simulation.start(absent)
   simulation.run(1_000)
   simulation.converge()
   for (const node of nodes) {
-    expect(text(node, 'deleted')).toBeUndefined()
+    expect(text(node, 'deleted')).toBeNull()
     expect(text(node, 'recreated')).toBe('new')
     expect(text(node, 'kept')).toBe('old')
     expect(text(node, 'alone')).toBe('written alone')
     expect(text(node, 'edited')).toBe('edited alone')
   }
-  expect(absent.disk.durable().has('deleted')).toBe(false)
 })
 
-test('a node that was away for less has what it missed, deletions included', () => {
-  const { simulation, nodes } = trio(3)
-  const [a, b, away] = nodes
-  put(a, 'k', 'v')
-  simulation.run(10_000)
-  simulation.crash(away)
-  put(b, 'k', null)
-  simulation.skip(25 * dayMs)
-  simulation.start(away)
-  simulation.converge()
-  expect(text(away, 'k')).toBeNull()
-})
-
-test('when all were off for longer than tombstones live, nothing acknowledged is lost and nothing deleted is back', () => {
+test('when all were off for more than a month, nothing acknowledged is lost and nothing deleted is back', () => {
   const { simulation, nodes } = trio(4)
   const [a, b, c] = nodes
   put(a, 'k', 'v')
@@ -107,7 +75,7 @@ test('when all were off for longer than tombstones live, nothing acknowledged is
   }
 })
 
-test('a machine that wakes up with the time it was switched off at still notices how long it was away', () => {
+test('a machine that wakes up with the time it was switched off at receives the deletions', () => {
   const { simulation, nodes } = trio(5)
   const [a, b, absent] = nodes
   put(a, 'k', 'v')
@@ -119,7 +87,7 @@ test('a machine that wakes up with the time it was switched off at still notices
   simulation.start(absent)
   simulation.run(1_000)
   simulation.converge()
-  for (const node of nodes) expect(text(node, 'k')).toBeUndefined()
+  for (const node of nodes) expect(text(node, 'k')).toBeNull()
 })
 
 test('a node that comes back with its clock a year ahead loses nothing that only it holds', () => {
@@ -154,7 +122,7 @@ test('a deletion by a node whose clock is years behind deletes', () => {
   behind.clock.step(1_000 * dayMs)
   simulation.skip(0)
   simulation.converge()
-  for (const node of nodes) expect(node.rules.get('k')).toBeUndefined()
+  for (const node of nodes) expect(text(node, 'k')).toBeNull()
 })
 
 test('entries of the log live for 90 days on all nodes, and then are gone from all', () => {

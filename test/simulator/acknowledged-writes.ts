@@ -5,16 +5,10 @@ import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 import type { ReplicaEvent, WriteTicket } from '../../src/replica/ports.ts'
-import { isExpired, keepAll } from '../../src/replica/retention.ts'
 import { IssuedStamps } from './issued-stamps.ts'
 import { SimClock } from './sim-clock.ts'
 import type { SimNode } from './sim-node.ts'
 import type { Simulation } from './simulation.ts'
-
-interface Acknowledged {
-  readonly stamp: Stamp
-  readonly isDeletion: boolean
-}
 
 export interface Pending {
   readonly changes: readonly RegisterChange[]
@@ -31,7 +25,7 @@ export class AcknowledgedWrites {
   readonly counters = { acknowledged: 0, refused: 0, excused: 0, conflicts: 0 }
   readonly #simulation: Simulation
   /** The newest acknowledged write of each register. */
-  readonly #acknowledged = new Map<string, Acknowledged>()
+  readonly #acknowledged = new Map<string, Stamp>()
   readonly #pending = new Map<SimNode, Map<number, Pending>>()
   /** Pending writes that a copied memory contains. */
   readonly #copied = new Map<SimNode, readonly Pending[]>()
@@ -99,7 +93,7 @@ export class AcknowledgedWrites {
   beforeDiskLoss(node: SimNode): void {
     this.#issued.forget(node)
     const others = this.#simulation.nodes.filter((other) => other !== node).map((other) => other.disk.durable())
-    for (const [key, { stamp }] of this.#acknowledged) {
+    for (const [key, stamp] of this.#acknowledged) {
       if (others.some((disk) => (disk.get(key) ?? noStamp) >= stamp)) continue
       this.#acknowledged.delete(key)
       this.counters.excused++
@@ -115,7 +109,7 @@ export class AcknowledgedWrites {
   /** Invariant 5: after any crash, each acknowledged write or a newer one is on some disk. */
   checkDurable(): void {
     const disks = this.#simulation.nodes.map((node) => node.disk.durable())
-    for (const [key, { stamp }] of this.#acknowledged) {
+    for (const [key, stamp] of this.#acknowledged) {
       const kept = disks.some((disk) => (disk.get(key) ?? noStamp) >= stamp)
       this.#demand(kept, `the acknowledged write ${stamp} of ${key} is on no disk`)
     }
@@ -124,13 +118,11 @@ export class AcknowledgedWrites {
   /**
    * Invariants 2, 3 and 6 on a converged mesh: no acknowledged write is missing, and no deleted register has returned.
    */
-  checkVisible(expiredBeforeWallMs = 0): void {
+  checkVisible(): void {
     for (const node of this.#simulation.running) {
-      for (const [key, { stamp, isDeletion }] of this.#acknowledged) {
+      for (const [key, stamp] of this.#acknowledged) {
         const held = node.rules.get(key)
-        const isExpired = isDeletion && wallMsOf(stamp) < expiredBeforeWallMs
-        if (held === undefined) this.#demand(isExpired, `${node.address} lacks ${key} of ${stamp}`)
-        else this.#demand(held.stamp >= stamp, `${node.address} holds ${held.stamp} of ${key}, older than ${stamp}`)
+        this.#demand((held?.stamp ?? noStamp) >= stamp, `${node.address} holds ${held?.stamp} of ${key}, not ${stamp}`)
       }
       this.checkDigest(node)
     }
@@ -153,11 +145,7 @@ export class AcknowledgedWrites {
     if (event.type === 'conflict') this.counters.conflicts++
   }
 
-  /**
-   * Checks that the stamp of a register only increases until the register is removed. The removal of a tombstone causes
-   * no event, so a peer that still has it can send it again. After it has expired, a peer that was off can send an
-   * older version.
-   */
+  /** Checks that the stamp of a register only increases until the register expires. */
   #onChanged(node: SimNode, keys: readonly string[]): void {
     const held = this.#shown.get(node)
     const shown = held?.life === node.life ? held : { life: node.life, records: new Map<string, RegisterRecord>() }
@@ -171,9 +159,7 @@ export class AcknowledgedWrites {
       const before = shown.records.get(key)
       // Merges that write a value again can give two records the same stamp.
       const isNewer = before === undefined || compareRecords(record, before) > 0
-      const mayBeForgotten = before?.value === null && isExpired(before, node.now().wallMs, keepAll().tombstoneMs)
-      const isStillGone = record.value === null && (record.stamp === before?.stamp || mayBeForgotten)
-      this.#demand(isNewer || isStillGone, `${node.address} went from ${before?.stamp} of ${key} to ${record.stamp}`)
+      this.#demand(isNewer, `${node.address} went from ${before?.stamp} of ${key} to ${record.stamp}`)
       if (isNewer) shown.records.set(key, record)
     }
   }
@@ -184,13 +170,13 @@ export class AcknowledgedWrites {
     this.#pending.get(node)?.delete(id)
     this.counters.acknowledged++
     this.#issued.onAcknowledged(node, stamp)
-    for (const { key, value } of pending.changes) {
+    for (const { key } of pending.changes) {
       const visible = node.rules.get(key)?.stamp ?? noStamp
       this.#demand(visible >= stamp, `${node.address} does not show ${key} of ${stamp}, which it acknowledged`)
       const stored = node.disk.durable().get(key) ?? noStamp
       this.#demand(stored >= stamp, `${node.address} has ${key} of ${stamp} not on its disk, which it acknowledged`)
-      const before = this.#acknowledged.get(key)?.stamp ?? noStamp
-      if (stamp > before) this.#acknowledged.set(key, { stamp, isDeletion: value === null })
+      const before = this.#acknowledged.get(key) ?? noStamp
+      if (stamp > before) this.#acknowledged.set(key, stamp)
     }
   }
 

@@ -22,9 +22,6 @@ export interface SimulationOptions {
   readonly replay?: string
 }
 
-/** Running nodes agree regularly, so no step of their clocks may exceed the retention of deletions. */
-const skippedAtOnceMs = 25 * 86_400_000
-
 /** A mesh of replicas with simulated networks, disks and clocks, in one process with one event queue and one seed. */
 export class Simulation {
   readonly seed: number
@@ -114,10 +111,8 @@ export class Simulation {
 
   /** Advances all wall clocks by `durationMs` without other events, and then passes the full hour. */
   skip(durationMs: number): void {
-    for (let leftMs = durationMs; leftMs >= 0; leftMs -= skippedAtOnceMs) {
-      for (const node of this.nodes) node.clock.step(Math.min(leftMs, skippedAtOnceMs))
-      this.run(3_600_000 + 1_000)
-    }
+    for (const node of this.nodes) node.clock.step(durationMs)
+    this.run(3_600_000 + 1_000)
   }
 
   /**

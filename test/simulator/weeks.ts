@@ -7,14 +7,12 @@ import { Simulation } from './simulation.ts'
 import { usualWorkload, Workload } from './workload.ts'
 
 const dayMs = 86_400_000
-const retentionMs = 30 * dayMs
-const hourMs = 3_600_000
 
 export interface WeeksReport {
   readonly acknowledged: number
   /** The number of times that a disk was replaced with a backup that was at least a week old. */
   readonly restores: number
-  /** The number of times that a node returned after the retention of tombstones. */
+  /** The number of times that a node returned after more than a month. */
   readonly longReturns: number
   /** The number of simulated days. */
   readonly days: number
@@ -22,8 +20,8 @@ export interface WeeksReport {
 
 /**
  * Simulates months of a mesh. In each round there are some seconds of writes and partitions. Then machines are off for
- * days or weeks, some beyond the retention of tombstones, and some return with a backup that is weeks old. No deleted
- * register may return, and no write may be lost.
+ * days or months, and some return with a backup that is weeks old. No deleted register may return, and no write may be
+ * lost.
  */
 export function runWeeks(seed: number, nodes: number, rounds: number): WeeksReport {
   const replay = `npm run sim -- --seed ${seed} --nodes ${nodes} --weeks ${rounds}`
@@ -43,7 +41,7 @@ export function runWeeks(seed: number, nodes: number, rounds: number): WeeksRepo
         offSinceDay.set(node, days)
       } else if (!node.isUp) {
         simulation.start(node)
-        if ((days - (offSinceDay.get(node) ?? days)) * dayMs > retentionMs) longReturns++
+        if (days - (offSinceDay.get(node) ?? days) > 30) longReturns++
       }
     }
     backups.take(days)
@@ -56,7 +54,7 @@ export function runWeeks(seed: number, nodes: number, rounds: number): WeeksRepo
   for (const node of simulation.nodes) if (!node.isUp) simulation.start(node)
   simulation.run(10_000)
   simulation.converge()
-  acknowledgedWrites.checkVisible(simulation.node(0).now().wallMs - retentionMs + hourMs)
+  acknowledgedWrites.checkVisible()
   return { acknowledged: acknowledgedWrites.counters.acknowledged, restores: backups.restores, longReturns, days }
 }
 

@@ -1,6 +1,6 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import { registerValueBytesMax } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
 import { isLogKey, parseLogKey } from '../../base/register-keys.ts'
 import { utf8Length } from '../../crdt/bytes.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
@@ -167,9 +167,6 @@ export function decodeEntry(
   }
 }
 
-/** Milliseconds for which nodes remember a deletion. */
-export const deletionKeptMs = 30 * 86_400_000
-
 /** Marks each entry that lost against a concurrent one. Takes the newest entries first. */
 export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
   const late = ofEndedLives(entries)
@@ -212,7 +209,7 @@ function ofEndedLives(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
 /** Returns the newest write to a register that the author of an entry had seen, as text that sorts like its stamp. */
 function seenOf({ version, saw, life }: LogEntry, name: string): string {
   if (!life?.parts) return saw
-  const forgottenMs = wallMsOf(version) - deletionKeptMs
+  const forgottenMs = wallMsOf(version) - recentDeletionMs
   return life.parts[name] ?? life.gone?.[name] ?? forgottenMs.toString(16).padStart(12, '0')
 }
 

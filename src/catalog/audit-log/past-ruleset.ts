@@ -2,7 +2,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
 import { partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
 import { referencesOf } from '../../evaluation/model/dependents.ts'
@@ -13,7 +13,7 @@ import { createRuleset, type RegisterValue, type Ruleset } from '../../evaluatio
 import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
-import { deletionKeptMs, type LogEntry } from './log-entry.ts'
+import type { LogEntry } from './log-entry.ts'
 import { overridingStops } from './past-stops.ts'
 
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
@@ -162,7 +162,7 @@ function isFirstLife(first: LogEntry | undefined, atMs: number, isComplete: bool
   if (first?.before !== null) return false
   if (isComplete) return true
   // The author of a much later creation can have forgotten a deletion after that time.
-  const remembersDeletions = Date.parse(first.at) - atMs < deletionKeptMs
+  const remembersDeletions = Date.parse(first.at) - atMs < recentDeletionMs
   return remembersDeletions && first.life !== undefined && wallMsOf(first.life.ended) <= atMs
 }
 

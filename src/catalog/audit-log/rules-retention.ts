@@ -1,16 +1,12 @@
-import { isLogKey } from '../../base/register-keys.ts'
-import { keepAll, type Retention } from '../../replica/retention.ts'
-import { deletionKeptMs, isGenuine, type Sha256 } from './log-entry.ts'
+import { recentDeletionMs } from '../../base/register.ts'
+import { isLogKey, parseEndedKey } from '../../base/register-keys.ts'
+import type { Retention } from '../../replica/retention.ts'
+import { isGenuine, type Sha256 } from './log-entry.ts'
 
 /** 90 days. */
 export const defaultLogMs = 90 * 86_400_000
 
 export interface RulesRetentionOptions {
-  /**
-   * Milliseconds for which nodes remember a deletion. A node that was away for longer restarts from the state of the
-   * mesh. Default: 30 days.
-   */
-  readonly tombstoneMs?: number
   /** Milliseconds for which nodes keep audit log entries. Default: 90 days. */
   readonly logMs?: number
   /** Maximum number of audit log entries. Nodes keep the newest. Default: 100,000. */
@@ -21,21 +17,18 @@ export interface RulesRetentionOptions {
 }
 
 /**
- * Returns the retention of the collection `rules`. Flags, segments and keys stay until they are deleted. The audit log
- * has its own limits for time, number and size.
+ * Returns the retention of the collection `rules`. Flags, segments, keys and their tombstones stay. The audit log has
+ * its own limits for time, number and size.
  */
 export function rulesRetention(options: RulesRetentionOptions): Retention {
-  const {
-    tombstoneMs = deletionKeptMs,
-    logMs = defaultLogMs,
-    logEntriesMax = 100_000,
-    logBytesMax = 1e8,
-    sha256,
-  } = options
-  const others = keepAll(tombstoneMs)
+  const { logMs = defaultLogMs, logEntriesMax = 100_000, logBytesMax = 1e8, sha256 } = options
   return {
-    tombstoneMs,
-    keptMsOf: (record, get) => (isLogKey(record.key) ? logMs : others.keptMsOf(record, get)),
+    hasDeletions: true,
+    keptMsOf({ key }) {
+      if (isLogKey(key)) return logMs
+      // The end of a session names a person, and replaces no value.
+      return parseEndedKey(key) === undefined ? Number.POSITIVE_INFINITY : recentDeletionMs
+    },
     isCounted: isLogKey,
     newestMax: logEntriesMax,
     newestBytesMax: logBytesMax,

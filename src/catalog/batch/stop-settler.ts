@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { wallMsOf } from '../../base/register.ts'
+import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
 import { resourceKey } from '../../base/register-keys.ts'
 import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
@@ -9,7 +9,7 @@ import { stopText } from '../../evaluation/model/stop.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type FlagStop, stopRegister } from '../../evaluation/ruleset/stops.ts'
-import { type Actor, deletionKeptMs } from '../audit-log/log-entry.ts'
+import type { Actor } from '../audit-log/log-entry.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import type { DurableWrites } from '../writes/durable-writes.ts'
 import type { KeyLocks } from '../writes/key-locks.ts'
@@ -116,7 +116,7 @@ export class StopSettler {
     })
   }
 
-  /** Returns the stops that a schedule or an earlier release has ended, and those of flags that no node remembers. */
+  /** Returns the stops that a schedule or an earlier release has ended, and those of flags that were deleted long ago. */
   #obsolete(namespace: string, key: string): readonly FlagStop[] {
     const { ruleset, now } = this.#deps
     const stops = ruleset.stops(namespace, key)
@@ -125,8 +125,8 @@ export class StopSettler {
     const flag = ruleset.flag(namespace, key)
     if (flag) return stops.filter((stop) => stop.isOverruled && isOnAt(settingsIn(flag, stop.environment), wallMs))
     const { parts = {}, gone = {} } = ruleset.generation('flag', namespace, key)
-    if (Object.keys({ ...parts, ...gone }).length > 0) return []
-    return stops.filter(({ stamp }) => wallMs - wallMsOf(stamp) > deletionKeptMs)
+    const isOld = (stamp: string) => wallMs - wallMsOf(stamp) > recentDeletionMs
+    return Object.values({ ...parts, ...gone }).every(isOld) ? stops.filter(({ stamp }) => isOld(stamp)) : []
   }
 }
 

@@ -42,7 +42,7 @@ function hasFlagVersion({ ruleset, log }: KnownVersionDeps, namespace: string, k
   const wanted = log.madeOf(namespace, 'flag', key, version)
   if (!wanted) return false
   const isAsNew = ([name, stamp]: [string, string]) => (held[name] ?? '') >= stamp
-  // Nodes forget deletions after 30 days, but the deletion of the newest write must have been here.
+  // A flag lists only recent deletions, but the deletion of the newest write must have been here.
   const isGone = ([name, stamp]: [string, string]) =>
     (held[name] === undefined && stamp !== stampIn(version)) || isAsNew([name, stamp])
   return Object.entries(wanted.parts).every(isAsNew) && Object.entries(wanted.gone).every(isGone)

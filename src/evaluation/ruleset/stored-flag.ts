@@ -1,5 +1,6 @@
 import { memoize } from '../../base/cache/memoize.ts'
 import { environmentsMax } from '../../base/limits.ts'
+import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
 import type { FlagPart } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../model/effective-settings.ts'
 import type { Targeting } from '../model/model.ts'
@@ -147,7 +148,21 @@ function changed<Data>(
   const after = new Map(registers)
   if (register.stamp === '') after.delete(environment)
   else after.set(sharedName(environment), reader.read(register, registers.get(environment)))
+  dropOldTombstones(after)
   return after
+}
+
+/**
+ * Each closed pull request can leave a tombstone, and each log entry of the flag lists them. Those long before the last
+ * write have no effect on the flag. The result depends on no clock and on no order, so all nodes have the same.
+ */
+function dropOldTombstones(registers: Map<string, StoredRegister<unknown>>): void {
+  let newest = ''
+  for (const { stamp } of registers.values()) newest = later(newest, stamp)
+  for (const [environment, { live, stamp }] of registers) {
+    if (live || environment === defaultEnvironment) continue
+    if (wallMsOf(stamp) < wallMsOf(newest) - recentDeletionMs) registers.delete(environment)
+  }
 }
 
 function later(a: string, b: string): string {

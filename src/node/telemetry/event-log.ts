@@ -1,5 +1,4 @@
 import type { Logger } from 'pino'
-import { isLogKey } from '../../base/register-keys.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { OutdatedResource } from '../../catalog/visibility/outdated-resources.ts'
 import type { Exceeding } from '../../evaluation/ruleset/exceeded-limits.ts'
@@ -52,16 +51,6 @@ export function logReplicaEvent(logger: Logger, event: ReplicaEvent): void {
       logger.error(
         { registers: event.keys.slice(0, 10), count: event.keys.length },
         'rejected forged audit log entries',
-      )
-      break
-    case 'returned':
-      logger.warn(
-        {
-          since: new Date(event.absentSinceWallMs).toISOString(),
-          registers: event.removed.filter((key) => !isLogKey(key)).slice(0, namesMax),
-          count: event.removed.length,
-        },
-        'removed what the mesh deleted while this node was away',
       )
       break
     case 'incomplete':

@@ -1,11 +1,13 @@
 import type { Now } from '../../base/clock.ts'
 import type { Progress } from '../../base/errors.ts'
 import { syncsServedMax } from '../../base/limits.ts'
-import { wallMsOf } from '../../base/register.ts'
-import type { RegisterRecord } from '../../crdt/register.ts'
+import type { RegisterHead, RegisterRecord } from '../../crdt/register.ts'
+import { headOf } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
+import { type DeletionHorizon, neverForgot, predates } from '../deletion-horizon.ts'
 import { wireWallMs } from '../gossip/outbox.ts'
+import { isOfEarlierRelease } from '../gossip/peers.ts'
 import type { WriteFormat } from '../incomplete-writes.ts'
 import type { Address, CollectionTimer } from '../ports.ts'
 import type { SyncFrame } from '../wire/wire-fields.ts'
@@ -17,8 +19,13 @@ import { SyncTimeout } from './sync-timeout.ts'
 export type SyncOutcome =
   /** Both nodes have everything that they had at the beginning. */
   | 'done'
-  /** The peer, of an earlier release, also sent parts of later changes. The next session completes them. */
+  /**
+   * The peer, of an earlier release, also sent parts of later changes, or this node has only compared. The next session
+   * completes this one.
+   */
   | 'unsettled'
+  /** The peer may have deleted registers of this node, so nothing was merged. See `DeletionHorizon`. */
+  | 'too-old'
   /** The peer rejected the session. */
   | 'busy'
   /** No frame arrived in time, or the peer has left the mesh. */
@@ -34,14 +41,13 @@ export interface SyncHost {
   absorb(now: Now, records: readonly RegisterRecord[]): RegisterRecord[]
   /** Does the same for everything that the peer has and this node lacks. */
   absorbAll(now: Now, records: readonly RegisterRecord[]): RegisterRecord[]
-  /** Removes registers that the mesh no longer has. */
-  forget(keys: readonly string[]): void
   onRoot(now: Now, from: Address, root: string): void
   /** A session has ended. `news` contains its local changes. */
   onEnd(now: Now, session: SyncSession, outcome: SyncOutcome, news: readonly RegisterRecord[]): void
 }
 
-export type AntiEntropyDeps = Omit<CollectionDeps, 'peers' | 'profile'> & {
+export type AntiEntropyDeps = Omit<CollectionDeps, 'profile'> & {
+  readonly horizon: DeletionHorizon
   /** Received records that are not part of the map yet. */
   readonly waiting?: RegisterMap | undefined
   /** True while the map has only a part of a large write. Peers must not take such a state for a whole one. */
@@ -56,7 +62,10 @@ interface Running {
   readonly news: RegisterRecord[]
   /** The roots of the peer's frames. Nodes of earlier releases send changes that they merge during the session. */
   readonly roots: Set<string>
-  theirAbsentSinceWallMs: number
+  /** The time of the peer's `DeletionHorizon`. */
+  theirHorizonMs: number
+  /** True if the peer is a new node of an earlier release. */
+  isEarlierNewcomer: boolean
   /** The time of the last frame of either side, by the monotonic clock. */
   activeMs: number
 }
@@ -83,8 +92,7 @@ export class AntiEntropy {
 
   /** Call it when the stored records are loaded. */
   start(): void {
-    const { values, tombstones } = this.#deps.map.size()
-    this.#isNew = values + tombstones === 0
+    this.#isNew = this.#deps.map.isEmpty
   }
 
   /** True while a session is open, or a peer sends records or is about to. Another peer would send the same ones. */
@@ -114,13 +122,13 @@ export class AntiEntropy {
     const session = new SyncSession(map, random.uint32(), peer, this.#deps)
     this.#opened = begin(now, session)
     this.#deps.counters.add('syncs_started')
-    if (this.#deps.absences.isAbsent) session.pretendEmpty()
-    else session.summarizeAll()
+    session.summarizeAll()
     this.#speak(now, this.#opened)
   }
 
   onFrame(now: Now, from: Address, frame: SyncFrame): void {
-    this.#deps.absences.onContact(now, from, frame.wallMs)
+    // The sender learns in its next session that it is behind.
+    if (frame.records.length > 0 && this.#deps.horizon.isAheadOf(frame)) return
     const running = this.#find(from, frame.session) ?? (frame.turn === 0 ? this.#serve(now, from, frame) : undefined)
     if (running === undefined || frame.turn !== running.session.turn + 1) {
       if (running !== undefined) this.#deps.counters.add('frames_dropped_stale')
@@ -133,14 +141,10 @@ export class AntiEntropy {
     session.onAnswer(now.monotonicMs)
     session.theyJoin = frame.isJoining
     session.turn = frame.turn
-    running.theirAbsentSinceWallMs = frame.absentSinceWallMs
+    this.#compareHorizons(now, running, frame)
     this.#deps.counters.add('sync_records_received', frame.records.length)
     const records = this.#host.admit(now, frame.records)
-    for (const record of this.#host.absorb(now, records)) running.news.push(record)
-    // The peer's state shows whether this node must return to the mesh.
-    const returns = this.#deps.absences.mustReturnTo(frame.absentSinceWallMs)
-    if (returns && session.mentioned === null) session.pretendEmpty()
-    if (!returns && session.mentioned !== null) session.stopPretending()
+    if (!session.isWithholding) for (const record of this.#host.absorb(now, records)) running.news.push(record)
     session.take({ ...frame, records })
     if (frame.turn <= 1) this.#host.onRoot(now, from, frame.root)
     if (!frame.done) running.roots.add(frame.root)
@@ -150,14 +154,48 @@ export class AntiEntropy {
     else this.#speak(now, running)
   }
 
+  /** A node that is behind the peer first only compares, unless it has nothing that could be in doubt. */
+  #compareHorizons(now: Now, running: Running, frame: SyncFrame): void {
+    const { horizon, map, peers } = this.#deps
+    const { session } = running
+    running.theirHorizonMs = horizon.read(now, frame)
+    running.isEarlierNewcomer = frame.forgotAtWallMs === neverForgot && isOfEarlierRelease(peers.get(session.peer))
+    if (session.isWithholding || !horizon.isBehind(running.theirHorizonMs)) return
+    if (this.#doubtfulOf(now, running, map.heads()).length > 0) session.withhold()
+    else horizon.advanceTo(running.theirHorizonMs)
+  }
+
+  /** Returns the keys of the registers that the peer could have deleted without keeping a tombstone. */
+  #doubtfulOf(now: Now, { theirHorizonMs }: Running, registers: Iterable<RegisterHead>): string[] {
+    // A wrong clock can have left a time in the future.
+    const forgotAtWallMs = Math.min(theirHorizonMs, now.wallMs)
+    return Iterator.from(registers)
+      .filter((register) => predates(register, forgotAtWallMs) && !this.#deps.isLog?.(register.key))
+      .map(({ key }) => key)
+      .toArray()
+  }
+
+  /** Decides after a comparison whether the next session merges. */
+  #judge(now: Now, running: Running): SyncOutcome {
+    const { session, theirHorizonMs } = running
+    const doubtful = this.#doubtfulOf(now, running, session.unknownToPeer.map(headOf))
+    if (doubtful.length > 0) {
+      this.#deps.effects.emit({ type: 'too-old', peer: session.peer, doubtful })
+      return 'too-old'
+    }
+    this.#deps.horizon.advanceTo(theirHorizonMs)
+    return 'unsettled'
+  }
+
   /** The session has ended, for example because the link was down. The next one needs fewer records then. */
-  #takeLate(now: Now, from: Address, { session, records }: SyncFrame): void {
+  #takeLate(now: Now, from: Address, frame: SyncFrame): void {
+    const { session, records } = frame
     if (this.#abandoned?.peer === from && this.#abandoned.id === session) {
       this.#timeout.onWait(now.monotonicMs - this.#abandoned.activeMs)
       this.#abandoned = null
     }
-    const { absences } = this.#deps
-    if (absences.isDecided && !absences.isAbsent) this.#host.absorb(now, this.#host.admit(now, records))
+    const { horizon } = this.#deps
+    if (!horizon.isBehind(horizon.read(now, frame))) this.#host.absorb(now, this.#host.admit(now, records))
   }
 
   /**
@@ -165,7 +203,7 @@ export class AntiEntropy {
    * their own data, see `WriteFormat.revive`.
    */
   #joinEarly(now: Now, { session, news }: Running): void {
-    if (!this.#isNew || !this.#isJoining || session.mentioned !== null || session.received === 0) return
+    if (!this.#isNew || !this.#isJoining || session.isWithholding || session.received === 0) return
     const { gathered } = session
     // The node has written or received these flags since its start.
     if (gathered.some(({ key, value }) => value === null && this.#deps.map.get(key)?.value)) return
@@ -235,9 +273,8 @@ export class AntiEntropy {
 
   /** After an absence, every peer would send everything. One at a time is enough. */
   #hasEnoughToTake(): boolean {
-    const { values, tombstones } = this.#deps.map.size()
     const isInTouch = this.#opened !== null || this.#served.size > 0
-    return this.#isFilling() || (isInTouch && values + tombstones === 0)
+    return this.#isFilling() || (isInTouch && this.#deps.map.isEmpty)
   }
 
   #speak(now: Now, running: Running): void {
@@ -252,11 +289,13 @@ export class AntiEntropy {
       const goesOn = room > 0 && session.hasOnlyRecords
       const turn = ++session.turn
       this.#deps.counters.add('sync_records_sent', said.records.length)
-      const { absentSinceWallMs } = this.#deps.absences
+      const forgotAtWallMs = this.#deps.horizon.toWire(now, running.isEarlierNewcomer)
       // The peer then has the same.
       if (said.done) this.#end(now, running, 'done')
+      // The last frame would tell the peer that this node has merged its records.
+      if (said.done && session.isWithholding) return
       const root = said.done ? this.#deps.map.root() : session.state.root
-      const state = { root, wallMs: wireWallMs(now), absentSinceWallMs }
+      const state = { root, wallMs: wireWallMs(now), forgotAtWallMs }
       this.#deps.outbox.sendFrame(peer, {
         kind: 'sync',
         session: id,
@@ -278,10 +317,11 @@ export class AntiEntropy {
 
   /** `theirRoot` is the root of the peer after the session, if it has sent the last frame. */
   #end(now: Now, running: Running, end: SyncOutcome, theirRoot?: string): void {
-    const { session, news, roots, theirAbsentSinceWallMs } = running
+    const { session, news, roots, theirHorizonMs } = running
     const isSettled = this.#deps.map.root() === session.state.root
     session.endedByPeer = theirRoot !== undefined
-    const outcome = end === 'done' && roots.size > 1 && session.mentioned === null ? 'unsettled' : end
+    let outcome = end === 'done' && roots.size > 1 ? 'unsettled' : end
+    if (outcome === 'done' && session.isWithholding) outcome = this.#judge(now, running)
     this.#deps.map.release(session.state)
     if (running === this.#opened) this.#opened = null
     else this.#served.delete(session.peer)
@@ -289,10 +329,7 @@ export class AntiEntropy {
       this.#isJoining = false
       for (const record of this.#host.absorbAll(now, session.gathered)) news.push(record)
       this.#deps.counters.add('syncs_completed')
-      if (this.#deps.absences.isDecided) {
-        if (session.mentioned !== null) this.#forgetUnmentioned(session.mentioned)
-        this.#deps.absences.onSynced(now, theirAbsentSinceWallMs)
-      }
+      this.#deps.horizon.advanceTo(theirHorizonMs)
       this.#deps.effects.emit({ type: 'synced', with: session.peer, received: session.received, sent: session.sent })
       // Without other changes meanwhile, the peer has the same as this node.
       const [lastRoot = ''] = [...roots].slice(-1)
@@ -300,20 +337,9 @@ export class AntiEntropy {
     }
     this.#host.onEnd(now, session, outcome, news)
   }
-
-  /** After an absence, registers that the mesh no longer has were deleted meanwhile. */
-  #forgetUnmentioned(mentioned: ReadonlySet<string>): void {
-    const leftAtWallMs = this.#deps.absences.absentSinceWallMs
-    const gone: string[] = []
-    for (const { key, stamp } of this.#deps.map.heads()) {
-      if (!mentioned.has(key) && wallMsOf(stamp) < leftAtWallMs) gone.push(key)
-    }
-    this.#host.forget(gone)
-    this.#deps.effects.emit({ type: 'returned', absentSinceWallMs: leftAtWallMs, removed: gone })
-  }
 }
 
 function begin(now: Now, session: SyncSession): Running {
   session.startedMs = now.monotonicMs
-  return { session, news: [], roots: new Set(), theirAbsentSinceWallMs: 0, activeMs: now.monotonicMs }
+  return { session, news: [], roots: new Set(), theirHorizonMs: 0, isEarlierNewcomer: false, activeMs: now.monotonicMs }
 }

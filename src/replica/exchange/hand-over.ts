@@ -21,7 +21,9 @@ const noFarewell = 1
 /** The field has 16 bits. A node that asks for longer repeats its last number. */
 const farewellMax = 65_535
 
-type HandOverDeps = Pick<CollectionDeps, 'effects' | 'map' | 'peers' | 'outbox' | 'absences'> & {
+type HandOverDeps = Pick<CollectionDeps, 'effects' | 'map' | 'peers' | 'outbox'> & {
+  /** Returns the wall clock at which a peer last had the same registers on disk. */
+  readonly lastAgreementWallMs: () => number
   readonly pendingWrites: PendingWrites
   /** True if all local writes are merged or refused. */
   readonly isSettled: () => boolean
@@ -140,9 +142,9 @@ export class HandOver {
 
   /** Returns the number of writes since a peer last had the same registers on disk. */
   #unsharedWrites(): number {
-    const { map, absences } = this.#deps
+    const { map, lastAgreementWallMs } = this.#deps
     const stamps = new Set<Stamp>()
-    for (const { stamp } of map.heads()) if (wallMsOf(stamp) > absences.lastAgreementWallMs) stamps.add(stamp)
+    for (const { stamp } of map.heads()) if (wallMsOf(stamp) > lastAgreementWallMs()) stamps.add(stamp)
     return stamps.size
   }
 }

@@ -22,7 +22,7 @@ const quietProbeEvery = 4
 const backoffMsMin = 1_000
 const backoffMsMax = 15_000
 
-export type SyncScheduleDeps = Omit<CollectionDeps, 'self' | 'counters' | 'absences'> & {
+export type SyncScheduleDeps = Omit<CollectionDeps, 'self' | 'counters'> & {
   readonly antiEntropy: AntiEntropy
 }
 
@@ -139,7 +139,8 @@ export class SyncSchedule {
     const differs = peer.root !== this.#deps.map.root()
     if (outcome === 'done') this.#restUntilMs = now.monotonicMs + this.#deps.profile.restMs
     if (outcome === 'busy') peer.syncNotBeforeMs = now.monotonicMs + 100 + below(this.#deps.random, 300)
-    else if (outcome === 'silent' || (outcome === 'done' && differs && applied === 0)) this.#backOff(now, peer)
+    else if (outcome === 'silent' || outcome === 'too-old' || (outcome === 'done' && differs && applied === 0))
+      this.#backOff(now, peer)
     else if (outcome === 'done') peer.syncFailures = 0
     if (outcome === 'done' && differs) {
       peer.differsSinceMs = now.monotonicMs

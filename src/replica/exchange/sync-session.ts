@@ -52,14 +52,10 @@ export interface SessionOptions {
  * bytes, regardless of the size of the maps (invariant 10).
  *
  * Each side compares and sends the state that it had at the beginning. Later changes can be parts of writes.
- *
- * A returning node (see `absence-tracker.ts`) claims to be empty, so it receives everything and sends nothing.
  */
 export class SyncSession {
   readonly id: number
   readonly peer: Address
-  /** Keys that a returning node has received, otherwise null. */
-  mentioned: Set<string> | null = null
   /** Turn of the last frame of either side. */
   turn = -1
   received = 0
@@ -90,6 +86,8 @@ export class SyncSession {
   readonly #logToSend = new Map<string, RegisterRecord>()
   readonly #isLog: (key: string) => boolean
   readonly #revive: WriteFormat['revive']
+  /** The records that the peer lacks, if this side sends none. */
+  #withheld: RegisterRecord[] | undefined
   #theyHaveMore = false
   #isFilling = false
 
@@ -133,16 +131,20 @@ export class SyncSession {
     this.#summaries.push(...buckets)
   }
 
-  /** Reports an empty map to the peer. */
-  pretendEmpty(): void {
-    this.mentioned = new Set()
-    this.summarizeAll()
+  /** From now on, this side only compares, and sends no records. */
+  withhold(): void {
+    this.#withheld ??= [...this.#toSend.values()]
+    this.#toSend.clear()
+    this.#logToSend.clear()
   }
 
-  /** The peer does not know more than this node, so it reports the real map. */
-  stopPretending(): void {
-    this.mentioned = null
-    this.summarizeAll()
+  get isWithholding(): boolean {
+    return this.#withheld !== undefined
+  }
+
+  /** The withheld records of which the peer has no version. Complete at the end of the session. */
+  get unknownToPeer(): readonly RegisterRecord[] {
+    return (this.#withheld ?? []).filter(({ key }) => !this.#theirs.has(key))
   }
 
   /** Call it at the beginning of a turn of this side. */
@@ -168,11 +170,7 @@ export class SyncSession {
     this.#isFilling = frame.more && frame.records.length > 0
     this.received += frame.records.length
     this.remaining = frame.remaining
-    for (const record of frame.records) {
-      this.mentioned?.add(record.key)
-      this.#gather(record)
-    }
-    if (this.mentioned !== null) return
+    for (const record of frame.records) this.#gather(record)
     for (const theirs of frame.summaries) this.#compare(theirs)
     for (const { bits, prefix, fingerprints } of frame.lists) {
       const lacking = new Set(fingerprints)
@@ -237,7 +235,6 @@ export class SyncSession {
 
   #summarize(range: KeyRange): RangeSummary {
     const nothing = { bits: range.bits, prefix: range.prefix, count: 0, fingerprint: { high: 0, low: 0 } }
-    if (this.mentioned !== null) return nothing
     const summary = this.state.summarize(range)
     // The peer would send everything in an empty range, also what waits here. For a difference, it lists its records.
     return summary.count === 0 && this.#waitingIn(range).length > 0 ? { ...nothing, count: 1 } : summary
@@ -271,7 +268,9 @@ export class SyncSession {
   #send(record: RegisterRecord): void {
     const queue = this.theyJoin && this.#isLog(record.key) ? this.#logToSend : this.#toSend
     const theirs = this.#theirs.get(record.key)
-    if (!theirs || (theirs.stamp !== record.stamp && !this.#replaces(theirs, record))) queue.set(record.key, record)
+    if (this.#withheld) this.#withheld.push(record)
+    else if (!theirs || (theirs.stamp !== record.stamp && !this.#replaces(theirs, record)))
+      queue.set(record.key, record)
   }
 
   /** True if the peer does not need the older record. */

@@ -26,11 +26,6 @@ export interface GossipProfile {
    * node has no live peer.
    */
   readonly saveMs: number
-  /**
-   * Maximum age of the stored time of the last agreement if it is from before the last change. After a long absence,
-   * such a change seems to have happened during the absence, and is lost.
-   */
-  readonly noteMs: number
 }
 
 /** Changes reach all nodes within milliseconds. Records from peers that are not yet on disk can be fetched again. */
@@ -45,7 +40,6 @@ export const lanProfile: GossipProfile = {
   patienceMs: 250,
   restMs: 0,
   saveMs: 200,
-  noteMs: 300_000,
 }
 
 /** As fast for changes, with fewer packets between them. A change that gossip missed arrives up to 10 s later. */
@@ -68,5 +62,4 @@ export const countersProfile: GossipProfile = {
   patienceMs: 30_000,
   restMs: 120_000,
   saveMs: 300_000,
-  noteMs: 3_600_000,
 }

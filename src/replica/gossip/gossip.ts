@@ -45,8 +45,6 @@ interface Arrival {
   readonly toAll: boolean
 }
 
-export type GossipDeps = Omit<CollectionDeps, 'absences'>
-
 /** Records per burst. */
 export const publishedAtOnceMax = 64
 
@@ -65,7 +63,7 @@ export const publishedAtOnceMax = 64
  * enters each region once. So the number of long links that a rumor takes does not depend on the size of the regions.
  */
 export class Gossip {
-  readonly #deps: GossipDeps
+  readonly #deps: CollectionDeps
   /** By register key, the oldest first. A newer value replaces the older one. */
   readonly #queue = new Map<string, Queued>()
   /** Keys of queued rumors that were not sent yet. */
@@ -78,7 +76,7 @@ export class Gossip {
   #pushArmed = false
   #tickDueMs: number | null = null
 
-  constructor(deps: GossipDeps) {
+  constructor(deps: CollectionDeps) {
     this.#deps = deps
   }
 

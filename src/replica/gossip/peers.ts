@@ -30,6 +30,11 @@ export interface Peer {
   mayLackWrites: boolean
 }
 
+/** True for version 0.4.0 and earlier. */
+export function isOfEarlierRelease(peer: Peer | undefined): boolean {
+  return peer?.takesTurns === false
+}
+
 /** The live peers of a collection. Finds them by address, and selects random ones in constant time. */
 export class PeerTable {
   readonly #byAddress = new Map<Address, Peer>()

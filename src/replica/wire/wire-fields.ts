@@ -82,8 +82,8 @@ export interface SyncFrame {
   readonly isJoining: boolean
   /** Number of records that the sender will send before the log. Earlier releases send 0. */
   readonly remaining: number
-  /** Start of the sender's absence by its wall clock, 0 for none, -1 for a new node. See `absence-tracker.ts`. */
-  readonly absentSinceWallMs: number
+  /** When the sender last forgot deletions: 0 if it still does, and -1 if it never has. See `DeletionHorizon`. */
+  readonly forgotAtWallMs: number
   readonly summaries: readonly RangeSummary[]
   /** The sender's registers in these ranges. */
   readonly lists: readonly RangeList[]
@@ -177,7 +177,7 @@ export function frameFields(frame: Frame): unknown[] {
         bytesOfHex(frame.root),
         frame.wallMs,
         packSyncFlags(frame),
-        frame.absentSinceWallMs,
+        frame.forgotAtWallMs,
         packSummaries(frame.summaries),
         packLists(frame.lists),
         packLists(frame.wants),
@@ -213,15 +213,14 @@ export function readFrame(fields: readonly unknown[]): Frame | undefined {
 }
 
 function readSync(fields: readonly unknown[]): SyncFrame | undefined {
-  const [, session, turn, rootPacked, wallMs, flags, absentSinceWallMs] = fields
+  const [, session, turn, rootPacked, wallMs, flags, forgotAtWallMs] = fields
   const root = readRoot(rootPacked)
   const summaries = unpackSummaries(fields[7])
   const lists = unpackLists(fields[8])
   const wants = unpackLists(fields[9])
   const records = readAll(fields[10], unpackRecord)
   if (fields.length < 11 || !isCount(session) || !isCount(turn) || !isCount(flags)) return undefined
-  if (root === undefined || !isCount(wallMs) || (absentSinceWallMs !== -1 && !isCount(absentSinceWallMs)))
-    return undefined
+  if (root === undefined || !isCount(wallMs) || (forgotAtWallMs !== -1 && !isCount(forgotAtWallMs))) return undefined
   if (summaries === undefined || lists === undefined || wants === undefined || records === undefined) return undefined
   const more = (flags & 1) !== 0
   const done = (flags & 2) !== 0
@@ -229,7 +228,7 @@ function readSync(fields: readonly unknown[]): SyncFrame | undefined {
   const onlyLog = (flags & 8) !== 0
   const isJoining = (flags & 16) !== 0
   const remaining = Math.floor(flags / remainingUnit)
-  const state = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, absentSinceWallMs }
+  const state = { root, wallMs, more, done, goesOn, onlyLog, isJoining, remaining, forgotAtWallMs }
   return { kind: 'sync', session, turn, ...state, summaries, lists, wants, records }
 }
 
