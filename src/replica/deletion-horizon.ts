@@ -52,13 +52,17 @@ export class DeletionHorizon {
     return forgotAtWallMs === stillForgets ? Math.min(now.wallMs, wallMs) : forgotAtWallMs
   }
 
+  /** A new node of an earlier release takes the data, and will forget its deletions. Old data keeps its time. */
+  onEarlierNewcomer(now: Now): void {
+    if (this.#forgotAtWallMs === 0) this.advanceTo(now.wallMs)
+  }
+
   /**
    * Returns the value for a frame. A new node of an earlier release takes a time for its own absence, and then lets
    * nothing expire for 30 days. So it receives one only if the data is old.
    */
   toWire(now: Now, isForEarlierNewcomer: boolean): number {
-    const isOld = this.#forgotAtWallMs > 0 && this.isBehind(now.wallMs)
-    return isForEarlierNewcomer && !isOld ? stillForgets : this.#forgotAtWallMs || neverForgot
+    return isForEarlierNewcomer && !this.isBehind(now.wallMs) ? stillForgets : this.#forgotAtWallMs || neverForgot
   }
 
   isBehind(theirsWallMs: number): boolean {

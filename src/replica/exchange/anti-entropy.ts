@@ -160,6 +160,7 @@ export class AntiEntropy {
     const { session } = running
     running.theirHorizonMs = horizon.read(now, frame)
     running.isEarlierNewcomer = frame.forgotAtWallMs === neverForgot && isOfEarlierRelease(peers.get(session.peer))
+    if (running.isEarlierNewcomer) horizon.onEarlierNewcomer(now)
     if (session.isWithholding || !horizon.isBehind(running.theirHorizonMs)) return
     if (this.#doubtfulOf(now, running, map.heads()).length > 0) session.withhold()
     else horizon.advanceTo(running.theirHorizonMs)
