@@ -43,6 +43,8 @@ export interface FormerClients {
 }
 
 interface Census {
+  /** The key of its register. */
+  readonly key: string
   readonly stamp: string
   /** The name of the node. */
   readonly name: string
@@ -87,11 +89,18 @@ export class ClientCensus implements CounterSource {
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
   take({ key, stamp, value }: RegisterRecord): void {
     const { kind: own, run } = parseCounterKey(key)
+    if (value === null && this.#heard.get(nodeOf(run))?.key === key) this.#heard.delete(nodeOf(run))
     if (own !== kind || this.#runs.includes(run) || stamp <= (this.#heard.get(nodeOf(run))?.stamp ?? '')) return
     const census = readJson(value)
     if (!isObject(census) || !Array.isArray(census.groups)) return
     const stoppedMs = typeof census.stoppedMs === 'number' ? census.stoppedMs : undefined
-    this.#heard.set(nodeOf(run), { stamp, name: `${census.name}`, groups: census.groups.filter(isGroup), stoppedMs })
+    this.#heard.set(nodeOf(run), {
+      key,
+      stamp,
+      name: `${census.name}`,
+      groups: census.groups.filter(isGroup),
+      stoppedMs,
+    })
   }
 
   /** Returns the clients that this node had before its start. undefined until it has read its counters. */

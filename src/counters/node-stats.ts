@@ -59,7 +59,7 @@ export class NodeStatsTable implements CounterSource {
   readonly #deps: NodeStatsTableDeps
   #key: string
   /** By the part of the node's id in the run id. The newest of several runs is valid. */
-  readonly #heard = new Map<string, { readonly stamp: string; readonly nodeStats: NodeStats }>()
+  readonly #heard = new Map<string, { readonly key: string; readonly stamp: string; readonly nodeStats: NodeStats }>()
   #own: NodeStats
   #before: (Work & { readonly atMs: number }) | undefined
   #dueAfterMs = firstLoadMs
@@ -84,8 +84,9 @@ export class NodeStatsTable implements CounterSource {
     const register = parseCounterKey(key)
     if (register.kind !== kind) return
     const node = register.run.slice(0, 8)
+    if (value === null && this.#heard.get(node)?.key === key) this.#heard.delete(node)
     const nodeStats = readNodeStats(value)
-    if (nodeStats && stamp > (this.#heard.get(node)?.stamp ?? '')) this.#heard.set(node, { stamp, nodeStats })
+    if (nodeStats && stamp > (this.#heard.get(node)?.stamp ?? '')) this.#heard.set(node, { key, stamp, nodeStats })
   }
 
   flush({ monotonicMs }: Now): readonly RegisterChange[] {

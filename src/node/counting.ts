@@ -6,6 +6,7 @@ import { type CounterSource, parseCounterKey, type RunId } from '../counters/cou
 import { EvaluationCounter } from '../counters/evaluations/evaluation-counter.ts'
 import { Flush } from '../counters/flush.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
+import { noStamp } from '../crdt/stamp.ts'
 import type { Collection, CollectionEffects, RegisterStore } from '../replica/ports.ts'
 import { MemoryStore } from '../storage/memory-store.ts'
 import { SqliteStore } from '../storage/sqlite-store.ts'
@@ -57,7 +58,9 @@ export class Counting {
         if (!event.local && registers.some((register) => this.#isShared(register))) this.#changeRun()
         for (const register of registers) this.#tell(register)
       },
-      onForgotten: () => {},
+      onForgotten: (keys) => {
+        for (const key of keys) this.#tell({ key, stamp: noStamp, seen: noStamp, value: null })
+      },
       onFailure: (error) => logger.warn({ err: error }, 'failed to delete expired entries'),
     })
   }
@@ -74,7 +77,10 @@ export class Counting {
     this.#sources.push(source)
   }
 
-  /** `listener` receives all existing, new and changed registers. Call before the start. */
+  /**
+   * `listener` receives all existing, new and changed registers, and expired ones without a value. Call before the
+   * start.
+   */
   listen(listener: (register: RegisterRecord) => void): void {
     this.#listeners.push(listener)
   }

@@ -27,6 +27,7 @@ export class FrequentNames {
   /** Passes on the counts since the last call. */
   drain(take: (name: string, count: number) => void): void {
     const often = [...this.#watched].filter(([, count]) => count >= heardMin).sort(([, a], [, b]) => b - a)
+    if (this.#named.size + Math.min(often.length, newNamesMax) > namesMax) this.#forgetUnused()
     for (const [name, count] of often.slice(0, Math.min(newNamesMax, namesMax - this.#named.size))) {
       this.#watched.delete(name)
       this.#named.set(name, count)
@@ -35,6 +36,11 @@ export class FrequentNames {
       if (count > 0) take(name, count)
       this.#named.set(name, 0)
     }
+  }
+
+  /** Removes the names that have not occurred since the last flush. */
+  #forgetUnused(): void {
+    for (const [name, count] of this.#named) if (count === 0 && name !== '') this.#named.delete(name)
   }
 
   /** Subtracts one from each candidate. The new name and the subtracted counts go to ''. */

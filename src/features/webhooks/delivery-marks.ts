@@ -125,8 +125,11 @@ export class DeliveryMarks {
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
   take(key: string, value: Uint8Array | null): void {
     const { kind, run, name } = parseCounterKey(key)
-    if (kind !== deliveryKind || run === this.#run) return
+    if (kind !== deliveryKind) return
     const [webhook = '', page] = name.split('.')
+    if (value === null && page === recentPage) this.#recent.get(webhook)?.delete(run)
+    else if (value === null) this.#done.get(webhook)?.delete(key)
+    if (value === null || run === this.#run) return
     if (page === lastPage) this.#noteLast(webhook, readJson(value))
     else if (page === recentPage) this.#recentOf(webhook).set(run, deliveriesIn(readJson(value)))
     else if (page === undefined) this.#heardMs.set(webhook, this.#deps.monotonicMs())

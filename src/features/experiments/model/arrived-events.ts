@@ -55,6 +55,7 @@ export class ArrivedEvents implements CounterSource {
     if (register.kind !== kind || register.run === this.#run) return
     const names = readJson(value)
     if (Array.isArray(names)) this.#others.set(register.run, new Set(names.filter((name) => typeof name === 'string')))
+    else this.#others.delete(register.run)
   }
 
   flush(): readonly RegisterChange[] {
