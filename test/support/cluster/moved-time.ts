@@ -2,6 +2,8 @@ import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeDirectory } from './node-process.ts'
 
+/** A test can replace `Date.now`. */
+const realNow = Date.now
 const hourMs = 3_600_000
 
 /** The wall clock of all nodes that start with `env`. It begins at a full hour. */
@@ -15,7 +17,7 @@ export class MovedTime {
   }
 
   get nowMs(): number {
-    return Date.now() + this.#offsetMs
+    return realNow() + this.#offsetMs
   }
 
   passDays(days: number): void {
