@@ -21,6 +21,7 @@ export const leveledFeatures = {
   defaultAlgorithms: { level: 4, effect: 'percentages that name no algorithm use the algorithm flags' },
   turns: { level: 5, effect: 'writes do not take turns, so concurrent ones can replace each other' },
   sharedClients: { level: 5, effect: 'clients behind a load balancer can count twice' },
+  init: { level: 5, effect: 'the environments, protections and freezes of all namespaces have no effect' },
 } as const satisfies Record<string, { readonly level: number; readonly effect: string }>
 
 export type LeveledFeature = keyof typeof leveledFeatures

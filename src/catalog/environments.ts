@@ -1,63 +1,176 @@
+import { firstSettings } from '../authoring/edits/copy-settings.ts'
+import { withSettingsIn } from '../authoring/edits/with-settings.ts'
 import { FlagsError } from '../base/errors.ts'
+import { allNamespaces } from '../base/register-keys.ts'
+import { firstNames } from '../base/text/list-text.ts'
 import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
+import { ownSettings } from '../evaluation/model/environment-view.ts'
+import type { Flag, FlagDefinition } from '../evaluation/model/model.ts'
+import { canBeOn } from '../evaluation/model/stop.ts'
+import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
+import type { Revision } from './model/resource-change.ts'
 import type { WritePolicies } from './writes/policies.ts'
-import type { CreateTable } from './writes/register-table.ts'
+import type { CreateTable, RegisterTable } from './writes/register-table.ts'
+import type { SwitchIntent } from './writes/stops/intent.ts'
+import type { ApplyBatch, BatchWritten } from './writes/types.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 
 interface Place {
+  /** Can be `allNamespaces`. */
   readonly namespace: string
   readonly name: string
+}
+
+export interface EnvironmentsDeps {
+  readonly createTable: CreateTable
+  readonly policies: WritePolicies
+  readonly ruleset: Ruleset
+  readonly applyBatch: ApplyBatch
 }
 
 /**
  * Created environments as replicated registers. Others exist only in the settings of flags, and inherit from `default`.
  * The ruleset reads the same registers.
  */
-export interface Environments {
-  /** Throws FORBIDDEN if the environment is protected or frozen. */
-  check(place: Place): void
+export class Environments {
+  readonly #deps: EnvironmentsDeps
+  readonly #startingOff: RegisterTable<Place, object>
+  readonly #inheriting: RegisterTable<Place, object>
+
+  constructor(deps: EnvironmentsDeps) {
+    this.#deps = deps
+    const rows = { kind: 'environment', read: placeOf } as const
+    this.#startingOff = deps.createTable({ ...rows, prefix: 'environment' })
+    // All releases conclude from a replaced version in the log that flags started off until then: see `environmentsAt`.
+    this.#inheriting = deps.createTable({ ...rows, prefix: 'inheriting', omitsVersions: true })
+  }
+
+  /** Returns the flags that follow the switch of `default` in an environment. */
+  inheritingFlags({ namespace, name }: Place): readonly Flag[] {
+    return this.#flagsOf(namespace).filter((flag) => ownSettings(flag.environments, name).enabled === undefined)
+  }
+
   /**
-   * Creates an environment in which flags start off, or inherit from `default`. Does nothing if it exists. Throws
-   * INVALID for `default`, ALREADY_EXISTS if flags should inherit where they start off, and the errors of `check`.
+   * Creates an environment in which flags start off. If flags already name it, such as after the import of a backup,
+   * they keep their state. Does nothing if it exists. Throws INVALID for `default`, and FORBIDDEN if it is protected or
+   * frozen.
    */
-  create(place: Place & { readonly startsOff: boolean }, options: WriteOptions): Promise<void>
-  /** Flags then inherit from `default`. Does nothing if there is no register. Throws FORBIDDEN. */
-  remove(place: Place, options: WriteOptions): Promise<void>
+  async create(place: Place, options: WriteOptions): Promise<void> {
+    checkName(place.name)
+    const { ruleset } = this.#deps
+    if (ruleset.startingOff(place.namespace).includes(place.name)) return
+    this.#checkUnrestricted(place)
+    await this.#startOff(place, (namespace) => ruleset.environment(namespace, place.name) === place.name, options)
+  }
+
+  /** Creates such an environment in all namespaces. All flags keep their state, so no protection applies. */
+  async declare(name: string, options: WriteOptions): Promise<void> {
+    checkName(name)
+    const place = { namespace: allNamespaces, name }
+    if (!this.#startingOff.get(idOf(place))) await this.#startOff(place, () => true, options)
+  }
+
+  /** Creates an environment in which flags follow `default`. Throws ALREADY_EXISTS, and the errors of `create`. */
+  async createInheriting(place: Place, options: WriteOptions): Promise<void> {
+    checkName(place.name)
+    if (this.#namespacesOf(place.namespace).some((one) => this.#deps.ruleset.startingOff(one).includes(place.name))) {
+      const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Choose another name.`
+      throw new FlagsError('ALREADY_EXISTS', message)
+    }
+    if (this.#inheriting.get(idOf(place))) return
+    this.#checkUnrestricted(place)
+    await this.#inheriting.write(idOf(place), {}, { inherits: true }, options)
+  }
+
+  /** Deletes an environment with the settings and stops of its flags. Throws NOT_FOUND, INVALID and FORBIDDEN. */
+  async remove(place: Place, options: WriteOptions): Promise<BatchWritten> {
+    const { namespace, name } = place
+    this.#checkRemovable(place)
+    for (const table of [this.#startingOff, this.#inheriting])
+      for (const row of table.rows())
+        if (row.name === name && [row.namespace, allNamespaces].includes(namespace))
+          await table.write(idOf(row), null, null, options)
+    const named = this.#flagsOf(namespace).filter(({ environments = {} }) => Object.hasOwn(environments, name))
+    const intent: SwitchIntent = { decide: (_stop, environment) => (environment === name ? 'end' : undefined) }
+    return this.#revise(named, (flag) => withoutEnvironment(flag, name), { ...options, intentOf: () => intent })
+  }
+
+  #checkRemovable(place: Place): void {
+    const { ruleset } = this.#deps
+    const { namespace, name } = place
+    const existsIn = (one: string) => ruleset.environment(one, name) === name
+    if (name === defaultEnvironment || !this.#namespacesOf(namespace).some(existsIn))
+      throw new FlagsError('NOT_FOUND', `There is no environment ${name} that can be deleted.`)
+    if (namespace !== allNamespaces && existsIn(allNamespaces))
+      throw new FlagsError(
+        'INVALID',
+        `All namespaces share the environment ${name}. Nothing was changed. Omit the namespace.`,
+      )
+    this.#checkUnrestricted(place)
+    const wouldBeOn = (flag: Flag) =>
+      canBeOn(flag) &&
+      ruleset
+        .stops(flag.namespace, flag.key)
+        .some((stop) => stop.environment === name && stop.held && !stop.isOverruled)
+    const stopped = this.#flagsOf(namespace)
+      .filter(wouldBeOn)
+      .map(({ key }) => key)
+    if (stopped.length === 0) return
+    const message = `Without ${name}, its services would get stopped flags, which are on in default: ${firstNames(stopped, 5)}. Nothing was changed. Turn them on in ${name} first.`
+    throw new FlagsError('INVALID', message)
+  }
+
+  /** Each flag gets a switch of its own, because nodes of earlier releases read nothing else. */
+  async #startOff(place: Place, keepsState: (namespace: string) => boolean, options: WriteOptions): Promise<void> {
+    const { name } = place
+    const withSwitch = (flag: FlagDefinition) =>
+      withSettingsIn(flag, name, firstSettings(flag, keepsState(flag.namespace) ? name : undefined))
+    const { ifNoneMatch: _, ...unconditional } = options
+    // With If-Match, the table rejects a new environment.
+    if (options.ifMatch === undefined) await this.#revise(this.inheritingFlags(place), withSwitch, unconditional)
+    await this.#startingOff.write(idOf(place), {}, {}, options)
+  }
+
+  #revise(
+    flags: readonly Flag[],
+    next: (flag: FlagDefinition) => object,
+    options: WriteOptions,
+  ): Promise<BatchWritten> {
+    const revise = (held: object | undefined) => held && next(held as FlagDefinition)
+    const revisions = flags.map(({ namespace, key }): Revision => ({ kind: 'flag', namespace, key, revise }))
+    return this.#deps.applyBatch(revisions, { ...options, change: 'updated' })
+  }
+
+  #checkUnrestricted({ namespace, name }: Place): void {
+    for (const one of this.#namespacesOf(namespace)) this.#deps.policies.checkEnvironment(one, name)
+  }
+
+  #flagsOf(namespace: string): readonly Flag[] {
+    return this.#namespacesOf(namespace).flatMap(this.#deps.ruleset.flags)
+  }
+
+  #namespacesOf(namespace: string): readonly string[] {
+    if (namespace !== allNamespaces) return [namespace]
+    const rows = [...this.#startingOff.rows(), ...this.#inheriting.rows()]
+    return [...new Set([namespace, ...this.#deps.ruleset.namespaces(), ...rows.map((row) => row.namespace)])]
+  }
 }
 
-export function createEnvironments(createTable: CreateTable, policies: WritePolicies): Environments {
-  const rows = { kind: 'environment', read: () => true } as const
-  const startingOff = createTable({ ...rows, prefix: 'environment' })
-  // All releases conclude from a replaced version in the log that flags started off until then: see `environmentsAt`.
-  const inheriting = createTable({ ...rows, prefix: 'inheriting', omitsVersions: true })
+function checkName(name: string): void {
+  if (name === defaultEnvironment)
+    throw new FlagsError('INVALID', 'The environment default always exists. Nothing was changed.')
+}
 
-  const check = ({ namespace, name }: Place) => policies.checkEnvironment(namespace, name)
-
-  return {
-    check,
-
-    async create(place, options) {
-      if (place.name === defaultEnvironment)
-        throw new FlagsError('INVALID', 'The environment default always exists. Nothing was changed.')
-      const id = idOf(place)
-      const table = place.startsOff ? startingOff : inheriting
-      if (!place.startsOff && startingOff.get(id)) {
-        const message = `The environment ${place.name} already exists, and flags start off there. Nothing was changed. Choose another name.`
-        throw new FlagsError('ALREADY_EXISTS', message)
-      }
-      if (table.get(id)) return
-      check(place)
-      await table.write(id, {}, place.startsOff ? {} : { inherits: true }, options)
-    },
-
-    async remove(place, options) {
-      check(place)
-      for (const table of [startingOff, inheriting])
-        if (table.get(idOf(place))) await table.write(idOf(place), null, null, options)
-    },
-  }
+function withoutEnvironment({ environments = {}, ...flag }: FlagDefinition, name: string): object {
+  const { [name]: _, ...others } = environments
+  return Object.keys(others).length > 0 ? { ...flag, environments: others } : flag
 }
 
 function idOf({ namespace, name }: Place): string {
   return `${namespace}|${name}`
+}
+
+function placeOf(id: string): Place {
+  const [namespace = '', name = ''] = id.split('|')
+  return { namespace, name }
 }

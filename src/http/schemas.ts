@@ -10,6 +10,8 @@ export const key = z
   .max(keyCharactersMax, `must have at most ${keyCharactersMax} characters`)
 
 export const namespace = key.default('default').describe('The namespace of the flags')
+/** For settings of an environment. See `namespaceOfSetting`. */
+export const namespaceOrAll = key.optional().describe('Default: all after `POST /init`, and otherwise `default`')
 export const environment = key.default('default').describe('The environment')
 
 const timeWithZone = z.iso.datetime({ offset: true })

@@ -228,7 +228,7 @@ test.each(['rollback', 'import'])(
     const { a } = await separated({ enabled: true })
     await a.catalog.rename({ namespace: ns, key: 'pay', to: 'payment' }, a)
     const former = flagOf(a)
-    await a.catalog.environments.create({ namespace: ns, name: 'production', startsOff: true }, a)
+    await a.catalog.environments.create({ namespace: ns, name: 'production' }, a)
     await a.catalog.stopSettler.settle(ns, 'pay', a.actor)
     await a.catalog.flags.patch(ns, 'payment', inProduction(true), a)
     if (kind === 'rollback') await a.catalog.flags.rollback(ns, 'pay', former.version, a)

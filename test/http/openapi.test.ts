@@ -192,6 +192,7 @@ const calls: readonly (readonly [operation: string, ...calls: Call[]])[] = [
   ['GET /audit', {}, { query: 'limit=1' }],
   ['GET /reports/diff', { query: 'environments=qa,production' }, { status: 400 }],
   ['GET /reports/changes', { query: 'since=2020-01-01T00:00:00Z' }, { status: 400 }],
+  ['POST /init', { body: { environments: ['production'] } }],
   ['GET /docs/{asset}', { key: 'swagger-ui-bundle.js' }, { key: 'none', status: 404 }],
 ]
 

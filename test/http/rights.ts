@@ -332,6 +332,7 @@ export const rights: readonly Right[] = [
       'PUT /default-algorithms/:namespace': none,
       'PUT /key-patterns/:namespace': none,
       'DELETE /key-patterns/:namespace': none,
+      'POST /init': none,
       'GET /backup': none,
       'GET /audit/export': [...whole, 'other namespaces'],
     },

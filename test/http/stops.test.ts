@@ -80,11 +80,16 @@ test.each(everydayWrites)('%s succeeds, leaves a held flag off, and says why', a
   expect(await bed.read('default')).toMatchObject({ enabled: true, fallthrough: release })
 })
 
-test('deleting an environment leaves a held flag off there', async () => {
+test('an environment with a held flag is deleted only if the flag stays off', async () => {
   const bed = await withFlag()
   await hold(bed)
-  expect((await bed.call('DELETE', '/environments/production')).header).toContain('stays off')
+  await expect(bed.call('DELETE', '/environments/production')).rejects.toThrow('would get stopped flags')
   expect(await bed.read()).toMatchObject({ enabled: false })
+  await bed.call('PATCH', '/flags/pay', { enabled: false })
+  await bed.call('DELETE', '/environments/production')
+  expect(JSON.stringify([await bed.call('GET', '/environments'), await bed.call('GET', '/stops')])).not.toContain(
+    'production',
+  )
 })
 
 test('a held stop of default also holds in an environment that gets its own switch', async () => {

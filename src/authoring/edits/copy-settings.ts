@@ -21,7 +21,8 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
   )
 }
 
-function targetingOf({ targeting }: EffectiveSettings) {
+/** Returns the targeting with empty lists for missing ones, so that a copy inherits nothing. */
+export function targetingOf({ targeting }: EffectiveSettings) {
   const { overrides = {}, rules = [], prerequisites = [], fallthrough, offVariation } = targeting
   return { overrides, rules, prerequisites, fallthrough, offVariation }
 }

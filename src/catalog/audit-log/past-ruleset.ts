@@ -3,7 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import { pastReferencesMax } from '../../base/limits.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { recentDeletionMs, wallMsOf } from '../../base/register.ts'
-import { partName, resourceKey } from '../../base/register-keys.ts'
+import { allNamespaces, partName, resourceKey } from '../../base/register-keys.ts'
 import { noStamp } from '../../crdt/stamp.ts'
 import { referencesOf } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
@@ -69,17 +69,19 @@ export function* rulesetAt<F extends FlagDefinition & Stored, S extends SegmentD
 
 /** Returns the registers of the created environments of that time, in which flags without a switch were off. */
 export function environmentsAt(
-  { log, ruleset }: Pick<PastDeps<never, never>, 'log' | 'ruleset'>,
+  { log, ruleset, collection }: Pick<PastDeps<never, never>, 'log' | 'ruleset' | 'collection'>,
   namespace: string,
   atMs: number,
 ): readonly RegisterValue[] {
-  const current = ruleset.startingOff(namespace)
-  const logged = [...log.environments()].flatMap((one) => (one.namespace === namespace ? one.key : []))
-  return [...new Set([...current, ...logged])].flatMap((name) => {
-    const next = log.history(namespace, 'environment', name).findLast(({ at }) => Date.parse(at) > atMs)
-    const existed = next ? next.before !== null : current.includes(name)
-    // The ruleset reads only whether the register has a value.
-    return existed ? { key: `environment|${namespace}|${name}`, stamp: noStamp, value: new Uint8Array() } : []
+  return [namespace, allNamespaces].flatMap((home) => {
+    const logged = [...log.environments()].flatMap((one) => (one.namespace === home ? one.key : []))
+    return [...new Set([...ruleset.startingOff(home), ...logged])].flatMap((name) => {
+      const key = `environment|${home}|${name}`
+      const next = log.history(home, 'environment', name).findLast(({ at }) => Date.parse(at) > atMs)
+      const existed = next ? next.before !== null : collection.get(key)?.value
+      // The ruleset reads only whether the register has a value.
+      return existed ? { key, stamp: noStamp, value: new Uint8Array() } : []
+    })
   })
 }
 

@@ -12,6 +12,7 @@ import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { withoutProvenance } from '../model/resource-change.ts'
+import { checkNamedEnvironments } from './declared-environments.ts'
 import { checkPageDependents } from './page-dependents.ts'
 import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
 import { checkStops } from './stops/check-stops.ts'
@@ -25,6 +26,7 @@ export const checks: readonly Check[] = [
   checkDeletions,
   checkPageDependents,
   checkFormerKeys,
+  checkNamedEnvironments,
   checkStops,
   checkPolicies,
 ]

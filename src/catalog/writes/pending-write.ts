@@ -24,6 +24,7 @@ export interface PendingWrite {
   /** The definitions that the write neither changes nor deletes. A single write also finds its own resource here. */
   readonly others: Definitions
   readonly policies: Pick<WritePolicies, 'rejections'>
+  readonly environments: Pick<Ruleset, 'environment' | 'others' | 'startingOff'>
   readonly stops: Ruleset['stops']
   /** Wall clock. */
   readonly nowMs: number

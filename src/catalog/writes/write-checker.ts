@@ -14,7 +14,7 @@ import type { WritePolicies } from './policies.ts'
 import type { WriteOptions } from './write-options.ts'
 
 export interface WriteCheckerDeps {
-  readonly ruleset: Definitions
+  readonly ruleset: Definitions & PendingWrite['environments']
   readonly stops: PendingWrite['stops']
   readonly now: () => Now
   readonly policies: WritePolicies
@@ -152,6 +152,7 @@ export class WriteChecker {
       stored,
       others: stored,
       policies,
+      environments: this.#deps.ruleset,
       stops,
       nowMs: now().wallMs,
     }
@@ -160,7 +161,11 @@ export class WriteChecker {
     return findings
   }
 
-  *#findingsOfAll(changes: readonly ResourceChange[], options: WriteOptions, staying = this.#deps.ruleset) {
+  *#findingsOfAll(
+    changes: readonly ResourceChange[],
+    options: WriteOptions,
+    staying: Definitions = this.#deps.ruleset,
+  ) {
     const { ruleset: stored, policies, stops, now } = this.#deps
     const others = untouched(staying, new Set(changes.map(idOf)))
     const write: PendingWrite = {
@@ -170,6 +175,7 @@ export class WriteChecker {
       stored,
       others,
       policies,
+      environments: this.#deps.ruleset,
       stops,
       nowMs: now().wallMs,
     }

@@ -1,3 +1,4 @@
+import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
@@ -40,4 +41,16 @@ export function unchangedText(
 export function endedSchedule(key: string, steps: readonly { readonly at: string }[]): string {
   const next = steps.find(({ at }) => Date.parse(at) > Date.now())
   return next ? ` This ended the schedule of ${key}, whose next step was at ${next.at}.` : ''
+}
+
+/** Names the environment of a protection or freeze, and its namespace unless that is `default`. */
+export function restrictedPlace({
+  namespace,
+  environment,
+}: {
+  readonly namespace: string
+  readonly environment: string
+}): string {
+  if (namespace === allNamespaces) return `${environment} in all namespaces`
+  return namespace === 'default' ? environment : `${environment} in the namespace ${namespace}`
 }

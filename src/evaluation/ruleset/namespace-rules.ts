@@ -36,6 +36,11 @@ const patchedMax = 16
 
 const noVersions = new VersionDigest()
 
+/** Names by the kind of their register. Never changed, so that copies share them. */
+type CreatedEnvironments = Readonly<Record<'environment' | 'inheriting', ReadonlySet<string>>>
+
+const noneCreated: CreatedEnvironments = { environment: new Set(), inheriting: new Set() }
+
 interface StoredSegment {
   readonly register: SegmentRegister
   readonly segment: Segment | undefined
@@ -53,8 +58,10 @@ export class NamespaceRules implements Others {
   readonly #byEnvironment: Map<string, EnvironmentRules>
   /** The environments in which flags without settings are disabled, sorted. */
   #startingOff: readonly string[]
-  /** The environments that exist without settings in any flag. Never changed, so that copies share it. */
+  /** The environments that exist without settings in any flag. */
   #inheriting: ReadonlySet<string>
+  /** The sources of both: the registers of this namespace, and those of the mesh. */
+  #created: { readonly own: CreatedEnvironments; readonly shared: CreatedEnvironments }
   /** True if `#startingOff` changed, which changes the content of flags without changing their versions. */
   #hasNewStart = false
   readonly #tests: SegmentTests
@@ -80,6 +87,7 @@ export class NamespaceRules implements Others {
     this.#environments = new Map(from ? from.#environments : [])
     this.#startingOff = from ? from.#startingOff : []
     this.#inheriting = from ? from.#inheriting : new Set()
+    this.#created = from ? from.#created : { own: noneCreated, shared: noneCreated }
     this.#tests = new SegmentTests((key) => this.#segments.get(key), from ? from.#tests : undefined)
     this.#inherited = new InheritedForms(this.#source.flag, from ? from.#inherited : undefined)
     this.#invalid = new InvalidFlags(this.#source, from ? from.#invalid : undefined)
@@ -99,23 +107,39 @@ export class NamespaceRules implements Others {
   take(name: RulesetName, register: RegisterValue): void {
     const { stamp, value } = register
     if (name.kind === 'segment') this.#takeSegment(name.key, register)
-    else if (name.kind === 'environment') this.#takeEnvironment(name.environment, value !== null)
-    else if (name.kind === 'inheriting') this.#takeInheriting(name.environment, value !== null)
     else if (name.kind === 'flag')
       this.#changeFlag(name.key, (flag) => flag.with(name.part, name.environment, register))
     else if (name.kind === 'stop')
       this.#changeFlag(name.key, (flag) => flag.withStop(name.id, readStop(name, stamp, value)))
+    else this.#takeCreated(name.kind, name.environment, value !== null)
   }
 
-  #takeInheriting(environment: string, exists: boolean): void {
-    const changed = new Set([environment])
-    this.#inheriting = exists ? this.#inheriting.union(changed) : this.#inheriting.difference(changed)
-    if (this.environment(environment) !== environment) this.#forget(environment)
+  /** Takes the environments of `allNamespaces`. Returns true if they have changed. Takes effect with `assemble`. */
+  follow(mesh: NamespaceRules | undefined): boolean {
+    const { own, shared } = this.#created
+    if (!mesh || mesh.#created.own === shared) return false
+    this.#setCreated(own, mesh.#created.own)
+    return true
+  }
+
+  #takeCreated(kind: keyof CreatedEnvironments, environment: string, exists: boolean): void {
+    const { own, shared } = this.#created
+    if (own[kind].has(environment) === exists) return
+    this.#setCreated({ ...own, [kind]: own[kind].symmetricDifference(new Set([environment])) }, shared)
+  }
+
+  #setCreated(own: CreatedEnvironments, shared: CreatedEnvironments): void {
+    this.#created = { own, shared }
+    const formerlyInheriting = this.#inheriting
+    this.#inheriting = own.inheriting.union(shared.inheriting)
+    for (const name of formerlyInheriting) if (this.environment(name) !== name) this.#forget(name)
+    const startingOff = own.environment.union(shared.environment)
+    for (const name of startingOff.symmetricDifference(new Set(this.#startingOff)))
+      this.#takeEnvironment(name, startingOff.has(name))
   }
 
   /** Affects all flags without settings in the environment, so that its creation writes none of them. */
   #takeEnvironment(environment: string, startsOff: boolean): void {
-    if (this.#startingOff.includes(environment) === startsOff) return
     this.#hasNewStart = true
     const others = this.#startingOff.filter((name) => name !== environment)
     this.#startingOff = startsOff ? [...others, environment].sort() : others

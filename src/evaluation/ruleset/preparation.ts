@@ -1,4 +1,4 @@
-import { parseRulesetKey } from '../../base/register-keys.ts'
+import { allNamespaces, parseRulesetKey } from '../../base/register-keys.ts'
 import { NamespaceRules } from './namespace-rules.ts'
 import type { AppliedChange, RegisterValue } from './versions.ts'
 
@@ -37,6 +37,7 @@ export class Preparation {
   /** Compiles the new flags, one per step. */
   *compile(): Generator<undefined, void> {
     for (const [namespace, next] of this.#next) {
+      next.follow(this.#next.get(allNamespaces) ?? this.#rules.get(allNamespaces))
       yield* next.assembleAhead(this.#touchedIn(namespace).flags)
       this.#settle(namespace, next)
       yield* next.compile()
@@ -50,6 +51,8 @@ export class Preparation {
       this.#rules.set(namespace, next)
     }
     this.#next.clear()
+    for (const [namespace, home] of this.#rules)
+      if (home.follow(this.#rules.get(allNamespaces))) this.#settle(namespace, home)
     return {
       namespaces: new Map([...this.#touched].filter(([, { flags, segments }]) => flags.size + segments.size > 0)),
     }

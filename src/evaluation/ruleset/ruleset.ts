@@ -1,4 +1,4 @@
-import { parseRulesetKey } from '../../base/register-keys.ts'
+import { allNamespaces, parseRulesetKey } from '../../base/register-keys.ts'
 import { provideAllLibraries } from '../compile/all-libraries.ts'
 import type { CompiledFlag } from '../compile/compiled-flag.ts'
 import type { Others } from '../model/dependents.ts'
@@ -81,7 +81,7 @@ export function createRuleset(): Ruleset {
   let preparation: Preparation | undefined
 
   function rulesOf(namespace: string): NamespaceRules {
-    return rules.get(namespace) ?? nothing
+    return rules.get(namespace) ?? rules.get(allNamespaces) ?? nothing
   }
 
   function take(change: RegisterValue, touched: Map<string, NamespaceRules>): void {
@@ -101,6 +101,8 @@ export function createRuleset(): Ruleset {
     apply(changes) {
       const touched = new Map<string, NamespaceRules>()
       for (const change of changes) take(change, touched)
+      for (const [namespace, home] of touched.has(allNamespaces) ? rules : touched)
+        if (home.follow(rules.get(allNamespaces))) touched.set(namespace, home)
       const applied = [...touched].map(([namespace, home]) => [namespace, home.assemble()] as const)
       return { namespaces: new Map(applied.filter(([, { flags, segments }]) => flags.size > 0 || segments.size > 0)) }
     },

@@ -6,6 +6,7 @@ import { CommandError } from '../../cli/command-error.ts'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { parseCount, reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { ago, utcTime } from '../../cli/output/ago.ts'
+import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { describeReport } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
@@ -52,7 +53,7 @@ export function addProtectCommand(program: Command, start: Start): void {
       const response = await api.request({ method: 'PUT', ...target, body: JSON.stringify({ approvals }) })
       const made = response as Protection
       const people = made.approvals === 1 ? 'another person' : `${made.approvals} other people`
-      await print(made, () => `Changes of ${environment} need the approval of ${people}.\n`)
+      await print(made, () => `Changes of ${restrictedPlace(made)} need the approval of ${people}.\n`)
     }),
   )
 }

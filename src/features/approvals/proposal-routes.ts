@@ -158,7 +158,7 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
 }
 
 function optionsOf(request: FastifyRequest) {
-  return writeOptions(request, { ...(request.query as z.infer<typeof applyQuery>), namespace: '' })
+  return writeOptions(request, request.query as z.infer<typeof applyQuery>)
 }
 
 /** Throws FORBIDDEN for API keys and CI jobs. Several of them can belong to one person. */

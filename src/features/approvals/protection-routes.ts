@@ -1,24 +1,27 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { approvalsMax } from '../../base/limits.ts'
+import { allNamespaces } from '../../base/register-keys.ts'
+import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
-import { ackFields, key, namespace, reason } from '../../http/schemas.ts'
+import { ackFields, key, namespaceOrAll, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { Approvals } from './approvals.ts'
 import type { ProposalStatus, Proposals } from './ports.ts'
+import type { Protection, Protections } from './protections.ts'
 import { protectionResponse, protectionsResponse } from './schemas.ts'
 
 const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
   environment: key.optional().describe('Default: all'),
 })
-const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
+const writeQuery = z.strictObject({ namespace: namespaceOrAll, ...ackFields, reason })
 const protectionBody = z.strictObject({
   approvals: z.int().min(1).max(approvalsMax).default(1).describe('Number of people, in addition to the author'),
 })
@@ -43,9 +46,9 @@ export function protectionRoutes(
     schema: { querystring: listQuery },
     handler({ view, query }) {
       const namespaces = view.namespacesAsked(query.namespace)
-      const seen = protections.list().filter((one) => {
+      const seen = protections.list(namespaces).filter((one) => {
         const isAsked = query.environment === undefined || query.environment === one.environment
-        return isAsked && (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment)
+        return isAsked && view.seesEnvironment(one.environment)
       })
       return { protections: seen.map((protection) => view.authored(protection)) }
     },
@@ -68,10 +71,12 @@ export function protectionRoutes(
     async handler(request, reply) {
       checkPeople(settings)
       const { environment } = request.params
-      const wanted = { namespace: request.query.namespace, environment, approvals: request.body.approvals }
+      const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
+      requireEnvironment(ruleset, place)
+      checkNotWeaker(protections, place, request.body.approvals)
       const released = await watchProposals(proposals)
-      const protection = await protections.set(wanted, authorOptions(request, request.query))
-      warnOfOthers(reply, ruleset, wanted, protections.list())
+      const protection = await protections.set({ ...place, ...request.body }, authorOptions(request, request.query))
+      warnOfOthers(reply, ruleset, place, protections.list())
       addWarning(reply, await released())
       return protection
     },
@@ -85,19 +90,31 @@ export function protectionRoutes(
       operation: {
         tag: 'Approvals',
         summary: 'Allow changes of an environment without approval',
-        errorResponses: { 404: 'The environment is not protected' },
+        errorResponses: { 404: 'The environment is not protected', ...invalid },
         responses: { 204: null },
       },
     },
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
-      const { namespace } = request.query
+      const namespace = namespaceOfSetting(ruleset, request.query.namespace)
       const released = await watchProposals(proposals)
-      await protections.remove(namespace, request.params.environment, authorOptions(request, request.query))
+      await protections.remove({ namespace, ...request.params }, authorOptions(request, request.query))
       addWarning(reply, await released())
       return reply.code(204).send()
     },
   })
+}
+
+/** Throws INVALID if a namespace asks for fewer approvals than all of them need, which would have no effect. */
+function checkNotWeaker(
+  protections: Protections,
+  { namespace, environment }: Pick<Protection, 'namespace' | 'environment'>,
+  approvals: number,
+): void {
+  const shared = protections.get({ namespace: allNamespaces, environment })?.approvals ?? 0
+  if (namespace === allNamespaces || approvals >= shared) return
+  const message = `All namespaces need ${shared} approvals in ${environment}. Nothing was changed. Omit the namespace to lower this.`
+  throw new FlagsError('INVALID', message)
 }
 
 /** Throws INVALID on a node without sign-in, where approval is impossible. */

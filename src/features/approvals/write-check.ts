@@ -17,7 +17,7 @@ export class ApprovalRequired extends FlagsError {
     )
     const people = approvalsRequired(needed, options.actor)
     const who = people === 1 ? 'another person' : `${people} other people`
-    const message = `The change affects ${places.join(', ')} and requires the approval of ${who}. Nothing was stored. Repeat the request with ?propose=true to propose it.`
+    const message = `The change affects ${[...new Set(places)].join(', ')} and requires the approval of ${who}. Nothing was stored. Repeat the request with ?propose=true to propose it.`
     super('APPROVAL_REQUIRED', message)
     this.changes = changes
     this.options = options
@@ -47,7 +47,7 @@ export interface WriteCheck {
 /** Adds the policy that changes of protected environments require approval. */
 export function createWriteCheck(policies: WritePolicies, protections: Pick<Protections, 'of'>): WriteCheck {
   const policy: EnvironmentPolicy<Protection> = {
-    restrictions: protections.of,
+    restrictions: (namespace) => protections.of(namespace),
     admit(needed, changes, { approval, ...options }) {
       // An environment can become protected, or a segment come into use, after the approvals were counted.
       if (approval && !('by' in approval && approval.by.length < approvalsRequired(needed, options.actor))) return true

@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { pathOf } from '../../cli/connection/api-client.ts'
 import { absoluteTime, reasonOption, type Start, talking } from '../../cli/connection/session.ts'
+import { restrictedPlace } from '../../cli/output/change-text.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ListedFreeze as Freeze } from './routes.ts'
@@ -39,7 +40,8 @@ export function addFreezeCommand(program: Command, start: Start): void {
       const made = (await api.request({ method: 'PUT', ...target, body: JSON.stringify({ from, until }) })) as Freeze
       await print(
         made,
-        () => `${environment} accepts no changes from ${made.from} until ${made.until}, except turning flags off.\n`,
+        () =>
+          `${restrictedPlace(made)} accepts no changes from ${made.from} until ${made.until}, except turning flags off.\n`,
       )
     }),
   )

@@ -3,6 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { EnvironmentPolicy } from '../../catalog/writes/policies.ts'
 import type { Origin } from '../../catalog/writes/register-table.ts'
+import { RestrictionTable } from '../../catalog/writes/restriction-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 
@@ -17,15 +18,8 @@ export interface Freeze extends Origin {
 
 type Period = Pick<Freeze, 'from' | 'until'>
 
-/** Frozen environments as replicated registers. */
-export interface Freezes {
-  /** Also those that have ended or begin later. */
-  list(): readonly Freeze[]
-  /** Replaces an earlier period of the environment. */
-  set(freeze: Omit<Freeze, keyof Origin>, options: WriteOptions): Promise<Freeze>
-  /** Throws NOT_FOUND. */
-  remove(namespace: string, environment: string, options: WriteOptions): Promise<void>
-}
+/** Frozen environments as replicated registers, also periods that have ended or begin later. */
+export type Freezes = RestrictionTable<Freeze, Period>
 
 /** Adds the policy that rejects changes of frozen environments. */
 export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wallMs: () => number): Freezes {
@@ -35,12 +29,11 @@ export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wall
     prefix: 'freeze',
     read: readFreeze,
   })
+  const freezes = new RestrictionTable(table, 'frozen')
 
   function inForce(namespace: string): readonly Freeze[] {
     const nowMs = wallMs()
-    return table
-      .rows()
-      .filter((one) => one.namespace === namespace && Date.parse(one.from) <= nowMs && nowMs < Date.parse(one.until))
+    return freezes.of(namespace).filter((one) => Date.parse(one.from) <= nowMs && nowMs < Date.parse(one.until))
   }
 
   const policy: EnvironmentPolicy<Freeze> = {
@@ -51,21 +44,7 @@ export function createFreezes(catalog: Pick<Catalog, 'policies' | 'table'>, wall
   }
   catalog.policies.add(policy)
 
-  return {
-    list: () => table.rows(),
-
-    async set({ namespace, environment, from, until }, options) {
-      const data = { from, until }
-      const written = await table.write(`${namespace}|${environment}`, { data }, { frozen: data }, options)
-      return { namespace, environment, ...data, ...written }
-    },
-
-    async remove(namespace, environment, options) {
-      const id = `${namespace}|${environment}`
-      if (!table.get(id)) throw new FlagsError('NOT_FOUND', `The environment "${environment}" is not frozen.`)
-      await table.write(id, null, null, options)
-    },
-  }
+  return freezes
 }
 
 function readFreeze(id: string, { data }: { readonly data?: Partial<Period> }, written: Origin): Freeze | undefined {

@@ -1,16 +1,19 @@
 import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
+import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
 import { isOnIn } from '../../catalog/writes/protected-effects.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
+import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
-import { ackFields, instant, key, namespace, reason } from '../../http/schemas.ts'
+import { ackFields, instant, key, namespaceOrAll, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { authorOptions } from '../../http/writes/writing.ts'
 import type { Freeze, Freezes } from './freezes.ts'
@@ -19,7 +22,7 @@ const listQuery = z.strictObject({
   namespace: key.optional().describe('Default: all'),
   environment: key.optional().describe('Default: all'),
 })
-const writeQuery = z.strictObject({ namespace, ...ackFields, reason })
+const writeQuery = z.strictObject({ namespace: namespaceOrAll, ...ackFields, reason })
 const body = z.strictObject({ from: instant.optional().describe('Default: now'), until: instant })
 const params = z.object({ environment: key })
 const freezeShape = {
@@ -50,8 +53,8 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
     handler({ view, query }) {
       const namespaces = view.namespacesAsked(query.namespace)
       const seen = freezes
-        .list()
-        .filter((one) => (namespaces?.includes(one.namespace) ?? true) && view.seesEnvironment(one.environment))
+        .list(namespaces)
+        .filter((one) => view.seesEnvironment(one.environment))
         .filter((one) => (query.environment ?? one.environment) === one.environment)
       return { freezes: seen.map((freeze) => view.authored(freeze)) }
     },
@@ -80,15 +83,20 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       }
       const { environment } = request.params
       const period = { from: new Date(from).toISOString(), until: new Date(until).toISOString() }
-      const place = { namespace: request.query.namespace, environment }
-      const before = freezes.list().find((one) => one.namespace === place.namespace && one.environment === environment)
-      const freeze = await freezes.set({ ...place, ...period }, authorOptions(request, request.query))
+      const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
+      requireEnvironment(ruleset, place)
+      const before = freezes.get(place)
+      const freeze = await freezes.set({ ...place, ...period }, authorOptions(request, request.query), {
+        frozen: period,
+      })
+      const namespaces = place.namespace === allNamespaces ? ruleset.namespaces() : [place.namespace]
       noteFeature(request, 'freezes')
       const warnings = [
         ...replacedPeriod(before, freeze, nowMs),
-        ...plannedSteps(ruleset.flags(place.namespace), freeze),
+        ...plannedSteps(namespaces.flatMap(ruleset.flags), freeze),
       ]
-      warnOfOthers(reply, ruleset, place, freezes.list(), warnings)
+      addWarning(reply, ...warnings)
+      warnOfOthers(reply, ruleset, place, freezes.list())
       return freeze
     },
   })
@@ -101,14 +109,14 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       operation: {
         tag: 'Approvals',
         summary: 'Allow changes of an environment again',
-        errorResponses: { 404: 'The environment is not frozen' },
+        errorResponses: { 404: 'The environment is not frozen', ...invalid },
         responses: { 204: null },
       },
     },
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
-      const { namespace } = request.query
-      await freezes.remove(namespace, request.params.environment, authorOptions(request, request.query))
+      const namespace = namespaceOfSetting(ruleset, request.query.namespace)
+      await freezes.remove({ namespace, ...request.params }, authorOptions(request, request.query))
       return reply.code(204).send()
     },
   })

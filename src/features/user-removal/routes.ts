@@ -53,7 +53,7 @@ export function removalRoute(
     schema: { querystring: removalQuery, body: removalBody },
     async handler(request, reply) {
       const { query, body: user, view } = request
-      const options = writeOptions(request, { ...query, namespace: query.namespace ?? '' })
+      const options = writeOptions(request, query)
       /** The places in each flag and segment, as last seen. */
       const found = new Map<Revision, readonly Place[]>()
 

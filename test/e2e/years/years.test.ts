@@ -86,7 +86,7 @@ test('after years of use, undo, backups, guards and reports work as on the first
     await checkGuardAndReports(mesh, quarter)
     costs.push(await mesh.measure())
     console.log(`Quarter ${quarter}: ${JSON.stringify(costs.at(-1))}`)
-    expect((await mesh.call('GET', '/mesh')).hints).toEqual([])
+    await expect.poll(() => mesh.call('GET', '/mesh'), patiently).toHaveProperty('hints', [])
 
     // In turns, a node joins on the oldest backup, and all nodes are lost.
     const before = await mesh.run('export')

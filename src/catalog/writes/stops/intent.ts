@@ -11,12 +11,21 @@ export type Verdict =
   | 'warn' // The same, with a warning that names the stop.
   | 'keep' // The stop overrules the write, with a warning.
 
+/** The environments that the author of a write has named for a flag. */
+export interface Named {
+  readonly environments: readonly string[]
+  /** True for a complete definition, whose author expects that it is stored as it is. */
+  readonly isDefinition: boolean
+}
+
 /** What the author of a write asks for, which the resulting definition does not show. */
 export interface SwitchIntent {
   /** The stops to record, even if the flag does not change. A flag that goes off gets a plain one in any case. */
   readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
   /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
   readonly isDirect?: boolean
+  /** Missing if the write restores or repairs a flag. See `declared-environments.ts`. */
+  readonly named?: Named | undefined
   /** True to store all switches as off that stops override. */
   readonly repairs?: boolean
   /** Former keys of the flag, whose stops move to it. */

@@ -1,5 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import type { Catalog } from '../../../catalog/ports.ts'
+import { isInitialized } from '../../../catalog/writes/declared-environments.ts'
 import { addWarning } from '../../add-warning.ts'
 
 interface Place {
@@ -9,21 +10,20 @@ interface Place {
 
 /**
  * Warns in the header `Flags-Warning` if a protection or freeze applies to less than its name suggests: to no flag
- * after a typo, or not to the same environment of other namespaces. `all` are those in force. Adds `further` warnings.
+ * after a typo, or not to the same environment of other namespaces. `all` are those in force. `init` prevents both.
  */
 export function warnOfOthers(
   reply: FastifyReply,
   ruleset: Catalog['ruleset'],
   { namespace, environment }: Place,
   all: readonly Place[],
-  further: readonly string[] = [],
 ): void {
+  if (isInitialized(ruleset)) return
   const isNamed = (name: string) => ruleset.environment(name, environment) === environment
   const isIncluded = (name: string) => all.some((one) => one.namespace === name && one.environment === environment)
   const others = ruleset.namespaces().filter((name) => name !== namespace && isNamed(name) && !isIncluded(name))
   const [place, scope] = [environment, namespace].map(encodeURI)
   const warnings = [
-    ...further,
     ...(isNamed(namespace)
       ? []
       : [`no flag of the namespace ${scope} has the environment ${place}: check the spelling`]),

@@ -9,11 +9,18 @@ import { placed } from '../../../catalog/model/broken-dependents.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { environmentPatch } from '../../../catalog/model/environment-writes.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
+import {
+  environmentOfWrite,
+  namedByPatch,
+  removesVariation,
+  requireEnvironment,
+} from '../../../catalog/writes/declared-environments.ts'
 import { RenamedMeanwhile } from '../../../catalog/writes/resource-store.ts'
 import { type IntentOf, intentOfPatch, isSwitchOff } from '../../../catalog/writes/stops/intent.ts'
-import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, patchIn } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { warnings } from '../../../schemas/common.ts'
 import { requiredApprovals } from '../../../schemas/planned-changes.ts'
 import { writing } from '../../access/access.ts'
@@ -86,7 +93,8 @@ export function bulkFlagsRoute(
     preHandler: endStep,
     handler: async function changeFlags(request, reply): Promise<FastifyReply> {
       const { query, view } = request
-      const { namespace, environment, from, dryRun } = query
+      const { namespace, from, dryRun } = query
+      const environment = environmentOfWrite(catalog.ruleset, { ...query, view }, Object.values(request.body))
       const body = byCurrentKeys(request.body, (key) => followRename(reply, catalog, namespace, key))
       const ignored: Warning[] = []
       const copy = from === undefined ? undefined : copier(query, body)
@@ -122,8 +130,7 @@ export function bulkFlagsRoute(
           return patch === null ? null : view.complete(held ?? {}, changed)
         },
       }))
-      const intentOf: IntentOf = ({ key }) =>
-        copy ? undefined : intentOfPatch(environmentPatch(environment, body.get(key) ?? {}), query)
+      const intentOf = intentsOf(catalog.ruleset, { ...query, environment, view }, body)
       const options = { ...writeOptions(request, query), intentOf, change: 'updated' as const, dryRun }
       const written = await catalog.applyBatch(revisions, options).catch((error) => {
         if (!(error instanceof RenamedMeanwhile)) throw error
@@ -134,6 +141,27 @@ export function bulkFlagsRoute(
       const value = dryRun ? { ...report, ...shownChanges(written.changes, view) } : report
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
+  })
+}
+
+/** Throws INVALID if the mesh requires an environment that the request does not name. */
+function intentsOf(
+  ruleset: Ruleset,
+  query: z.infer<typeof bulkQuery> & { readonly view: Permissions },
+  body: Patches,
+): IntentOf {
+  if (query.from !== undefined) {
+    const named = requireEnvironment(ruleset, query)
+    return () => ({ named })
+  }
+  // The flags that depend on a renamed variation change in the same request.
+  const isRenaming = body.values().some(removesVariation)
+  const nameIn = (patch: unknown) =>
+    isRenaming ? undefined : namedByPatch(ruleset, query, patchIn(query.environment, patch ?? {}))
+  const named = new Map(body.entries().map(([key, patch]) => [key, nameIn(patch)]))
+  return ({ key }) => ({
+    ...intentOfPatch(environmentPatch(query.environment, body.get(key) ?? {}), query),
+    named: named.get(key),
   })
 }
 

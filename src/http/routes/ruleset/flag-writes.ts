@@ -4,6 +4,13 @@ import { environmentPatch, environmentReplaced, viewedIn } from '../../../catalo
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
 import {
+  environmentOfWrite,
+  namedByDefinition,
+  namedByPatch,
+  removesVariation,
+  requireEnvironment,
+} from '../../../catalog/writes/declared-environments.ts'
+import {
   intentOfDefinition,
   intentOfPatch,
   isSwitchOff,
@@ -38,7 +45,7 @@ export interface FlagWriteDeps {
 
 /** Adds the routes that replace or change a flag, whole or in one environment. */
 export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): void {
-  const { flags } = catalog
+  const { flags, ruleset } = catalog
   const schema = { params: keyParams, querystring: flagWriteQuery, body: z.unknown() }
 
   app.route({
@@ -63,7 +70,11 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
       const { namespace } = query
       const environment = viewedIn(body, query.environment)
       const intent = environment === undefined ? intentOfDefinition(body) : intentIn(environment, body)
-      const options = { ...writeOptions(request, query), intentOf: () => intent }
+      const named =
+        environment === undefined
+          ? namedByDefinition(body)
+          : requireEnvironment(ruleset, { namespace, environment, view })
+      const options = { ...writeOptions(request, query), intentOf: () => ({ ...intent, named }) }
       if (environment !== undefined) {
         const key = followRename(reply, catalog, namespace, params.key)
         const written = await flags.revise(namespace, key, environmentReplaced(environment, body), options)
@@ -94,9 +105,12 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
     },
     schema: { ...schema, querystring: flagPatchQuery },
     async handler(request, reply) {
-      const { namespace, environment } = request.query
+      const { query, view } = request
+      const { namespace } = query
+      const environment = environmentOfWrite(ruleset, { ...query, view }, [request.body])
       const patch = environmentPatch(environment, request.body)
-      const options = { ...writeOptions(request, request.query), intentOf: () => intentOfPatch(patch, request.query) }
+      const named = removesVariation(patch) ? undefined : namedByPatch(ruleset, { namespace, environment, view }, patch)
+      const options = { ...writeOptions(request, query), intentOf: () => ({ ...intentOfPatch(patch, query), named }) }
       const key = followRename(reply, catalog, namespace, request.params.key)
       const written = await flags.patch(namespace, key, patch, options)
       return sendWritten(reply, written, warn, environment)

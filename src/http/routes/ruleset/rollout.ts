@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
 import { applyMergePatch } from '../../../catalog/model/merge-patch.ts'
 import { rolloutPatch } from '../../../catalog/model/rollout-patch.ts'
+import { environmentOfWrite, requireEnvironment } from '../../../catalog/writes/declared-environments.ts'
 import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
 import { weightsSchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
@@ -79,9 +80,12 @@ export function rolloutRoute(app: App, { catalog, warn }: FlagWriteDeps): void {
     },
     schema: { params: keyParams, querystring: flagWriteQuery, body: anyRolloutBody },
     async handler(request, reply) {
-      const { namespace, environment: asked = 'default' } = request.query
-      const { reason, environment = asked, ...rollout } = request.body
-      const options = { ...writeOptions(request, request.query, reason), intentOf: () => ({ isDirect: true }) }
+      const { namespace } = request.query
+      const asked = environmentOfWrite(catalog.ruleset, { ...request.query, view: request.view })
+      const { reason, environment: given = asked, ...rollout } = request.body
+      const named = requireEnvironment(catalog.ruleset, { namespace, environment: given, view: request.view })
+      const environment = given ?? 'default'
+      const options = { ...writeOptions(request, request.query, reason), intentOf: () => ({ isDirect: true, named }) }
       const written = await catalog.flags.revise(
         namespace,
         followRename(reply, catalog, namespace, request.params.key),

@@ -51,11 +51,7 @@ export function undoRoute(
     async handler(request, reply) {
       const { reason, ...undone } = request.body
       const { namespace } = request.query
-      const options = writeOptions(
-        request,
-        { ...request.query, namespace: namespace ?? '' },
-        reason ?? request.query.reason,
-      )
+      const options = writeOptions(request, request.query, reason ?? request.query.reason)
       const written = await catalog.undo({ ...undone, namespace }, options)
       return sendChanges(reply, written, warningCollector)
     },

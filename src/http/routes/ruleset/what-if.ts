@@ -6,6 +6,7 @@ import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
+import { namedByDefinition, namedByPatch, removesVariation } from '../../../catalog/writes/declared-environments.ts'
 import { intentOfDefinition, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
@@ -68,12 +69,20 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         key === undefined ? { body: flag } : { key, patch },
         request.view,
       )
-      const intentOf = () => (key === undefined ? intentOfDefinition(flag) : intentOfPatch(patch))
+      // `environment` selects the evaluations, so the top level of a patch means `default`.
+      const place = { namespace, environment: 'default', view: request.view }
+      const intent =
+        key === undefined
+          ? { ...intentOfDefinition(flag), named: namedByDefinition(flag) }
+          : {
+              ...intentOfPatch(patch),
+              named: removesVariation(patch) ? undefined : namedByPatch(ruleset, place, patch),
+            }
       const preview = await catalog.flags.preview(definition, {
         actor: actorOf(request),
         approval: approvalOf(request),
         view: request.view,
-        intentOf,
+        intentOf: () => intent,
       })
       const adjusted = preview.adjusted ?? definition
       const draft = ruleset.draft(adjusted, environment)
