@@ -33,8 +33,10 @@ export function createFeatures(node: NodeServices) {
       expiredProposals: approvals.proposals.expired,
       staleFlags: usage.staleFlags,
     }),
-    alerts,
-    userRemoval,
+    alerts: alerts(node),
+    userRemoval: userRemoval(async (view) =>
+      (await approvals.proposals.list()).filter((one) => approvals.proposals.covers(view, one)),
+    ),
     codegen,
     mcp,
     flagd: flagd(node),

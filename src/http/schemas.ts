@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { FlagsError } from '../base/errors.ts'
 import { keyCharactersMax, keyNameCharactersMax, pageFlagsMax, reasonCharactersMax } from '../base/limits.ts'
+import { withOffsetColon } from '../base/offset-colon.ts'
 import { pathSegmentCharactersMax } from './transport/limits.ts'
 
 /** The key of a flag, segment, namespace or environment. */
@@ -14,13 +15,18 @@ export const namespace = key.default('default').describe('The namespace of the f
 export const namespaceOrAll = key.optional().describe('Default: all after `POST /init`, and otherwise `default`')
 export const environment = key.default('default').describe('The environment')
 
-const timeWithZone = z.iso.datetime({ offset: true })
+/** A time in RFC 3339. */
+export const timeWithZone = z
+  .string()
+  .meta({ format: 'date-time' })
+  .transform(withOffsetColon)
+  .pipe(z.iso.datetime({ offset: true }))
 
 /** A time in RFC 3339, converted to milliseconds since 1970. In a URL, an unencoded `+` has become a space. */
 export const instant = z
   .string()
   .meta({ format: 'date-time' })
-  .transform((text) => text.replace(/ (?=\d\d:\d\d$)/, '+'))
+  .transform((text) => text.replace(/ (?=\d\d:?\d\d$)/, '+'))
   .pipe(timeWithZone)
   .transform((text) => Date.parse(text))
 

@@ -1,9 +1,11 @@
 import { hash } from 'node:crypto'
+import { withSalt } from '../authoring/edits/renamed.ts'
 import { translatedTextMax } from '../base/limits.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
 import { scheduledInstants } from '../evaluation/compile/time/scheduled-instants.ts'
 import { settingsIn } from '../evaluation/model/effective-settings.ts'
+import { currentKey } from '../evaluation/model/former-key.ts'
 import type { Flag, Segment } from '../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
@@ -134,13 +136,27 @@ export class TranslatedFlags<Item> {
     const flag = findSorted(this.#flags, key)
     if (!flag) return undefined
     const source = this.#sourceFor(key)
-    const next = scheduledInstants(flag).find(({ atMs }) => atMs > source.nowMs)
-    if (next) this.#dueMs.set(key, next.atMs)
+    this.#noteSchedule(key, flag, source.nowMs)
     const fault = this.#format.omitsInvalid ? this.#faultOf(flag, source) : ''
     if (fault !== '') this.#invalid.add(key)
-    const item = fault === '' ? this.#format.translate(flag, this.#scope, source) : `it is invalid: ${fault}`
+    const item = fault === '' ? this.#itemOf(flag, source) : `it is invalid: ${fault}`
     this.results.set(key, typeof item === 'string' ? item : this.#measure(key, item))
     return this.translated(key)
+  }
+
+  /** A former key becomes a copy of its flag if the format cannot refer to the variations of another flag. */
+  #itemOf(flag: Flag, source: TranslationSource): Item | string {
+    const item = this.#format.translate(flag, this.#scope, source)
+    const current = typeof item === 'string' ? currentKey(flag.key, source.flag) : flag.key
+    const renamed = current === flag.key ? undefined : (source.flag(current) as Flag)
+    if (!renamed) return item
+    this.#noteSchedule(flag.key, renamed, source.nowMs)
+    return this.#format.translate({ ...withSalt(renamed, current), key: flag.key }, this.#scope, source)
+  }
+
+  #noteSchedule(key: string, flag: Flag, nowMs: number): void {
+    const next = scheduledInstants(flag).find(({ atMs }) => atMs > nowMs)
+    if (next) this.#dueMs.set(key, next.atMs)
   }
 
   #measure(key: string, item: Item): Translated<Item> {

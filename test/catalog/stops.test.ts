@@ -134,7 +134,7 @@ test('while a stop overrides a switch, other writes of the flag leave this switc
   })
   expect(again.changes).toEqual([])
   await patch(a, { environments: { staging: { enabled: false } } })
-  expect(a.catalog.flags.history(ns, 'pay')[0]?.registers).toEqual(['switch|staging', 'targeting|staging'])
+  expect(a.catalog.flags.history(ns, 'pay')[0]?.registers).toEqual(['switch|staging'])
   expect([isOn(a, 'production'), a.catalog.stopSettler.isDue(ns, 'pay')]).toEqual([false, true])
 })
 

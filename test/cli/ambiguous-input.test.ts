@@ -242,10 +242,6 @@ test('an id that a spreadsheet rounded has a warning', async () => {
 
 test.each([
   [
-    'user_id\r\n',
-    '"user_id" looks like the header of a column. Remove it: flags-mesh segments set s --remove "user_id"',
-  ],
-  [
     'Beta users\n\nuser_id\nann\nbob\n',
     '"Beta users", "user_id" look like lines of a report, not users. Remove them: flags-mesh segments set s --remove "Beta users" "user_id"',
   ],

@@ -104,7 +104,7 @@ test('a log that was saved by an earlier release is accepted, with a warning tha
   await as(adminKey, 'PUT', '/flags/f', {})
   const file = join(temporaryFolder(), 'earlier')
   const saved = await fetch(`${url}/audit/export`, { headers: { 'x-api-key': adminKey } })
-  writeFileSync(file, (await saved.text()).replace(/^\{\s+/gm, '{'))
+  writeFileSync(file, (await saved.text()).replace(/^\{\s+/gm, '{').replace(/[ \t]+\}$/gm, '}'))
   const verified = await run('audit', 'verify', file)
   expect(verified).toMatchObject({ code: 0, err: expect.stringContaining('it can lack later entries') })
 })

@@ -1,25 +1,8 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { createMeshToAsk } from './mesh-to-ask.ts'
-import { temporaryFolder } from './temporary-folder.ts'
-
-async function createMesh(...setup: readonly string[]) {
-  const mesh = await createMeshToAsk()
-  const run = (line: string, ...more: string[]) => mesh.run(...line.split(' '), ...more)
-  for (const line of setup) expect(await run(line), line).toMatchObject({ code: 0 })
-  const value = async (line: string) => JSON.parse((await run(`eval ${line} -u ann --json`)).out).value
-  function apply(flag: object, ...options: string[]) {
-    const file = join(temporaryFolder(), 'flag.json')
-    writeFileSync(file, JSON.stringify(flag))
-    return run('apply --yes -f', file, ...options)
-  }
-  return { ...mesh, run, value, apply }
-}
+import { createMesh, failure } from './scripted-mesh.ts'
 
 const init = 'init staging production'
 const released = [init, 'create pay', 'on pay -e production']
-const failure = (text: string) => ({ code: 1, err: expect.stringContaining(text) })
 
 test('a later namespace has the environments, and its flags are off there', async () => {
   const { run, value } = await createMesh(init, 'environments create qa', 'environments create pr-1 --inherit')

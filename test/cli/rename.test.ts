@@ -67,11 +67,11 @@ test('off of the former key turns off the flag, and a file from before the renam
   const { run, as, variations } = await startShop()
   const file = (await as(adminKey, 'GET', '/export')).json
   await run('rename', 'chk', 'checkout')
-  const { out, err } = await run('off', 'chk')
+  const { out, err } = await run('off', 'chk', '--hold')
   expect(err).toContain('chk was renamed, so the change applies to checkout')
   expect(out).toContain('so banner, which requires this flag')
   const { json } = await as(adminKey, 'POST', '/import', file)
-  expect(json).toMatchObject({ warnings: expect.arrayContaining([expect.objectContaining({ code: 'FORMER_KEY' })]) })
+  expect(json).toMatchObject({ warnings: expect.arrayContaining([expect.objectContaining({ code: 'STOP_HOLDS' })]) })
   for (const key of ['chk', 'checkout', 'banner']) expect(new Set(await variations(key))).toEqual(new Set(['off']))
 })
 

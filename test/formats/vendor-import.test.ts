@@ -233,7 +233,14 @@ test('an import can skip flags with half a character and flags of the wrong shap
   const feature = { name: 'f', enabled: true }
   const broken = { ...feature, description: 'A smile \ud83d' }
   const misnamed = { ...feature, name: 'a|b' }
-  const features = [broken, { name: 'g' }, feature, { ...feature, type: '\ud83d' }, { ...feature, name: 7 }, misnamed]
+  const features = [
+    broken,
+    { name: 'g', enabled: 'yes' },
+    feature,
+    { ...feature, type: '\ud83d' },
+    { ...feature, name: 7 },
+    misnamed,
+  ]
   const { document, skipped, origins } = vendorToDocument('unleash', { features }, 'default', { skipInvalid: true })
   expect(document.flags).toMatchObject([{ key: 'f' }])
   expect(origins.flags).toEqual(['features[2]'])

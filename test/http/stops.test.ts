@@ -44,7 +44,7 @@ const hold = ({ call }: Bed) =>
   call('PATCH', '/flags/pay?environment=production&hold=true&reason=incident', { enabled: false })
 const codesOf = ({ warnings = [] }: Pick<Body, 'warnings'>) => warnings.map(({ code }) => code)
 
-const everydayWrites: readonly (readonly [string, (bed: Bed, stop: string) => Promise<Body>])[] = [
+const everydayWrites: readonly (readonly [string, (bed: Bed) => Promise<Body>])[] = [
   ['an import', ({ call }) => call('POST', '/import', { flags: [file] })],
   [
     'an import without the environment',
@@ -52,7 +52,6 @@ const everydayWrites: readonly (readonly [string, (bed: Bed, stop: string) => Pr
   ],
   ['a copy', ({ call }) => call('PATCH', '/flags?from=default&environment=production', {})],
   ['a rollback', ({ call, version }) => call('POST', '/flags/pay/rollback', { version })],
-  ['an undo', ({ call }, stop) => call('POST', '/undo', { version: stop })],
   [
     'a schedule',
     ({ call }) =>
@@ -68,7 +67,8 @@ const everydayWrites: readonly (readonly [string, (bed: Bed, stop: string) => Pr
 
 test.each(everydayWrites)('%s succeeds, leaves a held flag off, and says why', async (_, write) => {
   const bed = await withFlag()
-  const { warnings = [] } = await write(bed, (await hold(bed)).version)
+  await hold(bed)
+  const { warnings = [] } = await write(bed)
   expect(warnings).toContainEqual(
     expect.objectContaining({
       code: 'STOP_HOLDS',
@@ -157,15 +157,16 @@ test('an import that leaves the switch to others does not turn a flag on through
 
 test.each(['an alert', 'a person'])('an undo keeps the later switch-off of %s that found the flag off', async (who) => {
   const bed = await withFlag({ ...file, fallthrough: { variation: 'on' } })
-  const off = () => bed.call('PATCH', '/flags/pay?environment=production', { enabled: false })
-  const mistake = await off()
-  if (who === 'a person') await off()
+  const off = (reason: string) =>
+    bed.call('PATCH', `/flags/pay?environment=production&reason=${reason}`, { enabled: false })
+  const mistake = await off('cleanup')
+  if (who === 'a person') await off('incident')
   else
     expect(await bed.alert('off')).toEqual({
       changed: false,
       because: 'the flag was already off, and this alert now holds it',
     })
-  expect(codesOf(await bed.call('POST', '/undo', { version: mistake.version }))).toEqual(['STOP_HOLDS'])
+  await expect(bed.call('POST', '/undo', { version: mistake.version })).rejects.toThrow('A stop keeps the flag')
   expect(await bed.read()).toMatchObject({ enabled: false })
 })
 

@@ -60,6 +60,10 @@ export type WarningCode =
   | 'TIME_IN_SECONDS'
   /** An imported time without a zone, which means UTC. */
   | 'TIME_WITHOUT_ZONE'
+  /** An abbreviation such as MST, which does not follow the clocks of a place. */
+  | 'TIME_ZONE_ABBREVIATED'
+  /** An import keeps the current weights of a bandit. */
+  | 'WEIGHTS_LEARNED'
   /** Stored variations are kept in a rollout by another attribute than the user. */
   | 'KEPT_BY_USER'
   /** Weekly hours that contain no time. */

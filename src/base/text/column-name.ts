@@ -1,5 +1,5 @@
 /** Names of columns with users in exported tables, such as `user_id` and `E-mail address`. */
-const columnNames =
+export const columnNames =
   /^(?:(?:(?:user|customer|account|member|targeting)[ _-]?)?(?:id|key)|users?|user[ _-]?name|e-?mail(?:[ _-]?address)?)$/i
 
 /** Returns the first of several users that is probably the header of a column. */

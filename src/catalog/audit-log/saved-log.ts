@@ -24,7 +24,7 @@ const beginning = ' '
 const end = '\t'
 
 /**
- * Returns the number of lines of a file as white space for the end of its last line, in binary with a tab for 1. It
+ * Returns the number of lines of a file as white space for the end of each line, in binary with a tab for 1. It
  * reveals missing entries that no other entry refers to. Earlier releases reject additional lines and properties.
  */
 function countMark(lines: number): string {
@@ -41,9 +41,9 @@ export async function* savedLines(
   yieldEvery: YieldEvery,
 ): AsyncIterable<string> {
   const markOf = (index: number) => (index === 0 ? beginning : '') + (index === records.length - 1 ? end : '')
-  const endOf = (index: number) => (index === records.length - 1 ? countMark(records.length) : '')
+  const count = countMark(records.length)
   const lineOf = (record: RegisterRecord, index: number) =>
-    `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${endOf(index)}}\n`
+    `{${markOf(index)}${JSON.stringify({ ...read(record), ...evidenceOf(record) }).slice(1, -1)}${count}}\n`
   function* partAt(at: number): Steps<string> {
     yield
     return records
@@ -96,8 +96,13 @@ export async function verifySavedLog(
     // Editors and mail programs add empty lines.
     if (line.trim() === '') continue
     linesOfFile++
+    const [, count] = /"([ \t]{1,64})\}$/.exec(line) ?? []
+    // The file lacks its beginning.
+    if (count !== undefined && !isOpen) {
+      isMarked = isOpen = true
+      linesOfFile = 1
+    }
     if (marks.endsWith(end)) {
-      const [, count] = /"([ \t]{1,64})\}$/.exec(line) ?? []
       if (!isOpen || (count !== undefined && count !== countMark(linesOfFile))) miscounted.push(number)
       isOpen = false
     }

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { z } from 'zod'
+import { withOffsetColon } from '../../base/offset-colon.ts'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
@@ -81,7 +82,9 @@ export function parseCount(text: string): number {
 /** Converts a relative time, such as `+2h` or `-1d`, to RFC 3339. Returns other texts unchanged. */
 export function absoluteTime(text: string): string {
   const offsetMs = parseRelativeTime(text)
-  return offsetMs === undefined ? text : new Date(Math.round(Date.now() / 1_000) * 1_000 + offsetMs).toISOString()
+  return offsetMs === undefined
+    ? withOffsetColon(text)
+    : new Date(Math.round(Date.now() / 1_000) * 1_000 + offsetMs).toISOString()
 }
 
 /** Parses the time of a later change. Throws InvalidArgumentError without a zone, because the node has its own. */

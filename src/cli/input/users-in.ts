@@ -1,4 +1,5 @@
 import { likelyJsonCause } from '../../base/json/likely-cause.ts'
+import { columnNames } from '../../base/text/column-name.ts'
 import { parseList } from '../../base/text/list-text.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
@@ -26,7 +27,9 @@ export function usersIn(text: string, file: string, column?: string): FoundUsers
   const rows = isMarked ? typed.map((row) => row.replace(listMark, '')) : typed
   const lines = rows.map(parseList)
   const isTable = lines.filter((line) => line.length > 0).length > 1 && lines.some((line) => line.length > 1)
-  if (!isTable && column === undefined) return { users: [...new Set(lines.flat())] }
+  // An export without rows has only its header. Among other words, "user" can be a role.
+  const isHeader = rows.length === 1 && lines.flat().some((cell) => columnNames.test(cell) && cell !== 'user')
+  if (!isTable && !isHeader && column === undefined) return { users: [...new Set(lines.flat())] }
   const { name, values, warnings } = columnIn(rows, file, column)
   return { users: [...new Set(values)], column: name, warnings }
 }

@@ -70,6 +70,13 @@ export function changedRegisters(
 ): RegisterChange[] {
   const former = flagData(before)
   const next = flagData(after)
+  for (const environment of Object.keys(after.environments ?? {})) {
+    const [onOff, targeting] = [settingsPart('switch', environment), settingsPart('targeting', environment)]
+    if (!sameJson(next.get(targeting), {})) continue
+    // A switch already names its environment, and an empty targeting would replace a concurrent one.
+    if (next.has(onOff) && !former.has(targeting)) next.delete(targeting)
+    else if (former.has(onOff) && !next.has(onOff)) former.delete(targeting)
+  }
   for (const part of authorship.rewritten ?? []) if (next.has(part)) former.delete(part)
   return encode(keyOfFlag(after), differences(former, next), authorship)
 }

@@ -22,7 +22,7 @@ export interface KeyPatterns {
 }
 
 /** Adds the policy that new keys match the pattern. Existing ones stay valid and restorable. */
-export function createKeyPatterns(catalog: Pick<Catalog, 'log' | 'policies' | 'table'>): KeyPatterns {
+export function createKeyPatterns(catalog: Pick<Catalog, 'log' | 'policies' | 'ruleset' | 'table'>): KeyPatterns {
   const table = catalog.table<KeyPattern, { readonly pattern: string }>({
     // Administrators manage both.
     kind: 'protection',
@@ -37,9 +37,12 @@ export function createKeyPatterns(catalog: Pick<Catalog, 'log' | 'policies' | 't
   catalog.policies.add({
     validate({ kind, namespace, key, before, after }) {
       const row = before === null && after !== null ? table.get(namespace) : undefined
-      if (!row || key.includes(partMark)) return
+      if (!row) return
+      // The parts of a long segment follow its key.
+      const [name = key] = kind === 'segment' ? key.split(partMark) : []
+      if (name !== key && catalog.ruleset.segment(namespace, name)) return
       const { pattern } = row
-      if (expressions.getOrInsertComputed(row, () => compiled(pattern))?.test(key)) return
+      if (expressions.getOrInsertComputed(row, () => compiled(pattern))?.test(name)) return
       // Undo, rollbacks and the import of an earlier export restore a deleted flag under its key.
       if (catalog.log.history(namespace, kind, key, 1).length > 0) return
       const faults = [{ path: 'key', message: `must match ${pattern}, the pattern of the namespace ${namespace}` }]

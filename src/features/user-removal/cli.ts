@@ -1,10 +1,15 @@
 import type { Command } from 'commander'
 import { parseList } from '../../base/text/list-text.ts'
+import { printable } from '../../base/text/printable.ts'
+import { CommandError } from '../../cli/command-error.ts'
+import { pathOf } from '../../cli/connection/api-client.ts'
+import { readAvailable } from '../../cli/connection/read-optional.ts'
 import { reasonOption, type Session, type Start, talking } from '../../cli/connection/session.ts'
 import { confirmed } from '../../cli/input/confirm.ts'
 import { formatTable } from '../../cli/output/table.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
-import { type Place, type User, withoutUser } from './model/find-user.ts'
+import type { OpenProposal } from './model/find-user.ts'
+import { canMeanUser, type Place, placesInProposal, type User, withoutUser } from './model/find-user.ts'
 import type { Removal } from './schemas.ts'
 
 interface UserOptions {
@@ -37,7 +42,8 @@ export function addUserCommand(program: Command, start: Start): void {
       const removable = places.filter(({ isRemovable }) => isRemovable)
       if (!remove || removable.length === 0) {
         const isLeft = remove && places.length > 0
-        return print({ places }, () => (isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places)))
+        await print({ places }, () => (isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places)))
+        return checkRemoved(id, remove ? places : [])
       }
       terminal.err(tableOf(id, removable))
       await confirmed(`Remove ${id} from these places?`, terminal, yes)
@@ -45,11 +51,17 @@ export function addUserCommand(program: Command, start: Start): void {
       const { removed, left } = (await api.request({ method: 'POST', ...request })) as Removal
       const rest = left.length === 0 ? '' : `\n${byHand(id, left)}`
       await print({ removed, left }, () => `Removed ${id} from ${removed.length} places.${rest}\n`)
+      checkRemoved(id, left)
     }),
   )
 }
 
-/** Searches the export, so that keys that only read can do it. */
+/** Throws CommandError if the user can still be named, so that a job for deletion requests fails. */
+function checkRemoved(id: string, left: readonly Place[]): void {
+  if (left.some(canMeanUser)) throw new CommandError(`${printable(id)} is not completely removed.`)
+}
+
+/** Searches the export and the proposals, so that keys that only read can do it. */
 async function placesOf({ api, namespace }: Session, user: User): Promise<readonly Place[]> {
   const { flags, segments } = (await api.request({ method: 'GET', path: '/export', query: { namespace } })) as {
     readonly flags: readonly FlagDefinition[]
@@ -58,13 +70,19 @@ async function placesOf({ api, namespace }: Session, user: User): Promise<readon
   const places: Place[] = []
   for (const resource of flags) withoutUser(user, { kind: 'flag', resource }, places)
   for (const resource of segments) withoutUser(user, { kind: 'segment', resource }, places)
+  const open = await readAvailable<{ readonly proposals: readonly OpenProposal[] }>(api, '/proposals', { namespace })
+  for (const { id } of open?.proposals ?? []) {
+    const proposal = await readAvailable<OpenProposal>(api, pathOf('proposals', id), {})
+    if (proposal) places.push(...placesInProposal(user, proposal))
+  }
   return places
 }
 
 function byHand(id: string, places: readonly Place[]): string {
   const hasAttribute = places.some(({ attribute }) => attribute !== undefined)
   const advice = hasAttribute ? 'If one of these attributes names users, add it with --attribute.\n' : ''
-  return `Change these places by hand:\n${tableOf(id, places)}${advice}`
+  const withdraw = places.some(({ kind }) => kind === 'proposal') ? ', and withdraw the proposals' : ''
+  return `Change these places by hand${withdraw}:\n${tableOf(id, places)}${advice}`
 }
 
 function tableOf(id: string, places: readonly Place[]): string {

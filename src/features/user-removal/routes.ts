@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import { type Revision, withoutProvenance } from '../../catalog/model/resource-change.ts'
 import { wholeKeyOf } from '../../catalog/model/segment-parts.ts'
 import type { Flag, Segment } from '../../evaluation/model/model.ts'
@@ -9,7 +10,8 @@ import { ackFields, approvalFields, key, reason, trueOrFalse } from '../../http/
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
 import { sendChanges, writeOptions } from '../../http/writes/writing.ts'
-import { type Place, withoutUser } from './model/find-user.ts'
+import type { OpenProposal } from './model/find-user.ts'
+import { type Place, placesInProposal, withoutUser } from './model/find-user.ts'
 import { removalResponse } from './schemas.ts'
 
 const removalQuery = z.strictObject({
@@ -29,12 +31,16 @@ const removalBody = z.strictObject({
     .describe('Attributes that name users, in addition to targetingKey and the usual ones such as userId and email'),
 })
 
+/** Returns the open proposals that a caller sees. */
+export type ListProposals = (view: Permissions) => Promise<readonly OpenProposal[]>
+
 const removing: Access = { ...overviewing, role: 'write' }
 
 /** Adds `POST /users/remove`, which removes a user from all flags and segments in one write. */
 export function removalRoute(
   app: App,
   { catalog, warningCollector }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+  listProposals: ListProposals,
 ): void {
   const { ruleset } = catalog
   app.route({
@@ -57,7 +63,7 @@ export function removalRoute(
       /** The places in each flag and segment, as last seen. */
       const found = new Map<Revision, readonly Place[]>()
 
-      function revisionOf(kind: Place['kind'], { namespace, key }: Flag | Segment): Revision {
+      function revisionOf(kind: Revision['kind'], { namespace, key }: Flag | Segment): Revision {
         const revision: Revision = {
           kind,
           namespace,
@@ -92,6 +98,16 @@ export function removalRoute(
         dryRun: query.dryRun,
       })
       const places = [...found.values()].flat()
+      await forEachYielding(await listProposals(view), ({ id, changes }) => {
+        const seen = changes
+          .filter(({ namespace }) => (query.namespace ?? namespace) === namespace)
+          .map(({ before, after, ...name }) => ({
+            ...name,
+            before: view.flag(before ?? {}),
+            after: view.flag(after ?? {}),
+          }))
+        places.push(...placesInProposal(user, { id, changes: seen }))
+      })
       const { warnings, approvals } = written.value
       const [removed, left] = [true, false].map((wanted) => places.filter(({ isRemovable }) => isRemovable === wanted))
       return sendChanges(reply, { ...written, value: { removed, left, warnings, approvals } }, warningCollector)

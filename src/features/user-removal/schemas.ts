@@ -5,7 +5,7 @@ import { requiredApprovals } from '../../schemas/planned-changes.ts'
 const places = () =>
   z.array(
     z.object({
-      kind: z.enum(['flag', 'segment']),
+      kind: z.enum(['flag', 'segment', 'proposal']),
       namespace: z.string(),
       key: z.string(),
       path: z.string(),

@@ -47,7 +47,10 @@ test('an edit writes only the registers that differ, and deletes those of remove
   expect(changed({ ...before, enabled: false })).toEqual([['flag|default|f|switch|default', true]])
   expect(changed({ ...before, description: 'd' })).toEqual([['flag|default|f|definition', true]])
   expect(changed({ ...before, rules: [] })).toEqual([['flag|default|f|targeting|default', true]])
-  expect(changed({ ...before, environments: { qa: {} } })).toEqual([['flag|default|f|switch|qa', false]])
+  expect(changed({ ...before, environments: { qa: {} } })).toEqual([
+    ['flag|default|f|targeting|qa', true],
+    ['flag|default|f|switch|qa', false],
+  ])
   expect(changed({ ...before, environments: undefined })).toEqual([
     ['flag|default|f|switch|qa', false],
     ['flag|default|f|targeting|qa', false],

@@ -55,7 +55,7 @@ test('a user is removed everywhere, but no rule starts to match everyone', async
   const { run, exported } = await meshWithAnn()
   const before = await exported()
   const { out, code } = await run('user', ann, '--remove', '--yes')
-  expect([code, out]).toEqual([0, expect.stringMatching(/^Removed .* from 3 places\.\nChange these places by hand:/)])
+  expect([code, out]).toEqual([1, expect.stringMatching(/^Removed .* from 3 places\.\nChange these places by hand:/)])
   const after = await exported()
   const [flag] = after.flags
   expect(flag.overrides).toEqual({ targetingKey: { bob: 'off' } })
@@ -87,7 +87,7 @@ test('a removal keeps what others change while it waits for the confirmation', a
   const { run, env } = await meshWithAnn()
   const confirm = async () => (await run('off', 'checkout')).code === 0
   const { terminal } = recordingTerminal()
-  expect(await runCli(['user', ann, '--remove'], env, async () => undefined, { ...terminal, confirm })).toBe(0)
+  expect(await runCli(['user', ann, '--remove'], env, async () => undefined, { ...terminal, confirm })).toBe(1)
   const { enabled, overrides } = JSON.parse((await run('get', 'checkout', '--json')).out)
   expect({ enabled, overrides }).toEqual({ enabled: false, overrides: { targetingKey: { bob: 'off' } } })
 })

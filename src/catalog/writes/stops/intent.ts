@@ -63,10 +63,20 @@ export function emergency(action: StopAction, environment: string): SwitchIntent
   return { isDirect: true, stop: { action, held: true, environments: [environment] } }
 }
 
-/** Returns the intent of a complete definition of one flag. Its `enabled: false` can be a mere copy. */
+/**
+ * Returns the intent of a complete definition of one flag. Its `enabled: false` can be a mere copy. So is
+ * `enabled: true` if the definition was read before a stop.
+ */
 export function intentOfDefinition(body: unknown): SwitchIntent {
   const on = environmentsSetting(body, true)
-  return { isDirect: true, decide: (_stop, environment) => (on.includes(environment) ? 'end' : undefined) }
+  const read = isObject(body) && /^[0-9a-f]{32}/.exec(String(body.version))?.[0]
+  return {
+    isDirect: true,
+    decide(stop, environment) {
+      if (read && stop.stamp > read) return stop.held ? 'keep' : 'warn'
+      return on.includes(environment) ? 'end' : undefined
+    },
+  }
 }
 
 /** Returns the intent of a merge patch of one flag. */

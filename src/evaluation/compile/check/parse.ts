@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import { FlagsError, type InputIssue } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { environmentsMax, flagBytesMax, jsonDepthMax, segmentBytesMax } from '../../../base/limits.ts'
+import { withOffsetColon } from '../../../base/offset-colon.ts'
 import { toDefinition } from '../../model/complete-flag.ts'
 import { defaultEnvironment } from '../../model/effective-settings.ts'
 import type { FlagDefinition, Rule, SegmentDefinition } from '../../model/model.ts'
@@ -33,7 +34,7 @@ provideAllLibraries()
  * editable, the function reports only issues that `held` does not have.
  */
 export function parseFlag(namespace: string, input: unknown, held?: FlagDefinition): FlagDefinition {
-  const body = withIsoTime(input)
+  const body = withIsoTime(withOffsetColons(input))
   const document = held && isShapedLike(held, body) ? body : checkShape(flagDocumentSchema, keyedByName(body), 'flag')
   const issues = namespaceIssues(namespace, document)
   const sent = toDefinition(namespace, document, issues)
@@ -48,11 +49,27 @@ export function parseFlag(namespace: string, input: unknown, held?: FlagDefiniti
   return definition
 }
 
+/** The properties that lead to the steps of schedules. */
+const scheduleHolders = new Set(['switchSchedule', 'rules', 'serve', 'fallthrough', 'rollout', 'schedule'])
+
+/** Returns the same object unless a step has an offset without a colon, which clients and earlier nodes cannot read. */
+function withOffsetColons(value: unknown, hasNames = false, depth = 0): unknown {
+  if (typeof value !== 'object' || value === null || depth > 10) return value
+  let result = value
+  for (const [name, one] of Object.entries(value)) {
+    const leadsOn = hasNames || Array.isArray(value) || name === 'environments' || scheduleHolders.has(name)
+    const inner = leadsOn ? withOffsetColons(one, !hasNames && name === 'environments', depth + 1) : one
+    const next = name === 'at' && typeof one === 'string' ? withOffsetColon(one) : inner
+    if (next !== one) result = Array.isArray(result) ? result.with(Number(name), next) : { ...result, [name]: next }
+  }
+  return result
+}
+
 /** Accepts the times of schedules and conditions in `expectedUntil`, and stores them as earlier nodes require. */
 function withIsoTime(body: unknown): unknown {
   if (!isObject(body) || typeof body.expectedUntil !== 'string') return body
   const isIso = flagDocumentSchema.shape.expectedUntil.safeParse(body.expectedUntil).success
-  const ms = isIso ? undefined : parseInstant(body.expectedUntil)
+  const ms = isIso ? undefined : parseInstant(withOffsetColon(body.expectedUntil))
   return ms === undefined ? body : { ...body, expectedUntil: formatInstant(ms) }
 }
 

@@ -51,7 +51,7 @@ export const dependency = z.object({
 
 const feature = z.object({
   name: z.string(),
-  enabled: z.boolean(),
+  enabled: z.boolean().default(false),
   description: text.nullish(),
   type: text.nullish(),
   project: text.nullish(),

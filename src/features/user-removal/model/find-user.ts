@@ -10,8 +10,9 @@ export interface User {
 
 /** A place that names a user. */
 export interface Place {
-  readonly kind: 'flag' | 'segment'
+  readonly kind: 'flag' | 'segment' | 'proposal'
   readonly namespace: string
+  /** For a proposal, its id. */
   readonly key: string
   readonly path: string
   /** The attribute of a condition or target. */
@@ -24,7 +25,11 @@ type Named = Pick<FlagDefinition, 'namespace' | 'key'>
 
 const listOperators = new Set(['eq', 'neq', 'in', 'notIn'])
 /** Attributes that name one user. The same value of another one, such as `companyId`, means something else. */
-const userAttribute = /^(?:targetingKey|(?:user[._]?)?(?:id|key|e?mail|name)|user|login)$/i
+const userAttribute =
+  /^(?:targetingKey|(?:(?:user|customer|member|visitor)[._]?)?(?:id|key|e?mail|name)|user|customer|member|visitor|login|uid)$/i
+/** Attributes that certainly name something else. */
+const otherAttribute =
+  /^(?:company|org|organi[sz]ation|team|tenant|workspace|project|group|country|plan)(?:[._]?(?:id|key|name))?$/i
 
 /** Shorter ids are parts of too many texts. */
 const idCharactersMin = 3
@@ -104,4 +109,30 @@ export function withoutUser<T extends Named>(
 /** True for the values of a condition, also within `all`, `any` and `not`. */
 function isCondition(path: string): boolean {
   return path.endsWith('.values') && /(?:^|\.)if[.[]/.test(path) && !path.startsWith('variations.')
+}
+
+/** False if the place has the same value for something else, such as a company. */
+export function canMeanUser({ attribute = '' }: Place): boolean {
+  return !otherAttribute.test(attribute)
+}
+
+export interface OpenProposal {
+  readonly id: string
+  readonly changes: readonly {
+    readonly namespace: string
+    readonly key: string
+    readonly before?: object | null
+    readonly after?: object | null
+  }[]
+}
+
+/** Returns the places in a proposal. Its content cannot change, so a person must withdraw it. */
+export function placesInProposal(user: User, { id, changes }: OpenProposal): readonly Place[] {
+  return changes.flatMap(({ namespace, key, before, after }) => {
+    const places: Place[] = []
+    for (const one of [before, after])
+      withoutUser(user, { kind: 'proposal', resource: { ...one, namespace, key } }, places)
+    const byPath = new Map(places.map((place) => [`${key}.${place.path}`, place]))
+    return Array.from(byPath, ([path, place]) => ({ ...place, key: id, path, isRemovable: false }))
+  })
 }

@@ -1,6 +1,8 @@
 import { z } from 'zod'
+import { withSalt } from '../../../authoring/edits/renamed.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../../catalog/model/environment-writes.ts'
+import { findNewKey } from '../../../catalog/model/former-definition.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
 import {
@@ -80,6 +82,15 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
         const written = await flags.revise(namespace, key, environmentReplaced(environment, body), options)
         return sendWritten(reply, written, warn, environment)
       }
+      if (
+        isObject(body) &&
+        (body.key ?? params.key) === params.key &&
+        findNewKey(ruleset, namespace, params.key, body)
+      ) {
+        const key = followRename(reply, catalog, namespace, params.key)
+        const next = () => withSalt(flags.draft(namespace, { body: { ...body, key } }, view).definition, params.key)
+        return sendWritten(reply, await flags.revise(namespace, key, next, options), warn)
+      }
       const written = await (view.environments && flags.get(namespace, params.key)
         ? flags.revise(namespace, params.key, () => body, options)
         : flags.put(namespace, params.key, body, options))
@@ -123,5 +134,7 @@ function intentIn(environment: string, settings: unknown): SwitchIntent {
   if (!isObject(settings)) return {}
   const patch = patchIn(environment, { enabled: settings.enabled })
   // The flag as seen in an environment also shows what it inherits.
-  return settings.environment === undefined ? intentOfPatch(patch) : intentOfDefinition(patch)
+  return settings.environment === undefined
+    ? intentOfPatch(patch)
+    : intentOfDefinition({ ...patch, version: settings.version })
 }

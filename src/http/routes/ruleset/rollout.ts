@@ -7,7 +7,7 @@ import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
 import { weightsSchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
-import { key, keyParams, reason } from '../../schemas.ts'
+import { key, keyParams, reason, timeWithZone } from '../../schemas.ts'
 import type { App } from '../../types.ts'
 import { followRename } from '../../writes/follow-rename.ts'
 import { sendWritten, writeOptions } from '../../writes/writing.ts'
@@ -21,10 +21,7 @@ const rolloutShape = z.strictObject({
   weights: weightsSchema
     .optional()
     .describe('The weights of all variations in basis points, such as 2500 for 25 %. Replaces `percentage`'),
-  at: z.iso
-    .datetime({ offset: true })
-    .optional()
-    .describe('Adds the change to the schedule of the rollout. Default: now'),
+  at: timeWithZone.optional().describe('Adds the change to the schedule of the rollout. Default: now'),
   environment: key.optional().describe('Default: `environment` of the query, or default'),
   keepExisting: z
     .string()

@@ -1,0 +1,18 @@
+import { isObject } from '../../base/is-object.ts'
+import type { Existing } from '../../evaluation/compile/check/check-references.ts'
+import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
+
+/**
+ * Returns the new key if an unvalidated definition has the former key of a flag, as in a file from before the rename.
+ * It then defines the renamed flag.
+ */
+export function findNewKey(
+  ruleset: Pick<Existing, 'flag'>,
+  namespace: string,
+  key: unknown,
+  body: unknown,
+): string | undefined {
+  if (typeof key !== 'string' || !isObject(body) || renamedTo(body) !== undefined) return undefined
+  const current = currentKey(key, (name) => ruleset.flag(namespace, name))
+  return current === key ? undefined : current
+}
