@@ -9,7 +9,7 @@ test('deleted flags can be restored, and a whole write undone', async () => {
   const { run } = await createMeshToAsk()
   for (const key of ['a', 'b']) await run('create', key, '--owner', 'web')
   expect((await run('delete', 'a', 'b')).out).toBe('Deleted a, b.\n')
-  expect((await run('restore', 'a')).out).toBe('Restored a.\n')
+  expect((await run('restore', 'a')).out).toBe('Restored a.\ndefault: Off\n')
   expect(await run('restore', 'a')).toMatchObject({ code: 1, err: expect.stringContaining('a is not a deleted flag') })
   const [, newest = ''] = (await run('history', 'b')).out.split('\n')
   const version = newest.split(' ')[0] as string
@@ -37,8 +37,10 @@ test('a restored flag names a schedule that has turned it on in the meantime', a
 test('a new environment starts with all flags off or like another one, and settings can be copied', async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'a', '--on')
-  expect((await run('environment', 'staging')).out).toBe('Created staging.\n')
-  expect((await run('environment', 'qa', '--from', 'default')).out).toBe('Created qa like default.\n')
+  expect((await run('environment', 'staging')).out).toBe('Created staging.\nstaging: Off\n')
+  expect((await run('environment', 'qa', '--from', 'default')).out).toBe(
+    'Created qa like default.\ndefault: On for everyone\nqa: On for everyone\n',
+  )
   expect(await run('environment', 'qa')).toMatchObject({ code: 1, err: expect.stringContaining('already exists') })
   await run('set', 'a', 'environments.live.enabled=true')
   expect((await run('environments', 'create', 'live')).out).toBe(
@@ -47,7 +49,7 @@ test('a new environment starts with all flags off or like another one, and setti
   const enabledIn = async (name: string) => JSON.parse((await run('get', 'a', '-e', name, '--json')).out).enabled
   expect([await enabledIn('staging'), await enabledIn('qa')]).toEqual([false, true])
   expect((await run('copy', 'a', '-e', 'qa', '--to', 'staging')).out).toMatch(
-    /^Copied a from qa to staging\.\nwarning: .* although admin turned it off in staging .*\n$/,
+    /^Copied a from qa to staging\.\nwarning: .* although admin turned it off in staging .*\nqa: .*\nstaging: On for everyone\n$/,
   )
   expect(await enabledIn('staging')).toBe(true)
   expect(await run('copy', 'none', '--to', 'qa')).toMatchObject({
@@ -58,7 +60,9 @@ test('a new environment starts with all flags off or like another one, and setti
   const plan = await run('environments', 'copy', 'qa', 'staging', '--dry-run')
   expect(plan.out).toMatch(/^~ flag a\n {4}environments.staging.enabled: true -> false\n/)
   expect(await enabledIn('staging')).toBe(true)
-  expect((await run('environments', 'copy', 'qa', 'staging')).out).toBe('Copied all flags from qa to staging.\n')
+  expect((await run('environments', 'copy', 'qa', 'staging')).out).toBe(
+    'Copied all flags from qa to staging.\nstaging: Off\n',
+  )
   expect(await enabledIn('staging')).toBe(false)
 })
 
@@ -74,7 +78,9 @@ test('a misspelled environment is no source of settings, and a new target is nam
     expect(await run(...argv)).toMatchObject({ code: 1, out: '', err: expect.stringMatching(/stagin.*Nothing was/) })
   expect(JSON.parse((await run('get', 'a', '-e', 'production', '--json')).out).enabled).toBe(false)
   const copied = await run('copy', 'a', '--to', 'prodution')
-  expect(copied.out).toBe('Copied a from default to prodution, which is a new environment.\n')
+  expect(copied.out).toBe(
+    'Copied a from default to prodution, which is a new environment.\ndefault: On for everyone\nprodution: On for everyone\n',
+  )
 })
 
 test('on, off, set and tag change several flags in one write, all or none', async () => {
@@ -83,10 +89,14 @@ test('on, off, set and tag change several flags in one write, all or none', asyn
   const flagsNow = async () => JSON.parse((await run('list', '--json')).out).flags
   const count = async () => JSON.parse((await run('audit', '--json')).out).entries.length
 
-  expect((await run('on', 'a', 'b', '-e', 'qa', '--reason', 'launch')).out).toBe('a, b are on in qa.\n')
-  expect((await run('set', 'a', 'b', 'owner=payments', 'metadata.ticket=7')).out).toBe('Changed a, b.\n')
+  expect((await run('on', 'a', 'b', '-e', 'qa', '--reason', 'launch')).out).toBe(
+    'a, b are on in qa.\na in qa: On for everyone\nb in qa: On for everyone\n',
+  )
+  expect((await run('set', 'a', 'b', 'owner=payments', 'metadata.ticket=7')).out).toBe(
+    'Changed a, b.\na in default: Off\na in qa: On for everyone\nb in default: Off\nb in qa: On for everyone\n',
+  )
   expect((await run('tag', 'a', 'c', '--add', 'shop', 'old', '--remove', 'web')).out).toBe(
-    'Changed the tags of a, c.\n',
+    'Changed the tags of a, c.\na in default: Off\na in qa: On for everyone\nc in default: Off\nc in qa: Off\n',
   )
   expect(await flagsNow()).toMatchObject([
     { owner: 'payments', metadata: { ticket: 7 }, tags: ['shop', 'old'], environments: { qa: { enabled: true } } },
@@ -101,14 +111,18 @@ test('on, off, set and tag change several flags in one write, all or none', asyn
   })
   expect(await count()).toBe(before)
   expect(await run('set', 'a', 'b')).toMatchObject({ code: 2, err: expect.stringContaining('not b') })
-  expect((await run('tag', 'a', 'a', '--add', 'shop')).out).toBe('Changed the tags of a.\n')
-  expect((await run('tag', 'a', '--remove', 'shpo')).out).toBe('Changed the tags of a. No tag of a was shpo.\n')
+  expect((await run('tag', 'a', 'a', '--add', 'shop')).out).toBe(
+    'Changed the tags of a.\ndefault: Off\nqa: On for everyone\n',
+  )
+  expect((await run('tag', 'a', '--remove', 'shpo')).out).toBe(
+    'Changed the tags of a. No tag of a was shpo.\ndefault: Off\nqa: On for everyone\n',
+  )
   expect(await run('tag', 'a')).toMatchObject({ code: 2, err: expect.stringContaining('--add') })
 
   // The default environment of a profile does not concern properties that all environments share.
   env.FLAGS_ENVIRONMENT = 'qa'
-  expect((await run('set', 'a', 'owner=')).out).toBe('Changed a.\n')
-  expect((await run('set', 'a', 'offVariation=on')).out).toBe('Changed a in qa.\n')
+  expect((await run('set', 'a', 'owner=')).out).toBe('Changed a.\nqa: On for everyone\n')
+  expect((await run('set', 'a', 'offVariation=on')).out).toBe('Changed a in qa.\nqa: On for everyone\n')
   expect((await run('set', 'a', 'owner=web', '-e', 'qa')).err).toContain('shared by all environments')
   const contexts = join(temporaryFolder(), 'contexts')
   writeFileSync(contexts, '{"targetingKey": "ann"}')
@@ -120,10 +134,12 @@ test('on and off with a time become steps of the schedule', async () => {
   const { run } = await createMeshToAsk()
   for (const key of ['a', 'b']) await run('create', key)
   const [start, end] = ['2099-01-01T00:00:00Z', '2099-02-01T00:00:00Z']
-  expect((await run('off', 'a', 'b', '--at', end, '-e', 'qa')).out).toBe(`a, b are off in qa from ${end}.\n`)
+  expect((await run('off', 'a', 'b', '--at', end, '-e', 'qa')).out).toBe(
+    `a, b are off in qa from ${end}.\na in qa: Off\nb in qa: Off\n`,
+  )
   await run('on', 'a', '--at', start, '-e', 'qa')
   expect((await run('rollout', 'a', '50', '--at', start)).out).toBe(
-    `Set a to 50% of users from ${start}. The flag is off. After flags-mesh on a, it is on for everyone.\n`,
+    `Set a to 50% of users from ${start}.\ndefault: Off\nqa: Off (on from 2099-01-01 00:00 UTC)\n`,
   )
   const { flags } = JSON.parse((await run('list', '--json')).out)
   const off = { at: end, enabled: false }

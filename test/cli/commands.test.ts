@@ -12,8 +12,8 @@ import { temporaryFolder } from './temporary-folder.ts'
 test('a flag is created, switched, rolled out and deleted from the command line, with the reasons in its history', async () => {
   const { run, flag } = await createNodeToAsk()
   expect((await run('create', 'f', '--owner', 'payments', '--tag', 'a,b')).err).toBe('')
-  expect(await run('on', 'f', '--reason', 'go')).toMatchObject({ code: 0, out: 'f is on.\n' })
-  expect((await run('off', 'f', '-e', 'qa')).out).toBe('f is off in qa.\n')
+  expect(await run('on', 'f', '--reason', 'go')).toMatchObject({ code: 0, out: 'f is on.\ndefault: On for everyone\n' })
+  expect((await run('off', 'f', '-e', 'qa')).out).toBe('f is off in qa.\nqa: Off\n')
   await run('rollout', 'f', '25%')
   await run('set', 'f', 'description=The new one', 'owner=', 'metadata.ticket=7')
   expect(await flag('f')).toMatchObject({
@@ -60,7 +60,7 @@ test('eval without a single key evaluates all flags, or the selected ones', asyn
 test('a string flag serves its first variation by default', async () => {
   const { run } = await createNodeToAsk()
   const made = await run('create', 'color', '--type', 'string', '--variation', 'a=red', 'b=blue', '--on')
-  expect(made).toMatchObject({ code: 0, out: 'Created color and switched it on.\n' })
+  expect(made).toMatchObject({ code: 0, out: 'Created color and switched it on.\ndefault: On: a (red)\n' })
   expect((await run('eval', 'color')).out).toMatch(/^value +red$/m)
   expect(parse((await run('get', 'color')).out)).toMatchObject({ key: 'color', variations: { a: 'red', b: 'blue' } })
 })
@@ -128,7 +128,10 @@ test('hours serves the off variation outside a recurring time', async () => {
   await run('create', 'f', '--on')
   await run('rule', 'add', 'f', '--if', 'plan eq pro', '--serve', 'on', '--id', 'pro')
   const set = await run('hours', 'f', '09:00-17:00', '--days', 'mon,tue', '--time-zone', 'Europe/Berlin')
-  expect(set).toMatchObject({ out: 'f follows its rules mon,tue 09:00-17:00 Europe/Berlin.\n', code: 0 })
+  expect(set).toMatchObject({
+    out: 'f follows its rules mon,tue 09:00-17:00 Europe/Berlin.\ndefault: On: 2 rules, then everyone\n',
+    code: 0,
+  })
   const during = { days: ['mon', 'tue'], from: '09:00', to: '17:00', timeZone: 'Europe/Berlin' }
   const hours = { id: 'weekly-hours', if: { not: { during } }, serve: { variation: 'off' } }
   expect(await flag('f')).toMatchObject({ rules: [hours, { id: 'pro' }] })
@@ -179,7 +182,7 @@ test('apply changes the mesh to match the files, and diff fails until then', asy
   expect(await run('diff', '-f', folder)).toMatchObject({ code: 2, out: expect.stringContaining('+ segment beta') })
   expect(await run('apply', '-f', folder, '--reason', 'from git')).toMatchObject({
     code: 0,
-    out: 'Applied: 3 changed.\n',
+    out: 'Applied: 3 changed.\na in default: On for everyone\nb in default: Off\n',
   })
   expect((await run('diff', '-f', folder)).code).toBe(0)
   await run('create', 'stray')
@@ -341,7 +344,7 @@ test('import reads all environments of a running Unleash with an admin token', a
       return [200, strategies.map(({ id }) => ({ id, sortOrder: -id }))]
     return url === '/api/admin/segments' ? [200, { segments: [{ id: 7, name: 's', constraints }] }] : [403, {}]
   })
-  const err = 'warning: the import lacks the disabled environments old\nThe change applies to qa.\n'
+  const err = 'warning: the import lacks the disabled environments old\n'
   expect(await run('import', '--from', unleash.url, '--token', '*:*.abc')).toMatchObject({ code: 0, err })
   expect(await flag('f')).toMatchObject({
     enabled: false,

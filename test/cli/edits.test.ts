@@ -11,10 +11,12 @@ test('on, off and rollout name the schedule that they end', async () => {
   await run('create', 'g')
   for (const at of [first, second]) await run('off', 'f', '-e', 'qa', '--at', at)
   const ended = (key: string, at: string) => `This ended the schedule of ${key}, whose next step was at ${at}.`
-  expect((await run('on', 'f', 'g', '-e', 'qa')).out).toBe(`f, g are on in qa. ${ended('f', first)}\n`)
-  expect((await run('off', 'f', '-e', 'qa')).out).toBe('f is off in qa.\n')
+  expect((await run('on', 'f', 'g', '-e', 'qa')).out).toBe(
+    `f, g are on in qa. ${ended('f', first)}\nf in qa: On for everyone\ng in qa: On for everyone\n`,
+  )
+  expect((await run('off', 'f', '-e', 'qa')).out).toBe('f is off in qa.\nqa: Off\n')
   await run('rollout', 'f', '20', '--at', second)
-  expect((await run('rollout', 'f', '10')).out).toBe(`Set f to 10% of users. ${ended('f', second)}\n`)
+  expect((await run('rollout', 'f', '10')).out).toContain(`Set f to 10% of users. ${ended('f', second)}\n`)
   expect(JSON.stringify(await flag('f'))).not.toContain('2999')
 })
 
@@ -22,7 +24,10 @@ test('create gives the variations values of the type of the flag', async () => {
   const { run, flag } = await createNodeToAsk()
   const created = { string: { on: 'on', off: 'off' }, number: { on: 1, off: 0 } }
   for (const [type, variations] of Object.entries(created)) {
-    expect(await run('create', type, '--type', type)).toMatchObject({ code: 0, out: `Created ${type}.\n` })
+    expect(await run('create', type, '--type', type)).toMatchObject({
+      code: 0,
+      out: `Created ${type}.\ndefault: Off\n`,
+    })
     expect(await flag(type)).toMatchObject({ type, variations, offVariation: 'off', fallthrough: { variation: 'on' } })
   }
   await run('create', 'color', '--type', 'string', '--variation', 'red=#f00', 'blue=#00f')
@@ -80,13 +85,15 @@ test('a change of one environment does not warn that another one exists in no ot
     await run('on', key, '-e', 'production')
   }
   expect((await run('on', 'f', '-e', 'prodution')).out).toContain('check the spelling')
-  expect((await run('off', 'f', '-e', 'production')).out).toBe('f is off in production.\n')
+  expect((await run('off', 'f', '-e', 'production')).out).toBe('f is off in production.\nproduction: Off\n')
 })
 
 test('the first misspelled environment of a mesh causes a warning', async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'f', '--on')
-  expect((await run('on', 'f', '-e', 'production')).out).toBe('f is on in production.\n')
+  expect((await run('on', 'f', '-e', 'production')).out).toBe(
+    'f is on in production.\ndefault: On for everyone\nproduction: On for everyone\n',
+  )
   expect((await run('off', 'f', '-e', 'Production')).out).toContain(
     'The environment Production is in no other flag, and is similar to production',
   )
@@ -133,12 +140,20 @@ test('rules have numbers, with which they can be removed', async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'f', '--on')
   const add = (...argv: string[]) => run('rule', 'add', 'f', '--serve', 'on', ...argv)
-  expect((await add('--if', 'country in DE,AT')).out).toBe('Added rule 1 to f.\n')
-  expect((await add('--if', 'plan eq pro', '--id', 'pro')).out).toBe('Added rule 2 to f.\n')
-  expect((await add('--if', 'team eq a', '--first')).out).toBe('Added rule 1 to f.\n')
+  expect((await add('--if', 'country in DE,AT')).out).toBe('Added rule 1 to f.\ndefault: On: 1 rule, then everyone\n')
+  expect((await add('--if', 'plan eq pro', '--id', 'pro')).out).toBe(
+    'Added rule 2 to f.\ndefault: On: 2 rules, then everyone\n',
+  )
+  expect((await add('--if', 'team eq a', '--first')).out).toBe(
+    'Added rule 1 to f.\ndefault: On: 3 rules, then everyone\n',
+  )
   expect((await run('rule', 'list', 'f')).out).toMatch(/^# 1\n- if:\n {4}attribute: team.*# 2\n.*# 3\n- id: pro/s)
-  expect((await run('rule', 'remove', 'f', '2')).out).toBe('Removed rule 2 of f.\n')
-  expect((await run('rule', 'remove', 'f', 'pro')).out).toBe('Removed rule pro of f.\n')
+  expect((await run('rule', 'remove', 'f', '2')).out).toBe(
+    'Removed rule 2 of f.\ndefault: On: 2 rules, then everyone\n',
+  )
+  expect((await run('rule', 'remove', 'f', 'pro')).out).toBe(
+    'Removed rule pro of f.\ndefault: On: 1 rule, then everyone\n',
+  )
   for (const none of ['2', '0', 'pro']) expect((await run('rule', 'remove', 'f', none)).code).toBe(1)
   expect((await run('rule', 'list', 'f', '--json')).out).toContain('"team"')
 })
@@ -149,6 +164,6 @@ test('rollout says that its percentage applies to the users within the coverage'
   await run('rollout', 'f', '50')
   await run('set', 'f', 'fallthrough.rollout.coverage=2000')
   expect((await run('rollout', 'f', '50')).out).toBe(
-    'Set f to 10% of users. The rollout includes only 20% of the users.\n',
+    'Set f to 10% of users. The rollout includes only 20% of the users.\ndefault: On for 10%\n',
   )
 })

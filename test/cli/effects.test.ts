@@ -123,9 +123,11 @@ test('a table without rows has no users', async () => {
 
 test('an offset without a colon is stored with one', async () => {
   const at = '2099-03-04T09:00:00+0100'
-  const { call } = await createMesh('create a', `on a --at ${at}`, `freeze qa --until ${at}`)
-  await call('POST', '/flags/a/rollout', { percentage: 5, at })
-  await call('PATCH', '/flags/a?environment=dev', { switchSchedule: [{ at, enabled: true }] })
+  const { call } = await createMesh('create a', 'rollout a 1', `on a --at ${at}`, `freeze qa --until ${at} -n shop`)
+  expect((await call('POST', '/flags/a/rollout', { percentage: 5, at })).text).toContain('"schedule"')
+  expect((await call('PATCH', '/flags/a?environment=dev', { switchSchedule: [{ at, enabled: true }] })).text).toContain(
+    '+01:00',
+  )
   expect((await call('GET', '/flags/a')).text.match(/2099-03-04T(09:00:00\+01:00|08:00:00[.0]*Z)/g)).toHaveLength(3)
 })
 

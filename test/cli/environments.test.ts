@@ -23,37 +23,16 @@ test('flags follow default in an environment for a pull request', async () => {
   expect((await run('environments', 'create', 'pr-2', '--inherit', '--from', 'pr-1')).code).not.toBe(0)
 })
 
-test('on names the environments that inherit, and warns of production without a question', async () => {
-  const { run: runScript, env } = await createMeshToAsk()
-  const questions: string[] = []
-  const warnings: string[] = []
-  const confirm = async (question: string) => questions.push(question) > 0
-  const run = async (...argv: string[]) => {
-    const { terminal, output } = recordingTerminal()
-    await runCli(argv, env, async () => undefined, { ...terminal, confirm })
-    if (output.err !== '') warnings.push(output.err)
-    return output
-  }
-  await runScript('create', 'other', '--reason', 'x')
-  for (const name of ['staging', 'production']) await runScript('off', 'other', '-e', name)
-  const inherited = ' in default, and in production and staging, which inherit from it.\n'
-  expect((await run('create', 'made', '--on')).out).toBe(`Created made and switched it on${inherited}`)
-  await run('create', 'f')
-  expect((await run('on', 'f')).out).toBe(`f is on${inherited}`)
-  expect((await run('off', 'f', '--yes')).out).toBe(`f is off${inherited}`)
-  expect((await run('on', 'f', '--at', '2099-01-01T00:00:00Z')).out).toBe(
-    'f is on from 2099-01-01T00:00:00Z. This includes production and staging, which inherit from default.\n',
-  )
-  await run('off', 'f')
-  expect((await run('on', 'f', '-e', 'staging')).out).toBe('f is on in staging.\n')
-  expect((await run('on', 'other')).out).toMatch(/^other is on\. Still off in production and staging/)
-  await run('on', 'f', '--yes')
-  expect(questions).toEqual([])
-  expect(warnings).toEqual(
-    ['made', 'f', 'f'].map(
-      (key) =>
-        `warning: this also turns ${key} on in production, which inherits from default. To revert: flags-mesh off ${key} -e production\n`,
-    ),
+test('on states the result in the environments that inherit, without a question', async () => {
+  const { run, env } = await createMeshToAsk()
+  for (const key of ['f', 'other']) await run('create', key)
+  await run('off', 'other', '-e', 'production')
+  const { terminal, output } = recordingTerminal()
+  const confirm = () => Promise.reject(new Error('The command has asked.'))
+  await runCli(['on', 'f'], env, async () => undefined, { ...terminal, confirm })
+  expect(output).toEqual({ out: 'f is on.\ndefault: On for everyone\nproduction: On for everyone\n', err: '' })
+  expect((await run('on', 'other', '--yes')).out).toBe(
+    'other is on in default.\ndefault: On for everyone\nproduction: Off\n',
   )
 })
 
@@ -62,30 +41,17 @@ test('a change of default names the environments that keep settings of their own
   const said = async (...argv: string[]) => (await run(...argv)).out
   await run('create', 'checkout', '--on')
   await run('on', 'checkout', '-e', 'production')
-  expect(await said('off', 'checkout')).toBe(
-    'checkout is off. Still on in production: repeat the command with -e production.\n',
-  )
+  expect(await said('off', 'checkout')).toBe('checkout is off in default.\ndefault: Off\nproduction: On for everyone\n')
   const waited = await run('off', 'checkout', '--wait', '--timeout', '1ms')
   expect([waited.err, waited.out]).toEqual([
-    expect.stringContaining('Still on'),
+    expect.stringContaining('off in default.'),
     expect.stringMatching(/^off in default on 1/),
   ])
-  expect(await said('off', 'checkout', '-e', 'production')).toBe('checkout is off in production.\n')
-  expect(await said('off', 'checkout')).toBe('checkout is off.\n')
-
-  const unchanged = ' Unchanged in production, which has settings of its own.\n'
-  for (const where of [['-e', 'production'], []]) {
-    const off = ` The flag is off. After ${['flags-mesh on checkout', ...where].join(' ')}, it is on: 1 target, then everyone.`
-    const end = where.length > 0 ? ` in production.${off}\n` : `.${off}${unchanged}`
-    expect(await said('target', 'checkout', 'ann', '--serve', 'on', ...where)).toContain(`for ann${end}`)
-  }
-  await run('rule', 'add', 'checkout', '--if', 'country in DE', '--serve', 'on', '-e', 'production')
-  expect(await said('rule', 'add', 'checkout', '--if', 'country in FR', '--serve', 'on')).toContain(unchanged)
-  expect(await said('hours', 'checkout', '09:00-17:00')).toContain(unchanged)
-  await run('rollout', 'checkout', '50', '-e', 'production')
-  expect(await said('rollout', 'checkout', '0')).toContain(unchanged)
-  expect(await said('set', 'checkout', 'enabled=true')).toBe(`Changed checkout.${unchanged}`)
-  expect(await said('set', 'checkout', 'owner=payments')).toBe('Changed checkout.\n')
+  expect(await said('off', 'checkout', '-e', 'production')).toBe('checkout is off in production.\nproduction: Off\n')
+  expect(await said('off', 'checkout')).toBe('checkout is off.\ndefault: Off\nproduction: Off\n')
+  for (const where of [['-e', 'production'], []]) await run('on', 'checkout', ...where)
+  await run('rollout', 'checkout', '5', '-e', 'production')
+  expect(await said('rollout', 'checkout', '50')).toMatch(/default: On for 50%\nproduction: On for 5%\n$/)
 })
 
 test('a misspelled environment can be deleted', async () => {
@@ -118,7 +84,7 @@ test('on and environments work with a node that has no route for environments', 
   const { run, env } = await createMeshToAsk()
   env.FLAGS_URL = node.url
   expect((await run('environments')).out).toBe('default\nproduction\n')
-  expect((await run('on', 'f')).out).toBe('f is on in default, and in production, which inherits from it.\n')
+  expect((await run('on', 'f')).out).toBe('f is on.\n')
 })
 
 test('before an environment is deleted, the question names the flags whose percentages change', async () => {
@@ -140,8 +106,6 @@ test('on names the weekly hours outside which users get the off variation', asyn
   const { run } = await createMeshToAsk()
   await run('create', 'f')
   await run('hours', 'f', '09:00-17:00', '--days', 'mon-tue')
-  expect((await run('on', 'f')).out).toBe(
-    'f is on. Outside of its weekly hours (mon,tue 09:00-17:00 UTC), f serves its off variation.\n',
-  )
-  expect((await run('off', 'f')).out).toBe('f is off.\n')
+  expect((await run('on', 'f')).out).toBe('f is on.\ndefault: On: 1 rule, then everyone\n')
+  expect((await run('off', 'f')).out).toBe('f is off.\ndefault: Off\n')
 })

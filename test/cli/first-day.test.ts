@@ -117,7 +117,9 @@ test('the error for a missing variation names those that are new, and the result
   const { run } = await node()
   await run('create page-size --type number --variation small=20 large=50 --on')
   expect((await run('rollout page-size 5')).err).toMatch(/^--variation is required.* No user gets these yet: large\./)
-  expect((await run('rollout page-size 5 --variation small')).out).toBe('Set page-size to 5% small, 95% large.\n')
+  expect((await run('rollout page-size 5 --variation small')).out).toBe(
+    'Set page-size to 5% small, 95% large.\ndefault: On: 5% small, 95% large\n',
+  )
 })
 
 test('commands accept relative times', async () => {
@@ -136,7 +138,7 @@ test('a new rule comes before the rule that keeps existing users, and why explai
   await run('create pay --on')
   await run('rollout pay 0 --keep-existing signedUp')
   expect((await run('rule add pay --serve off --if', 'country in DE,FR')).out).toBe(
-    'Added rule 1 to pay, before the rules that keep existing users.\n',
+    'Added rule 1 to pay, before the rules that keep existing users.\ndefault: On: 2 rules, otherwise off\n',
   )
   const why = async (country: string) => (await run(`why pay -u ann -c country=${country} -c signedUp=2020-01-01`)).out
   expect(await why('FR')).toMatch(/^Switch +on\nRule 1 +yes +country \(FR\) is one of DE, FR\n.*^variation +off$/ms)

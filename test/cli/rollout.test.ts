@@ -6,7 +6,10 @@ test('rollout --keep-existing adds a rule for existing users', async () => {
   await run('create', 'f', '--on')
   await run('rollout', 'f', '50')
   const shrunk = await run('rollout', 'f', '10', '--keep-existing')
-  expect(shrunk).toMatchObject({ out: 'Set f to 10% of users. Existing users keep their variation.\n', code: 0 })
+  expect(shrunk).toMatchObject({
+    out: 'Set f to 10% of users. Existing users keep their variation.\ndefault: On: 1 rule, then 10%\n',
+    code: 0,
+  })
   const keep = { id: 'keep-on', if: { attribute: 'assigned', op: 'eq', values: ['f=on'] }, serve: { variation: 'on' } }
   expect(await flag('f')).toMatchObject({
     rules: [keep],
@@ -25,24 +28,22 @@ test('rollout names a flag that is off, unless a schedule turns it on', async ()
   await run('create', 'f', '--on')
   await run('environment', 'production')
   const rolled = await run('rollout', 'f', '25', '-e', 'production')
-  expect(rolled.out).toBe(
-    'Set f to 25% of users in production. The flag is off. After flags-mesh on f -e production, it is on for 25%.\n',
-  )
-  expect((await run('rollout', 'f', '25')).out).toBe(
-    'Set f to 25% of users. Unchanged in production, which has settings of its own.\n',
-  )
+  expect(rolled.out).toBe('Set f to 25% of users in production.\ndefault: On for everyone\nproduction: Off\n')
+  expect((await run('rollout', 'f', '25')).out).toBe('Set f to 25% of users.\ndefault: On for 25%\nproduction: Off\n')
   await run('on', 'f', '-e', 'production', '--at', '2999-01-01T00:00:00Z')
-  expect((await run('rollout', 'f', '30', '-e', 'production')).out).toBe('Set f to 30% of users in production.\n')
+  expect((await run('rollout', 'f', '30', '-e', 'production')).out).toBe(
+    'Set f to 30% of users in production.\nproduction: Off (on from 2999-01-01 00:00 UTC)\n',
+  )
 })
 
 test('rollout takes a percentage for each variation, or for the one with the value true', async () => {
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--variation', 'yes=true', 'no=false', '--on')
-  expect((await run('rollout', 'f', '5')).out).toBe('Set f to 5% of users.\n')
+  expect((await run('rollout', 'f', '5')).out).toBe('Set f to 5% of users.\ndefault: On for 5%\n')
   await run('create', 'color', '--variation', 'red=#f00', 'green=#0f0', 'blue=#00f', '--on')
   await run('set', 'color', 'offVariation=')
   const rolled = await run('rollout', 'color', 'red=50%', 'green=25', 'blue=25', '-e', 'qa')
-  expect(rolled.out).toBe('Set color to 50% red, 25% green, 25% blue in qa.\n')
+  expect(rolled.out).toBe('Set color to 50% red, 25% green, 25% blue in qa.\nqa: On: 50% red, 25% green, 25% blue\n')
   const shrunk = await run('rollout', 'color', '10', '--variation', 'red', '-e', 'qa', '--keep-existing')
   expect(shrunk).toMatchObject({
     code: 0,
@@ -62,7 +63,7 @@ test('rollout takes a percentage for each variation, or for the one with the val
   ])
     expect(await run('rollout', 'color', ...parts)).toMatchObject({ code: 2, out: '' })
   expect((await run('rollout', 'color', '7,5', '%', '--variation', 'red', '-e', 'qa')).out).toBe(
-    'Set color to 7.5% red, 46.25% green, 46.25% blue in qa.\n',
+    'Set color to 7.5% red, 46.25% green, 46.25% blue in qa.\nqa: On: 3 rules, then 7.5% red, 46.25% green, 46.25% blue\n',
   )
 })
 
@@ -70,7 +71,7 @@ test('rollout --by splits by company, and says what users without one get', asyn
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--on')
   expect((await run('rollout', 'f', '10', '--by', 'company')).out).toBe(
-    'Set f to 10% of companies. Users without company get the variation off.\n',
+    'Set f to 10% of companies. Users without company get the variation off.\ndefault: On for 10% of companies\n',
   )
   expect(await flag('f')).toMatchObject({ fallthrough: { rollout: { bucketBy: 'company' } } })
   const values = new Map<string, Set<string>>()

@@ -12,7 +12,7 @@ test('commands read variables like a node: without quotes and carriage returns, 
     FLAGS_PROFILE: '',
   })
   expect(await run('get', 'f')).toMatchObject({ code: 0, err: '' })
-  expect(await run('on', 'f')).toMatchObject({ code: 0, out: 'f is on.\n' })
+  expect(await run('on', 'f')).toMatchObject({ code: 0, out: 'f is on.\ndefault: On for everyone\n' })
   env.FLAGS_URL = urls[0]?.toUpperCase()
   expect((await run('get', 'f')).code).toBe(0)
 })

@@ -18,7 +18,7 @@ test('off --wait reports the nodes and clients in which the flag is off', async 
   const flags = await connect({ urls, apiKey: adminKey })
   const { code, out, err } = await run('off', 'checkout', '--wait')
   expect({ code, err }).toEqual({ code: 0, err: 'checkout is off.\n' })
-  expect(out).toMatch(/^off on 1 of 1 nodes +\d+ ms\noff in 1 of 1 connected clients +\d+ ms\n$/)
+  expect(out).toMatch(/^off on 1 of 1 nodes +\d+ ms\noff in 1 of 1 connected clients +\d+ ms\ndefault: Off\n$/)
   expect(flags.isEnabled('checkout')).toBe(false)
   const { out: json } = await run('on', 'checkout', '--wait', '--json')
   expect(JSON.parse(json)).toMatchObject({ key: 'checkout', enabled: true, reach: { clients: { confirmed: 1 } } })
@@ -94,7 +94,7 @@ test('off --wait fails if a schedule ends the switch-off, and names schedules of
   await run('on', 'sale', '-e', 'production', '--at', at)
   expect(await run('off', 'sale', '--wait')).toMatchObject({
     code: 0,
-    err: `sale is off. A schedule turns sale on in production at ${at}: end it with -e production.\n`,
+    out: expect.stringContaining('production: Off (on from 2099-01-01 00:00 UTC)'),
   })
   await run('on', 'sale')
   beforeReceipt(async () => beds[0]?.as(adminKey, 'PATCH', '/flags/sale', { switchSchedule: [{ at, enabled: true }] }))
@@ -110,10 +110,11 @@ test('off in the wrong environment claims no change, and counts the clients of o
   await run('on', 'sepa', '-e', 'production')
   await connect({ urls, apiKey: adminKey, environment: 'production' })
   const { code, out, err } = await run('off', 'sepa', '--wait')
-  const still = 'Still on in production: repeat the command with -e production.\n'
-  expect({ code, err }).toEqual({ code: 0, err: `sepa was already off in default. ${still}` })
-  expect(out).toMatch(/^off in default on 1 of 1 nodes +\d+ ms\noff in 0 of 1 connected clients +\d+ ms\n$/)
-  expect((await run('off', 'sepa', '-e', 'qa')).out).toBe(`sepa was already off in qa. ${still}`)
+  expect({ code, err }).toEqual({ code: 0, err: 'sepa is off in default.\n' })
+  expect(out).toMatch(
+    /^off in default on 1 of 1 nodes +\d+ ms\noff in 0 of 1 connected clients +\d+ ms\ndefault: Off\nproduction: On/,
+  )
+  expect((await run('off', 'sepa', '-e', 'qa')).out).toBe('sepa is off in qa.\nproduction: On for everyone\nqa: Off\n')
 })
 
 test('--wait names the machine of a client that does not confirm', async () => {

@@ -1,5 +1,5 @@
-import { sameJson } from '../../evaluation/compile/conditions/comparisons.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withLearnedWeights } from '../edits/learned-weights.ts'
 import type { Warning } from './warning.ts'
 

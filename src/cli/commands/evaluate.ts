@@ -4,8 +4,10 @@ import { isObject } from '../../base/is-object.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
 import { CommandError } from '../command-error.ts'
+import { readAvailable } from '../connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../connection/read-stops.ts'
 import { absoluteTime, type Session, type Start, talking } from '../connection/session.ts'
 import { splitSetting } from '../input/patch-from.ts'
@@ -54,7 +56,8 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
         if (response.reason === 'DEFAULT' && !('targetingKey' in context))
           warn('without --user, percentages and rules for single users do not apply')
-        await print(response, () => formatTable(rowsOf(response)))
+        const evaluated = await evaluatedEnvironment(session)
+        await print(response, () => formatTable(rowsOf({ ...response, environment: evaluated })))
       }),
     )
 
@@ -68,16 +71,24 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
         const query = { namespace, environment, at: options.at, explain: 'true' }
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
-        const { steps = [], ...result } = response
+        const { steps = [], ...evaluation } = response
+        const result = { ...evaluation, environment: await evaluatedEnvironment(session) }
         await print(
           response,
           () =>
             `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(rowsOf(result))}`,
         )
         if (options.at === undefined)
-          reportStops(session, await readHeldStops({ ...session, environment: environment ?? 'default' }, key))
+          reportStops(session, await readHeldStops({ ...session, environment: result.environment }, key))
       }),
     )
+}
+
+/** Returns the environment of the session, or else that of its key. */
+async function evaluatedEnvironment({ api, environment }: Session): Promise<string> {
+  if (environment !== undefined) return environment
+  const { environments = [] } = (await readAvailable<{ environments?: readonly string[] }>(api, '/whoami', {})) ?? {}
+  return environments.length === 1 ? (environments[0] as string) : defaultEnvironment
 }
 
 interface BulkResponse {
@@ -90,11 +101,8 @@ interface BulkResponse {
   }[]
 }
 
-async function evaluateBulk(
-  { api, namespace, environment, print }: Session,
-  keys: readonly string[],
-  options: BulkOptions,
-): Promise<void> {
+async function evaluateBulk(session: Session, keys: readonly string[], options: BulkOptions): Promise<void> {
+  const { api, namespace, environment, print } = session
   const { at, prefix, tag } = options
   if (at !== undefined) throw new UsageError('--at works with one flag. Name one.')
   const body = JSON.stringify({ context: contextOf(options) })
@@ -107,6 +115,7 @@ async function evaluateBulk(
     variant ?? '',
     errorCode ?? reason ?? '',
   ])
+  if (session.terminal.watched) session.terminal.err(`In ${await evaluatedEnvironment(session)}:\n`)
   await print({ flags }, () => formatTable([['KEY', 'VALUE', 'VARIATION', 'REASON'], ...rows]))
   const found = new Set(flags.map(({ key }) => key))
   const missing = prefix === undefined && tag === undefined ? keys.filter((key) => !found.has(key)) : []

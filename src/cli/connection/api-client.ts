@@ -35,8 +35,8 @@ export interface Access {
   readonly apiKey?: string | undefined
   /** Receives the header `Flags-Warning` of a response. */
   readonly onWarning?: (warning: string) => void
-  /** Receives the environments that a write has changed. Nodes of earlier releases report none. */
-  readonly onEnvironments?: (names: readonly string[]) => void
+  /** Receives each successful request that can have written, with the headers of its response. */
+  readonly onWrite?: (request: ApiRequest, headers: Headers) => void
   /** Milliseconds without a response after which reads continue at the next node. Default: 5,000. */
   readonly silentMs?: number
 }
@@ -65,7 +65,7 @@ export function credentialsOf({ apiKey }: Access): Record<string, string> {
 const sentChunkBytes = 64 * 1024
 
 export function createApiClient(access: Access): ApiClient {
-  const { urls = 'http://127.0.0.1:8080', apiKey, onWarning, onEnvironments, silentMs = 5_000 } = access
+  const { urls = 'http://127.0.0.1:8080', apiKey, onWarning, onWrite, silentMs = 5_000 } = access
   const nodes = urls.split(',').flatMap((url) => (url.trim() === '' ? [] : nodeUrl(url)))
   if (nodes.length === 0) throw notAnAddress(urls)
   const headers = { accept: 'application/json', ...credentialsOf({ apiKey }) }
@@ -79,7 +79,7 @@ export function createApiClient(access: Access): ApiClient {
       method,
       headers: {
         ...headers,
-        ...(onEnvironments && method !== 'GET' && { 'flags-report': 'environments' }),
+        ...(onWrite && method !== 'GET' && { 'flags-report': 'environments' }),
         ...(body !== undefined && { 'content-type': contentType }),
         ...(ifMatch !== undefined && { 'if-match': `"${ifMatch}"` }),
         ...(lastEventId !== undefined && { 'last-event-id': lastEventId }),
@@ -97,8 +97,7 @@ export function createApiClient(access: Access): ApiClient {
     const response = await sendToFirst(nodes, sending)
     const warning = response.headers.get('flags-warning')
     if (warning) onWarning?.(warning)
-    const changed = response.headers.get('flags-environments')
-    if (changed) onEnvironments?.(changed.split(',').map(decodeURIComponent))
+    if (response.ok && method !== 'GET') onWrite?.(asked, response.headers)
     if (response.ok) return response
     const text = await response.text()
     if (asked.proposes !== false && parseProblem(text).code === 'APPROVAL_REQUIRED')

@@ -30,7 +30,7 @@ export async function warnOfUnknownEnvironment(session: Session, environment: st
 export async function readEnvironments({
   api,
   namespace,
-}: Session): Promise<ApiResponse<'environments'>['environments']> {
+}: Pick<Session, 'api' | 'namespace'>): Promise<ApiResponse<'environments'>['environments']> {
   try {
     const response = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
     return (response as ApiResponse<'environments'>).environments
@@ -41,21 +41,4 @@ export async function readEnvironments({
     const names = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))
     return [defaultEnvironment, ...[...names].sort()].map((name) => ({ name, startsOff: false }))
   }
-}
-
-/** Returns the environments in which flags have no switch of their own, so that changes of `default` apply. */
-export async function inheriting(
-  session: Session,
-  flags: readonly Pick<Flag, 'environments'>[],
-): Promise<readonly string[]> {
-  if (flags.length === 0 || (session.environment ?? defaultEnvironment) !== defaultEnvironment) return []
-  const others = (await readEnvironments(session)).filter((one) => one.name !== defaultEnvironment && !one.startsOff)
-  return others
-    .map(({ name }) => name)
-    .filter((name) =>
-      flags.some(({ environments = {} }) => {
-        const own = Object.hasOwn(environments, name) ? environments[name] : undefined
-        return own?.enabled === undefined && own?.switchSchedule === undefined
-      }),
-    )
 }

@@ -7,9 +7,9 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
-import { ChangedEnvironments } from '../output/changed-environments.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
+import { Results } from './results.ts'
 import { readFreshProfile } from './sign-in.ts'
 
 /** Options of every command that uses a node. */
@@ -28,8 +28,8 @@ export interface Session {
   readonly terminal: Terminal
   readonly namespace: string | undefined
   readonly environment: string | undefined
-  /** After the command, the session names those that the command has not named. */
-  readonly changedEnvironments: ChangedEnvironments
+  /** Says what users get after the writes of the command. Runs at its end. */
+  printResults(): Promise<void>
   /** Headers with the API key. */
   readonly credentials: Readonly<Record<string, string>>
   /** Reports a probable mistake on standard error. The command continues. */
@@ -66,6 +66,11 @@ export function talking(
 /** Returns the option `--reason` of a command that writes. */
 export function reasonOption(description = 'reason, stored in the history'): Option {
   return new Option('--reason <text>', description)
+}
+
+/** Returns the option `--yes` of a command that has no question, for existing scripts. */
+export function formerYesOption(): Option {
+  return new Option('--yes', 'has no effect')
 }
 
 /** Returns the options with which a recommended command changes the same flags, such as ` -n shop -e production`. */
@@ -117,12 +122,12 @@ export async function openSession(
   // profile is valid only for its mesh, so the URL follows the key.
   const select = (variable: string | undefined, stored: string | undefined) =>
     isStated ? (stored ?? variable) : (variable ?? stored)
-  const changedEnvironments = new ChangedEnvironments()
+  const results = new Results()
   const access = {
     urls: options.url ?? select(env.FLAGS_URL, profile?.url) ?? localNode(env),
     apiKey: select(env.FLAGS_API_KEY, profile?.apiKey),
     onWarning: warn,
-    onEnvironments: (names: readonly string[]) => changedEnvironments.add(names),
+    onWrite: results.take.bind(results),
   }
   if (env.FLAGS_API_KEY && access.apiKey !== env.FLAGS_API_KEY)
     warn(`used the key of the profile ${options.profile}, not FLAGS_API_KEY`)
@@ -137,13 +142,21 @@ export async function openSession(
   }
   const output = options.json ? 'json' : options.output
 
+  const api = createApiClient(access)
+  const namespace = scopeOf('namespace', 'FLAGS_NAMESPACE')
+  const environment = scopeOf('environment', 'FLAGS_ENVIRONMENT')
+  results.markNamed(environment)
   return {
-    api: createApiClient(access),
+    api,
     terminal,
     warn,
-    namespace: scopeOf('namespace', 'FLAGS_NAMESPACE'),
-    environment: scopeOf('environment', 'FLAGS_ENVIRONMENT'),
-    changedEnvironments,
+    namespace,
+    environment,
+    async printResults() {
+      const lines = (output ?? 'table') === 'table' ? await results.describe(api) : ''
+      if (lines !== '') terminal.out(lines)
+      else terminal.err(results.describeOthers())
+    },
     credentials: credentialsOf(access),
     at: (url) => createApiClient({ ...access, urls: url }),
     async print(response, text) {
@@ -193,15 +206,13 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       if (empty) throw new UsageError(`The argument ${empty.name()} is empty. Is a variable missing?`)
       const options = command.optsWithGlobals()
       const session = await openSession(options, env, terminal)
-      session.changedEnvironments.markNamed([session.environment])
       try {
         await run(session, ...([...given.slice(0, -2), options] as Given))
       } catch (error) {
         throw await withSimilarKey(error, session)
       } finally {
         // Also after a failure, such as a timeout of `--wait`.
-        const line = session.changedEnvironments.describe()
-        if (line !== '') terminal.err(line)
+        await session.printResults()
       }
     }
 }

@@ -11,6 +11,8 @@ import type { App } from '../types.ts'
 /** Maximum characters of the header. Proxies reject responses with more than 4 KB of headers. */
 const charactersMax = 2_000
 
+const flagsMax = 10
+
 const changesOf = new WeakMap<FastifyRequest, ResourceChange[]>()
 
 /** Returns a listener for the changes of a request, if the request asks for the environments that they affect. */
@@ -22,7 +24,8 @@ export function changeListenerOf(request: FastifyRequest): ((change: ResourceCha
 
 /**
  * Adds the header `Flags-Environments` to the responses of writes that ask for it: the environments in which programs
- * can get other values, also by inheritance and segments. Covers all routes that are registered later.
+ * can get other values, also by inheritance and segments. `Flags-Changed` names the flags of a small write.
+ * Covers all routes that are registered later.
  */
 export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {
   const report: onSendHookHandler = (request, reply, payload, done) => {
@@ -32,10 +35,19 @@ export function reportChangedEnvironments(app: App, ruleset: Ruleset): void {
       const list = [...names].sort().map(encodeURIComponent).join(',')
       const shown = list.length > charactersMax ? list.slice(0, list.lastIndexOf(',', charactersMax)) : list
       if (shown !== '') reply.header('flags-environments', shown)
+      const flags = changedFlags(changes)
+      if (flags !== '' && shown.length + flags.length <= charactersMax) reply.header('flags-changed', flags)
       done(null, payload)
     }, done)
   }
   warnAfterWrites(app, report)
+}
+
+/** Returns `NAMESPACE/KEY` for each flag that was written, or '' if there are too many. */
+function changedFlags(changes: readonly ResourceChange[]): string {
+  const flags = changes.filter(({ kind, after }) => kind === 'flag' && after)
+  if (flags.length > flagsMax) return ''
+  return flags.map(({ namespace, key }) => [namespace, key].map(encodeURIComponent).join('/')).join()
 }
 
 function* changedEnvironments(

@@ -9,11 +9,11 @@ test('target serves a variation to single users, and keeps those that an environ
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--server-only', '--on')
   expect((await run('target', 'f', 'ann@example.org', 'bob', '--serve', 'on')).out).toBe(
-    'Set f to on for ann@example.org, bob.\n',
+    'Set f to on for ann@example.org, bob.\ndefault: On: 2 targets, then everyone\n',
   )
   await run('target', 'f', 'carl', '--serve', 'off', '-e', 'qa')
   const removed = await run('target', 'f', 'bob', '--remove', '-e', 'qa')
-  expect(removed.out).toBe('Removed bob from the targets of f in qa.\n')
+  expect(removed.out).toBe('Removed bob from the targets of f in qa.\nqa: On: 2 targets, then everyone\n')
   await run('target', 'f', 'acme', '--by', 'company', '--serve', 'on')
   expect(await flag('f')).toMatchObject({
     availableTo: ['server'],
@@ -46,7 +46,9 @@ test('experiment starts, shows and ends an experiment, and usage counts evaluati
   await run('rollout', 'f', '50')
   expect((await run('experiment', 'f')).err).toContain('flags-mesh experiment f --event NAME')
   expect((await run('experiment', 'f', '--control', 'on')).code).toBe(2)
-  expect((await run('experiment', 'f', '--event', 'purchase')).out).toBe('f measures purchase, compared with off.\n')
+  expect((await run('experiment', 'f', '--event', 'purchase')).out).toBe(
+    'f measures purchase, compared with off.\ndefault: On for 50%\n',
+  )
   await run('set', 'f', 'experiment.events=[{"name":"purchase","kind":"value","better":"up"}]')
   await run('experiment', 'f', '--event', 'purchase,refund', '--control', 'on')
   expect(await flag('f')).toMatchObject({
@@ -63,7 +65,7 @@ test('experiment starts, shows and ends an experiment, and usage counts evaluati
     /^Not enough data.*\n\nEVENT +VARIATION +USERS +RESULT +COMPARED WITH on\n/,
   )
   expect((await run('usage', 'f', '--days', '1')).out).toMatch(/^VARIATION +EVALUATIONS +SHARE\n(on|off) +1 +100 %\n/)
-  expect((await run('experiment', 'f', '--end')).out).toBe('Ended the experiment of f.\n')
+  expect((await run('experiment', 'f', '--end')).out).toBe('Ended the experiment of f.\ndefault: On for 50%\n')
   expect(await flag('f')).not.toHaveProperty('experiment')
   expect(await run('experiment', 'f', '--end')).toMatchObject({ code: 1, err: 'f has no experiment.\n' })
 })

@@ -118,13 +118,12 @@ export function hasEnvironment(flags: readonly Flag[], name: string): boolean {
 
 /** Changes or deletes flags in one write. */
 export async function change(
-  { api, namespace, changedEnvironments }: Session,
+  { api, namespace }: Session,
   patches: Readonly<Record<string, object | null>>,
   options: CopyOptions & { readonly environment?: string; readonly from?: string; readonly hold?: string },
 ): Promise<Report> {
   const { environment, from, dryRun, reason, hold } = options
   const query = { namespace, environment, from, dryRun: dryRun ? 'true' : undefined, reason, hold }
-  changedEnvironments.markNamed([environment])
   return (await api.request({ method: 'PATCH', path: '/flags', query, body: JSON.stringify(patches) })) as Report
 }
 

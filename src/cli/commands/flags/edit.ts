@@ -17,14 +17,11 @@ import {
 import { typeOfValues } from '../../../evaluation/model/values/typed-values.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { inheriting } from '../../connection/read-environments.ts'
 import { flagsNamed } from '../../connection/read-pages.ts'
-import { parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
+import { formerYesOption, parseLater, reasonOption, type Start, talking } from '../../connection/session.ts'
 import { multipleValues, splitSetting, variationValue, type Warn } from '../../input/patch-from.ts'
-import { endedSchedule, inheritedText, placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
-import { warnOfProduction } from '../../output/production-warning.ts'
+import { endedSchedule, placeOf, timeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { offText } from './off-text.ts'
 
 interface CreateOptions {
   readonly type?: FlagType
@@ -34,7 +31,6 @@ interface CreateOptions {
   readonly tag?: readonly string[]
   readonly serverOnly?: boolean
   readonly on?: boolean
-  readonly yes?: boolean
   readonly reason?: string
 }
 
@@ -84,8 +80,7 @@ export function addRolloutCommand(program: Command, start: Start): void {
       const ended = held ? endedSchedule(key, rolloutIn(held, environment ?? 'default')?.schedule ?? []) : ''
       const flag = (await api.request(request).catch(explainRejection)) as FlagDefinition
       const kept = keepExisting === undefined ? '' : ' Existing users keep their variation.'
-      const off = await offText(session, key, flag)
-      const message = `${rolloutText(flag, environment, at)}${kept}${ended}${off}${unchangedText([flag], environment, 'fallthrough')}\n`
+      const message = `${rolloutText(flag, environment, at)}${kept}${ended}\n`
       await print(flag, () => `${message}${warningsOf(flag, environment)}`)
     }),
   )
@@ -167,10 +162,10 @@ export function addCreateCommand(program: Command, start: Start): void {
     .option('--tag <names...>')
     .option('--server-only', 'hide the flag from browser apps')
     .option('--on', 'enable the flag')
-    .option('--yes', 'do not warn if production inherits --on')
+    .addOption(formerYesOption())
     .addOption(reasonOption())
   talking(create, 'namespace').action(
-    start(async (session, key: string, { on, yes, reason, tag, variation, ...rest }: CreateOptions) => {
+    start(async (session, key: string, { on, reason, tag, variation, ...rest }: CreateOptions) => {
       const { api, namespace, print, warn } = session
       const named = variation && [...new Map(variationsIn(variation, warn))]
       const { type = named && typeOf(named, warn), description, owner, serverOnly } = rest
@@ -201,14 +196,11 @@ export function addCreateCommand(program: Command, start: Start): void {
         query: { namespace, reason },
         body: JSON.stringify(body),
       } as const
-      const inherited = on ? await inheriting({ ...session, environment: undefined }, [{}]) : []
-      session.changedEnvironments.markNamed(inherited)
       if (key.includes(' '))
         warn(`the key has spaces, which URLs and code escape. ${key.toLowerCase().replaceAll(' ', '-')} has none`)
       const flag = await api.request(request)
-      const state = on ? ` and switched it on${inheritedText(inherited)}` : ''
+      const state = on ? ' and switched it on' : ''
       await print(flag, () => `Created ${key}${state}.\n${warningsOf(flag)}`)
-      if (!yes) warnOfProduction(session, [{ key, enabled: false }], inherited)
     }),
   )
 }

@@ -1,5 +1,4 @@
 import { type Command, Option } from 'commander'
-import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
 import { columnsOf, printable } from '../../../base/text/printable.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { pathOf } from '../../connection/api-client.ts'
@@ -7,7 +6,8 @@ import { readPages } from '../../connection/read-pages.ts'
 import { readHeldStops, reportStops } from '../../connection/read-stops.ts'
 import { reasonOption, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { confirmed } from '../../input/confirm.ts'
-import { ago, utcTime } from '../../output/ago.ts'
+import { ago } from '../../output/ago.ts'
+import { describeState } from '../../output/flag-state.ts'
 import { formatTable } from '../../output/table.ts'
 import { addBulkCommands, change, hasEnvironment } from './bulk.ts'
 import { usageWarnings } from './usage-warnings.ts'
@@ -118,16 +118,10 @@ function tableWith(flags: readonly Flag[], shown: readonly string[]): string {
     ...flags.map((flag) => [
       flag.key,
       flag.type,
-      ...shown.map((name) => stateOf(flag, name)),
+      ...shown.map((name) => describeState(flag, name)),
       flag.owner ?? '',
       (flag.tags ?? []).join(),
       `${ago(Date.now() - Date.parse(flag.updatedAt))}${flag.updatedBy ? ` by ${flag.updatedBy}` : ''}`,
     ]),
   ])
-}
-
-/** Summarizes what users get in an environment, and the next scheduled change. */
-function stateOf(flag: Flag, environment: string): string {
-  const next = describeNextStep(flag, environment, Date.now(), utcTime)
-  return `${describeSettings(flag, environment, Date.now())}${next ? ` (${next})` : ''}`
 }

@@ -8,9 +8,7 @@ import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
-import { unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { offText } from './off-text.ts'
 
 interface HoursOptions {
   readonly days?: string
@@ -49,8 +47,7 @@ export function addHoursCommand(program: Command, start: Start): void {
       const query = { namespace, environment, reason }
       const changed = (await api.request({ method: 'PATCH', path, query, ifMatch: version, body })) as Flag
       const when = always ? 'at all times' : `${days ?? 'every day'} ${time ?? '00:00-24:00'} ${timeZone ?? 'UTC'}`
-      const details = `${await offText(session, key, changed)}${unchangedText([changed], environment, 'rules')}`
-      await print(changed, () => `${key} follows its rules ${when}.${details}\n${warningsOf(changed, environment)}`)
+      await print(changed, () => `${key} follows its rules ${when}.\n${warningsOf(changed, environment)}`)
     }),
   )
 }

@@ -1,14 +1,14 @@
 import { type Command, Option } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import type { EnvironmentSettings, Flag, FlagType } from '../../../evaluation/model/model.ts'
+import type { Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
 import { parseTimeout, printReceipt } from '../../await-receipt.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { flagsNamed, readPages } from '../../connection/read-pages.ts'
+import { readPages } from '../../connection/read-pages.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { patchFrom } from '../../input/patch-from.ts'
-import { placeOf, timeOf, unchangedText } from '../../output/change-text.ts'
+import { placeOf, timeOf } from '../../output/change-text.ts'
 import { renamedDependents } from '../../output/renamed-dependents.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 import { change } from './bulk.ts'
@@ -63,10 +63,7 @@ export function addPatchCommands(program: Command, start: Start): void {
       const message = `Changed ${[...patches.keys()].join(', ')}`
       const dependents = place === undefined ? await renamedDependents(session, patches) : new Map<string, object>()
       const names = [...dependents.keys()].join(', ')
-      const renamed = names && ` Also renamed the variation in the conditions of ${names}.`
-      const changed = [...new Set([...patches.values()].flatMap(Object.keys))] as (keyof EnvironmentSettings)[]
-      const flags = isShared ? [] : await flagsNamed(session, keys)
-      const details = renamed + unchangedText(flags, place, ...changed)
+      const details = names && ` Also renamed the variation in the conditions of ${names}.`
       await patch(session, new Map([...patches, ...dependents]), { ...options, environment: place, message, details })
     }),
   )

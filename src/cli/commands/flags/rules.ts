@@ -6,7 +6,6 @@ import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
-import { unchangedText } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
 interface Rule {
@@ -108,6 +107,5 @@ async function write(session: Session, key: string, { rules, version, reason, me
   const query = { namespace, environment, reason }
   const request = { method: 'PATCH', path, query, ifMatch: version, body: JSON.stringify({ rules }) } as const
   const flag = (await api.request(request)) as Flag
-  const unchanged = unchangedText([flag], environment, 'rules')
-  await print(flag, () => `${message}.${unchanged}\n${warningsOf(flag, environment)}`)
+  await print(flag, () => `${message}.\n${warningsOf(flag, environment)}`)
 }

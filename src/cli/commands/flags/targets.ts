@@ -8,9 +8,8 @@ import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { followRename } from '../../connection/follow-renames.ts'
 import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
-import { placeOf, unchangedText } from '../../output/change-text.ts'
+import { placeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
-import { offText } from './off-text.ts'
 
 interface TargetOptions {
   readonly serve?: string
@@ -65,9 +64,7 @@ export function addTargetCommand(program: Command, start: Start): void {
         serve === undefined
           ? `Removed ${users.join(', ')} from the targets of ${key}`
           : `Set ${key} to ${serve} for ${users.join(', ')}`
-      const off = serve === undefined ? '' : await offText(session, key, response)
-      const details = `${off}${unchangedText([response], environment, 'overrides')}`
-      await print(response, () => `${effect}${placeOf(environment)}.${details}\n${warningsOf(response, environment)}`)
+      await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
     }),
   )
 }

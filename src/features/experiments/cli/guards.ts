@@ -8,7 +8,6 @@ import { followRename } from '../../../cli/connection/follow-renames.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
-import { unchangedText } from '../../../cli/output/change-text.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -141,7 +140,7 @@ async function removeGuard(session: Session, guarded: Guarded, { event, reason }
 }
 
 async function writeGuards(
-  { api, namespace, print, changedEnvironments }: Session,
+  { api, namespace, print }: Session,
   { flag, environment, rollout }: Guarded,
   {
     guards,
@@ -153,7 +152,5 @@ async function writeGuards(
   const path = pathOf('flags', flag.key)
   const query = { namespace, reason }
   const written = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
-  changedEnvironments.markNamed([environment])
-  const unchanged = unchangedText([written], environment, 'fallthrough')
-  await print(written, () => `${printable(message)}${unchanged}\n${warningsOf(written, environment)}`)
+  await print(written, () => `${printable(message)}\n${warningsOf(written, environment)}`)
 }

@@ -118,7 +118,6 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
       if (isProposed && plan.stepsMs.length > 1) warn(lateApprovalText)
       throw error
     })
-  session.changedEnvironments.markNamed([environment])
   const follow = `flags-mesh rollouts${scopeOptions({ namespace, environment })}`
   await print(
     written,

@@ -1,0 +1,110 @@
+import { isProduction } from '../../base/production.ts'
+import { firstNames } from '../../base/text/list-text.ts'
+import { printable } from '../../base/text/printable.ts'
+import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { canBeOn } from '../../evaluation/model/stop.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
+import { describeState } from '../output/flag-state.ts'
+import { type ApiClient, type ApiRequest, pathOf } from './api-client.ts'
+import { readEnvironments } from './read-environments.ts'
+
+/** With more environments, those with the same result share a line. */
+const linesMax = 8
+/** Each takes a request. */
+const flagsMax = 10
+
+interface FlagName {
+  readonly namespace: string | undefined
+  readonly key: string
+}
+
+/** Collects what the writes of a command have changed, and says afterwards what users now get. */
+export class Results {
+  /** The flags that requests have named, also without changing them, and those that the node has reported. */
+  readonly #asked: FlagName[] = []
+  readonly #written: FlagName[] = []
+  readonly #changed = new Set<string>()
+  readonly #named = new Set<string>()
+
+  /** Takes a successful request. */
+  take({ method, path, query = {}, body = '{}' }: ApiRequest, headers: Headers): void {
+    // Dry runs and proposals have written no flag.
+    if (query.dryRun || !headers.has('flags-replicated')) return
+    const listIn = (name: string) => headers.get(name)?.split(',') ?? []
+    for (const name of listIn('flags-environments')) this.#changed.add(decodeURIComponent(name))
+    for (const name of listIn('flags-changed')) {
+      const [namespace, key = ''] = name.split('/').map(decodeURIComponent)
+      if (!path.startsWith('/environments') && path !== '/init') this.#written.push({ namespace, key })
+    }
+    const [, collection, segment] = path.split('/').map(decodeURIComponent)
+    this.markNamed(collection === 'environments' ? segment : query.environment)
+    if (collection !== 'flags' || method === 'DELETE') return
+    const keys = segment === undefined ? (method === 'PATCH' ? Object.keys(JSON.parse(String(body))) : []) : [segment]
+    for (const key of keys) this.#asked.push({ namespace: query.namespace, key })
+  }
+
+  /** Notes an environment that the user has named. */
+  markNamed(environment: string | undefined): void {
+    if (environment !== undefined) this.#named.add(environment)
+  }
+
+  /** Returns lines such as `production: On for everyone`, or '' after a change of many flags or of none. */
+  async describe(api: ApiClient): Promise<string> {
+    if (this.#asked.length > flagsMax) return ''
+    const names = [...this.#asked, ...this.#written].filter(
+      (name, index, all) => index === all.findLastIndex((one) => isSame(name, one)),
+    )
+    // The write has succeeded, also if its flag is deleted by now.
+    const read = await Promise.all(names.map((name) => readFlag(api, name).catch(() => undefined)))
+    const found = read.filter((one) => one !== undefined).filter(({ flag }) => renamedTo(flag) === undefined)
+    const lines = found.flatMap(({ flag, environments }) =>
+      linesOf(flag, this.#shownOf(flag, environments)).map((line) =>
+        found.length > 1 ? `${flag.key} in ${line}` : line,
+      ),
+    )
+    return lines.map((line) => `${printable(line)}\n`).join('')
+  }
+
+  /** Names the changed environments instead, unless the user has. */
+  describeOthers(): string {
+    const others = [...this.#changed.difference(this.#named)].filter((name) => name !== defaultEnvironment).sort()
+    if (others.length === 0) return ''
+    return `The change applies to ${printable(new Intl.ListFormat('en').format(others))}.\n`
+  }
+
+  /**
+   * Returns the named and changed environments, or all if the user has named none. Without `init`, a name can be a
+   * mistake. So if its environment is unchanged, this adds those in which the flag is on.
+   */
+  #shownOf(flag: Flag, all: Environments): readonly string[] {
+    const isInitialized = all.some(({ shared }) => shared)
+    const isDoubtful = !isInitialized && this.#changed.isDisjointFrom(this.#named)
+    const isShown = ({ name, startsOff }: Environments[number]) =>
+      this.#named.size === 0 ? startsOff || !isInitialized : isDoubtful && canBeOn(settingsIn(flag, name))
+    const others = all.filter(isShown).map(({ name }) => name)
+    return [...new Set([...others, ...this.#changed]).difference(this.#named), ...this.#named]
+  }
+}
+
+type Environments = ApiResponse<'environments'>['environments']
+
+function isSame(name: FlagName, later: FlagName): boolean {
+  return name.key === later.key && (name.namespace ?? later.namespace) === later.namespace
+}
+
+async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
+  const [flag, environments] = await Promise.all([
+    api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } }) as Promise<Flag>,
+    readEnvironments({ api, namespace }),
+  ])
+  return { flag, environments }
+}
+
+function linesOf(flag: Flag, environments: readonly string[]): readonly string[] {
+  if (environments.length <= linesMax) return environments.map((name) => `${name}: ${describeState(flag, name)}`)
+  const productionFirst = environments.toSorted((a, b) => Number(isProduction(b)) - Number(isProduction(a)))
+  const byState = Map.groupBy(productionFirst, (name) => describeState(flag, name))
+  return Array.from(byState, ([state, names]) => `${firstNames(names, linesMax)}: ${state}`)
+}
