@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { stopActions } from '../evaluation/model/stop.ts'
 
-const stop = () =>
+export const listedStop = () =>
   z.object({
     key: z.string().describe('The key of the flag'),
     environment: z.string(),
@@ -16,5 +16,5 @@ const stop = () =>
   })
 
 /** The response to `GET /stops`. */
-export const stopsResponse = () => z.object({ stops: z.array(stop()).describe('Newest first') })
-export type ListedStop = z.infer<ReturnType<typeof stop>>
+export const stopsResponse = () => z.object({ stops: z.array(listedStop()).describe('Newest first') })
+export type ListedStop = z.infer<ReturnType<typeof listedStop>>

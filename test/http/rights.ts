@@ -222,6 +222,8 @@ export const rights: readonly Right[] = [
       'GET /environments': none,
       'GET /protections': none,
       'GET /freezes': none,
+      'GET /search': ['descriptions', 'other namespaces'],
+      'GET /status': ['other namespaces'],
       'GET /stops': ['authors', 'other environments'],
       'GET /key-patterns': none,
       'GET /default-algorithms': none,

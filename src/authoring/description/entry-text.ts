@@ -1,3 +1,4 @@
+import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
@@ -76,7 +77,8 @@ export function environmentOfEntry({ kind, namespace, key }: LoggedChange): stri
 export function environmentSentence(entry: LoggedChange, time: TimeText): string | undefined {
   if (entry.kind !== 'protection' && entry.kind !== 'environment') return undefined
   const environment = environmentOfEntry(entry)
-  const place = entry.namespace === 'default' ? environment : `${environment} of ${entry.namespace}`
+  const home = entry.namespace === allNamespaces ? 'all namespaces' : entry.namespace
+  const place = home === 'default' ? environment : `${environment} of ${home}`
   if (entry.kind === 'environment') return `Environment ${place} ${changeVerb(entry)}`
   const { approvals, frozen, keyPattern, defaultAlgorithm } = (entry.after ?? {}) as Protection
   if (defaultAlgorithm) return `New percentages in ${entry.key} use the algorithm ${defaultAlgorithm}`

@@ -28,14 +28,14 @@ export class RestrictionTable<Row extends Restriction, Data> {
     return rows.sort((a, b) => compare(a.namespace, b.namespace) || compare(a.environment, b.environment))
   }
 
-  /** Returns the rows that apply to a namespace, each with its name. They are the same objects in each call. */
+  /** Returns the rows that apply to a namespace, with its name, and the strictest last. The objects are stable. */
   of(namespace: string): readonly Row[] {
     const rows = this.#table.rows().flatMap((row) => {
       if (row.namespace !== allNamespaces) return row.namespace === namespace ? row : []
       const copy = () => memoize(namespacesCachedMax, (name) => ({ ...row, namespace: name }))
       return this.#copies.getOrInsertComputed(row, copy)(namespace)
     })
-    return rows.sort((a, b) => compare(a.environment, b.environment))
+    return rows.sort((a, b) => compare(a.environment, b.environment) || (a.approvals ?? 0) - (b.approvals ?? 0))
   }
 
   get(place: Place): Row | undefined {

@@ -30,7 +30,7 @@ export async function warnOfUnknownEnvironment(session: Session, environment: st
 export async function readEnvironments({
   api,
   namespace,
-}: Pick<Session, 'api' | 'namespace'>): Promise<ApiResponse<'environments'>['environments']> {
+}: Session): Promise<ApiResponse<'environments'>['environments']> {
   try {
     const response = await api.request({ method: 'GET', path: '/environments', query: { namespace } })
     return (response as ApiResponse<'environments'>).environments

@@ -8,7 +8,6 @@ import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { describeState } from '../output/flag-state.ts'
 import { type ApiClient, type ApiRequest, pathOf } from './api-client.ts'
-import { readEnvironments } from './read-environments.ts'
 
 /** With more environments, those with the same result share a line. */
 const linesMax = 8
@@ -30,8 +29,7 @@ export class Results {
 
   /** Takes a successful request. */
   take({ method, path, query = {}, body = '{}' }: ApiRequest, headers: Headers): void {
-    // Dry runs and proposals have written no flag.
-    if (query.dryRun || !headers.has('flags-replicated')) return
+    if (query.dryRun) return
     const listIn = (name: string) => headers.get(name)?.split(',') ?? []
     for (const name of listIn('flags-environments')) this.#changed.add(decodeURIComponent(name))
     for (const name of listIn('flags-changed')) {
@@ -40,7 +38,8 @@ export class Results {
     }
     const [, collection, segment] = path.split('/').map(decodeURIComponent)
     this.markNamed(collection === 'environments' ? segment : query.environment)
-    if (collection !== 'flags' || method === 'DELETE') return
+    // A proposal has written no flag.
+    if (collection !== 'flags' || method === 'DELETE' || !headers.has('flags-replicated')) return
     const keys = segment === undefined ? (method === 'PATCH' ? Object.keys(JSON.parse(String(body))) : []) : [segment]
     for (const key of keys) this.#asked.push({ namespace: query.namespace, key })
   }
@@ -95,10 +94,16 @@ function isSame(name: FlagName, later: FlagName): boolean {
 }
 
 async function readFlag(api: ApiClient, { namespace, key }: FlagName) {
-  const [flag, environments] = await Promise.all([
-    api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } }) as Promise<Flag>,
-    readEnvironments({ api, namespace }),
-  ])
+  const read = <Body>(path: string) => api.request({ method: 'GET', path, query: { namespace } }) as Promise<Body>
+  const flag = await read<Flag>(pathOf('flags', key))
+  // Nodes of 0.3.0 and earlier have no such route.
+  const named = [defaultEnvironment, ...Object.keys(flag.environments ?? {})].map((name) => ({
+    name,
+    startsOff: false,
+  }))
+  const { environments } = await read<ApiResponse<'environments'>>('/environments').catch(() => ({
+    environments: named,
+  }))
   return { flag, environments }
 }
 

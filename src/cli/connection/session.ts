@@ -3,12 +3,10 @@ import { z } from 'zod'
 import { withOffsetColon } from '../../base/offset-colon.ts'
 import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
-import type { Flag } from '../../evaluation/model/model.ts'
 import { parseRelativeTime } from '../../evaluation/model/relative-time.ts'
-import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
-import { CommandError, RejectedError } from '../command-error.ts'
 import type { Terminal } from '../output/terminal.ts'
 import { type ApiClient, createApiClient, credentialsOf } from './api-client.ts'
+import { withMeantFlag } from './meant-flag.ts'
 import { Results } from './results.ts'
 import { readFreshProfile } from './sign-in.ts'
 
@@ -182,17 +180,6 @@ export async function yamlOf(value: unknown): Promise<string> {
   return stringify(value, { lineWidth: 0, compat: 'yaml-1.1' })
 }
 
-/** Adds the key of an existing flag to the error for a misspelled one. */
-async function withSimilarKey(error: unknown, { api, namespace }: Session): Promise<unknown> {
-  if (!(error instanceof RejectedError)) return error
-  const [, key] = /^There is no flag "([^"]+)"\.$/.exec(error.detail) ?? []
-  if (key === undefined) return error
-  // One page is sufficient for a suggestion. The caller reports the first error in every case.
-  const page = await api.request({ method: 'GET', path: '/flags', query: { namespace } }).catch(() => null)
-  const similar = (page as { readonly flags?: readonly Flag[] } | null)?.flags?.find((one) => areSimilar(one.key, key))
-  return similar ? new CommandError(`${error.message} Did you mean ${similar.key}?`, error.exitCode) : error
-}
-
 /**
  * Converts functions that receive a session to actions of commander: `start(async (session, key: string, options:
  * Options) => …)`. Includes options of parent commands, because commander assigns shared options to the parent. Rejects
@@ -209,7 +196,7 @@ export function sessionStarter(env: NodeJS.ProcessEnv, terminal: Terminal) {
       try {
         await run(session, ...([...given.slice(0, -2), options] as Given))
       } catch (error) {
-        throw await withSimilarKey(error, session)
+        throw await withMeantFlag(error, session)
       } finally {
         // Also after a failure, such as a timeout of `--wait`.
         await session.printResults()

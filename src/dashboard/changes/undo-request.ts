@@ -6,7 +6,9 @@ export function remedyOf(entry: AuditEntry): 'undo' | 'redo' | undefined {
   if ((kind !== 'flag' && kind !== 'segment') || isScheduled(entry) || entry.explains) return undefined
   // The log no longer has the earlier version.
   if (before === null && beforeVersion !== null) return undefined
-  return conflict && after !== null ? 'redo' : 'undo'
+  if (conflict && after !== null) return 'redo'
+  // The undo of a creation would delete without the question of Delete.
+  return before === null ? undefined : 'undo'
 }
 
 /** True for a step of a schedule, which has the version of the write that scheduled it. */

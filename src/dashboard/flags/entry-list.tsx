@@ -54,7 +54,13 @@ function writesOf(entries: readonly AuditEntry[]): readonly Write[] {
     if (write) write.push(entry)
     else writes.set(name, [entry])
   }
-  return [...writes.values()]
+  return [...writes.values()].map(withoutProposal)
+}
+
+/** The changes of an approved proposal name their approvers, so its own entry adds nothing. */
+function withoutProposal(write: Write): Write {
+  const [first, ...others] = write.filter(({ kind }) => kind !== 'proposal')
+  return first ? [first, ...others] : write
 }
 
 function nameOf({ kind, key, version }: AuditEntry): string {

@@ -20,10 +20,11 @@ import { Ago } from '../components/time.tsx'
 import { flagPath, proposalPath } from '../screens/paths.ts'
 import { needsApproval } from '../state/approvals.ts'
 import { members } from '../state/mesh.ts'
-import { may, self } from '../state/scope.ts'
+import { may, namespace, self } from '../state/scope.ts'
 import { redo, undo } from '../state/undo.ts'
 import { texts } from '../texts.ts'
 import { DifferenceList } from './difference-list.tsx'
+import { ScopedLink } from './scoped-link.tsx'
 
 const t = texts.entry
 
@@ -136,6 +137,8 @@ function approvalText(approval: NonNullable<AuditEntry['approval']>): string {
 
 function Subject({ entry }: { readonly entry: AuditEntry }) {
   const { kind, key, before, after } = entry
+  if (kind === 'flag' && entry.namespace && entry.namespace !== namespace.value)
+    return <ScopedLink namespace={entry.namespace} name={key} path={flagPath(key)} />
   if (kind === 'flag') return <KeyLink name={key} to={flagPath(key)} />
   const about = kind === 'segment' ? undefined : (after ?? before)
   if (kind === 'proposal')

@@ -5,7 +5,8 @@ import { pathOf } from '../api/client.ts'
 import { SelectField, TextField } from '../components/fields.tsx'
 import { FormDialog } from '../components/form-dialog.tsx'
 import { changeFlags } from '../state/bulk.ts'
-import { chooseEnvironment, environments, flags } from '../state/scope.ts'
+import { loadDeclared } from '../state/declared.ts'
+import { chooseEnvironment, environments, flags, namespaceOfSettings } from '../state/scope.ts'
 import { show } from '../state/toast.ts'
 import { write } from '../state/writes.ts'
 import { taskTexts } from '../texts/tasks.ts'
@@ -30,8 +31,9 @@ function Naming() {
   async function create(): Promise<void> {
     await write('', pathOf('environments', name), {
       method: 'PUT',
-      query: from === inherited ? { inherit: 'true' } : {},
+      query: { namespace: namespaceOfSettings.peek(), inherit: from === inherited ? 'true' : undefined },
     })
+    void loadDeclared()
     const all = [...flags.peek().values()]
     if (from === inherited) show({ text: t.doneInheriting(name) })
     else if (from === '' || all.length === 0) show({ text: t.done(name) })

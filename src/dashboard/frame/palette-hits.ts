@@ -1,8 +1,9 @@
 import { describeSettings } from '../../authoring/description/settings-text.ts'
+import type { SearchResult } from '../../schemas/overview.ts'
 import type { Flag, Segment } from '../api/types.ts'
 import type { IconName } from '../components/icon.tsx'
 import { flagPath, segmentPath, userPath } from '../screens/paths.ts'
-import { environment, flags } from '../state/scope.ts'
+import { environment, flags, namespace } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 
 /** A search result. */
@@ -11,6 +12,8 @@ export interface Hit {
   readonly label: string
   readonly path: string
   readonly note?: string
+  /** Set if the result is in another namespace. */
+  readonly namespace?: string
   /** The flag, if the result is one. */
   readonly flag?: Flag
 }
@@ -43,6 +46,19 @@ export function wordsOf({ name, description, owner, tags }: Flag): string {
 
 function noteOf(flag: Flag): string {
   return texts.palette.state(describeSettings(flag, environment.value, Date.now()), environment.value)
+}
+
+export function distantHits(found: SearchResult['flags']): readonly Hit[] {
+  return found
+    .filter((flag) => flag.namespace !== namespace.value)
+    .slice(0, flagsShownMax)
+    .map((flag) => ({
+      icon: 'flag',
+      label: flag.key,
+      path: flagPath(flag.key),
+      note: flag.namespace,
+      namespace: flag.namespace,
+    }))
 }
 
 export function segmentHits(wanted: string, segments: readonly Segment[]): readonly Hit[] {

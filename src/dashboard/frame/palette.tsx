@@ -1,17 +1,19 @@
 import { signal } from '@preact/signals'
 import { useState } from 'preact/hooks'
 import { useLocation } from 'preact-iso/router'
+import type { SearchResult } from '../../schemas/overview.ts'
 import { Dialog } from '../components/dialog.tsx'
 import type { IconName } from '../components/icon.tsx'
 import { Icon } from '../components/icon.tsx'
-import { NotLoaded } from '../components/states.tsx'
+import { ErrorMessage, NotLoaded } from '../components/states.tsx'
 import { toggle } from '../flags/switch.tsx'
 import { paths } from '../screens/paths.ts'
+import { chooseNamespace } from '../state/connection.ts'
 import { environment } from '../state/scope.ts'
-import { useSegments } from '../state/use-response.ts'
+import { useResponse, useSegments } from '../state/use-response.ts'
 import { texts } from '../texts.ts'
 import { features } from './lazy-screen.tsx'
-import { flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
+import { distantHits, flagHits, type Hit, segmentHits, userHits } from './palette-hits.ts'
 
 export const isSearching = signal(false)
 const t = texts.palette
@@ -27,18 +29,21 @@ function Search() {
   const [chosen, setChosen] = useState(0)
   const { body: segments = [], problem } = useSegments()
   const wanted = text.trim().toLowerCase()
+  const found = useResponse<SearchResult>('/search', { text: wanted.slice(0, 200) })
   const groups = [
     { label: t.flags, hits: flagHits(wanted) },
     { label: texts.screens.segments, hits: segmentHits(wanted, segments) },
     { label: t.go, hits: screenHits(wanted) },
+    { label: t.elsewhere, hits: wanted === '' ? [] : distantHits(found.body?.flags ?? []) },
     { label: texts.screens.user, hits: userHits(text) },
   ]
   const hits = groups.flatMap((group) => group.hits)
   const close = () => {
     isSearching.value = false
   }
-  const open = ({ path }: Hit) => {
+  const open = ({ path, namespace }: Hit) => {
     close()
+    if (namespace !== undefined) void chooseNamespace(namespace)
     route(path)
   }
   function onKey(event: KeyboardEvent): void {
@@ -77,6 +82,7 @@ function Search() {
           <Group {...group} all={hits} chosen={chosen} text={text} onOpen={open} onPoint={setChosen} />
         ))}
       </div>
+      {found.problem && <ErrorMessage problem={found.problem} />}
       <NotLoaded what="segments" problem={problem} />
       <footer>
         <span>↑↓ {t.choose}</span>

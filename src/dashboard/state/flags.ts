@@ -2,6 +2,7 @@ import { signal } from '@preact/signals'
 import { isOlder } from '../../evaluation/model/version-order.ts'
 import { get, noteLoad } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
+import { loadDeclared } from './declared.ts'
 import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
 import { flags, namespace, unused } from './scope.ts'
 
@@ -36,6 +37,7 @@ export function forgetFlags(): void {
 async function loadFlags(signal: AbortSignal): Promise<void> {
   const read = new Map<string, Flag>()
   let cursor: string | undefined
+  void loadDeclared()
   const loadingUse = isLoaded.peek() ? undefined : loadUnused()
   do {
     const page: Page = await get('/flags', { namespace: namespace.peek(), limit: pageSize, cursor })

@@ -32,6 +32,12 @@ export const flags = signal<ReadonlyMap<string, Flag>>(new Map())
 /** The environments that no service uses. Set before the first flags, so that no column moves under the pointer. */
 export const unused = signal<readonly string[]>([])
 
+/** The environments that `init` has declared for all namespaces. */
+export const declared = signal<readonly string[]>([])
+
+/** The namespace for settings of an environment. After `init`, they apply to all. */
+export const namespaceOfSettings = computed(() => (declared.value.length > 0 ? undefined : namespace.value))
+
 /** Returns the name of an environment. A `default` without services only has the settings that others inherit. */
 export function environmentLabel(name: string): string {
   return name === 'default' && unused.value.includes(name) ? texts.header.baseSettings : name
@@ -42,7 +48,7 @@ export function environmentLabel(name: string): string {
  * others. `default` is first, or last if it is unused.
  */
 export const environments = computed<readonly string[]>(() => {
-  const names = new Set(['default'])
+  const names = new Set(['default', ...declared.value])
   for (const { environments } of flags.value.values()) for (const name in environments) names.add(name)
   if (chosenEnvironment.value !== '') names.add(chosenEnvironment.value)
   const allowed = self.value?.environments
@@ -75,4 +81,20 @@ export function chooseEnvironment(name: string): void {
 /** Returns whether the key has this role or a higher one. */
 export function may(role: Role): boolean {
   return self.value !== undefined && roles.indexOf(self.value.role) >= roles.indexOf(role)
+}
+
+/** Returns the most important environments in their usual order, so that all screens show the same ones. */
+export function mainEnvironments(count: number): readonly string[] {
+  const names = environments.value
+  const others = names.filter((name) => name !== 'default').toReversed()
+  const kept = [
+    ...new Set([
+      environment.value,
+      ...names.filter(isProduction),
+      ...declared.value.filter((name) => names.includes(name)),
+      ...others,
+      ...names,
+    ]),
+  ].slice(0, count)
+  return names.filter((name) => kept.includes(name))
 }

@@ -1,4 +1,4 @@
-import { type Issue, Problem } from '../api/client.ts'
+import { ask, type Issue, Problem } from '../api/client.ts'
 import type { AuditEntry } from '../api/types.ts'
 import { changeWords } from '../changes/lines.ts'
 import { exactTime } from '../components/format.ts'
@@ -36,8 +36,19 @@ export function redo(entry: AuditEntry): Promise<void> {
 /** Shows the result of the last write with its progress and an Undo button. */
 export function showWritten(text: string, more: Pick<Toast, 'explain' | 'undo'> = {}): void {
   const travel = lastWrite.peek()
-  const undo = travel && (() => void undoWrite({ version: travel.version }))
+  const undo = travel && (() => void undoUnlessDeleting(travel.version).catch(showProblem))
   show({ text, travel, undo, ...more })
+}
+
+/** Asks first if the write has created something, as an import or a restore does. */
+async function undoUnlessDeleting(version: string): Promise<void> {
+  const options = { method: 'POST', body: { version, dryRun: true }, warnings: 'caller' } as const
+  const planned = await ask<{ readonly deleted: number }>('/undo', options).catch((error) => {
+    // The undo itself explains a rejection.
+    if (!(error instanceof Problem && error.status < 500)) throw error
+  })
+  if (!planned?.body.deleted) return undoWrite({ version })
+  show({ text: taskTexts.undo.deletes(planned.body.deleted), undo: () => void undoWrite({ version }) })
 }
 
 /** Undoes a write, in all namespaces that it changed, or the change of one flag or segment. */

@@ -33,6 +33,11 @@ export const changesTexts = {
   },
 
   now: {
+    stops: 'Stopped flags',
+    releases: 'Running releases',
+    proposals: 'Waiting proposals',
+    none: 'None in any namespace',
+    showAll: (count: number) => `Show all ${count}`,
     count: (count: number, hours: number, hasMore: boolean) =>
       `${hasMore ? `${count.toLocaleString('en')}+ changes` : counted(count, 'change')} in the last ${hours === 1 ? 'hour' : `${hours} hours`}, on all nodes`,
     hours: (hours: number) => `${hours} h`,

@@ -52,6 +52,7 @@ export const frameTexts = {
   },
 
   palette: {
+    elsewhere: 'In other namespaces',
     label: 'Search',
     placeholder: 'Search flags, segments and screens',
     flags: 'Flags',

@@ -37,6 +37,8 @@ export const taskTexts = {
     cut: (count: number) => `The list shows only ${count} of them.`,
     heading: 'Undo all of these changes?',
     text: 'Changed flags get their earlier settings back, and created ones are deleted. Flags with newer changes stay.',
+    deletes: (count: number) =>
+      `This deletes ${count === 1 ? 'a flag or segment' : `${count} flags and segments`}. Undo anyway?`,
     done: 'Change undone',
     kept: (count: number) => `${flagCount(count)} with newer changes stayed`,
     changedSince: (key = 'This') =>
@@ -44,6 +46,12 @@ export const taskTexts = {
   },
   environment: {
     create: 'New environment',
+    declare: 'Set up environments',
+    declareNow: 'Set up',
+    firstVisit: 'Keep tests apart from production before you create flags.',
+    names: 'Environments',
+    declareHint: 'All namespaces get them. New flags are off there, and each change must name its environment.',
+    inAllNamespaces: (name: string) => `${name} in all namespaces`,
     createNow: 'Create environment',
     option: 'New environment…',
     name: 'Name',

@@ -18,6 +18,7 @@ test('administrators are warned before they remove their own access, and the log
 test('only changes of flags and segments have an Undo button', async () => {
   const node = await createPeopleTestbed()
   await node.as(adminKey, 'POST', '/flags', { key: 'checkout' })
+  await node.as(adminKey, 'PATCH', '/flags/checkout', { enabled: true })
   const page = await openPage(node, '/ui/now', adminKey)
   await page.text('Access granted: groups = staff, write')
   await page.text('checkout created')

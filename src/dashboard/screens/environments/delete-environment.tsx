@@ -3,7 +3,8 @@ import { effectOfRemoval } from '../../../authoring/edits/removed-environment.ts
 import { pathOf } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
-import { chooseEnvironment, flags } from '../../state/scope.ts'
+import { loadDeclared } from '../../state/declared.ts'
+import { chooseEnvironment, declared, flags, namespaceOfSettings } from '../../state/scope.ts'
 import { show, showProblem } from '../../state/toast.ts'
 import { write } from '../../state/writes.ts'
 import { taskTexts } from '../../texts/tasks.ts'
@@ -15,7 +16,11 @@ export function DeleteEnvironment({ name }: { readonly name: string }) {
   const [isAsking, setAsking] = useState(false)
   const { switched, retargeted } = effectOfRemoval(flags.value.values(), name)
   async function remove(reason?: string): Promise<void> {
-    await write('', pathOf('environments', name), { method: 'DELETE', query: { reason } })
+    await write('', pathOf('environments', name), {
+      method: 'DELETE',
+      query: { namespace: namespaceOfSettings.peek(), reason },
+    })
+    void loadDeclared()
     chooseEnvironment('default')
     show({ text: t.deleted(name) })
   }
@@ -26,7 +31,7 @@ export function DeleteEnvironment({ name }: { readonly name: string }) {
       </Button>
       {isAsking && (
         <ReasonDialog
-          heading={t.removeHeading(name)}
+          heading={t.removeHeading(declared.value.length > 0 ? t.inAllNamespaces(name) : name)}
           text={t.removeText(switched, retargeted)}
           action={taskTexts.remove.action}
           isGrave

@@ -1,28 +1,38 @@
+import { useState } from 'preact/hooks'
 import { servedIn } from '../../../evaluation/model/served.ts'
 import type { Flag } from '../../api/types.ts'
 import { stateWords } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
 import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
-import { chooseEnvironment, environment, environmentLabel, environments, isProduction } from '../../state/scope.ts'
+import {
+  chooseEnvironment,
+  environment,
+  environmentLabel,
+  environments,
+  isProduction,
+  mainEnvironments,
+} from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.flag
-/** The menu of the header has all environments. */
 const tilesMax = 5
 
 /** Shows who gets the flag in each environment. A click selects the environment, and only its tile has a switch. */
 export function EnvironmentTiles({ flag }: { readonly flag: Flag }) {
   const all = environments.value
-  const first = new Set([environment.value, ...all.filter(isProduction), ...all].slice(0, tilesMax))
+  const [areAllShown, setAllShown] = useState(false)
+  const shown = areAllShown ? all : mainEnvironments(tilesMax)
   return (
     <div class="tiles">
-      {all
-        .filter((name) => first.has(name))
-        .map((name) => (
-          <Tile key={name} flag={flag} name={name} />
-        ))}
-      {all.length > first.size && <span class="quiet">{t.moreEnvironments(all.length - first.size)}</span>}
+      {shown.map((name) => (
+        <Tile key={name} flag={flag} name={name} />
+      ))}
+      {all.length > shown.length && (
+        <button type="button" class="link" onClick={() => setAllShown(true)}>
+          {t.moreEnvironments(all.length - shown.length)}
+        </button>
+      )}
     </div>
   )
 }

@@ -1,6 +1,6 @@
 import { Menu } from '../../components/menu.tsx'
 import { isNarrow, widthPx } from '../../components/use-window.ts'
-import { environment, environments, isProduction } from '../../state/scope.ts'
+import { environment, environments, mainEnvironments } from '../../state/scope.ts'
 import { stored } from '../../state/stored.ts'
 import { texts } from '../../texts.ts'
 
@@ -16,14 +16,7 @@ export function shownColumns(): readonly string[] {
   const selected = chosen.value.split(',').filter((name) => names.includes(name))
   // Selected columns replace the evaluations, the owner and the lifecycle.
   if (selected.length > 0) return selected.slice(0, widthPx.value > 1_200 ? fitting + 3 : fitting)
-  const wanted = new Set([
-    environment.value,
-    ...names.filter(isProduction),
-    ...names.filter((name) => name !== 'default').toReversed(),
-    ...names,
-  ])
-  const kept = [...wanted].slice(0, fitting)
-  return names.filter((name) => kept.includes(name))
+  return mainEnvironments(fitting)
 }
 
 /** True if the columns need the space of those that are the same in all environments. */

@@ -1,7 +1,7 @@
 import { pathOf } from '../../api/client.ts'
 import type { Flag } from '../../api/types.ts'
 import { deleteFlags } from '../../state/bulk.ts'
-import { flags } from '../../state/scope.ts'
+import { declared, flags, isProduction } from '../../state/scope.ts'
 import { showProblem } from '../../state/toast.ts'
 import { showWritten } from '../../state/undo.ts'
 import { write } from '../../state/writes.ts'
@@ -58,7 +58,15 @@ export function exampleFlags(): readonly Flag[] {
 
 export async function addExamples(): Promise<void> {
   try {
-    await write('', '/import', { method: 'POST', body: examples })
+    const stages = declared.peek().filter((name) => !isProduction(name))
+    const inStages = examples.flags.map(({ enabled = false, ...flag }) => ({
+      ...flag,
+      environments: Object.fromEntries(stages.map((name) => [name, { enabled }])),
+    }))
+    await write('', '/import', {
+      method: 'POST',
+      body: stages.length > 0 ? { ...examples, flags: inStages } : examples,
+    })
     showWritten(t.examplesAdded)
   } catch (error) {
     showProblem(error)

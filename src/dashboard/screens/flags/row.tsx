@@ -17,13 +17,15 @@ interface RowProps {
   readonly environments: readonly string[]
   /** Starts at 1, including the header. */
   readonly index: number
+  /** The optional columns that have content. */
+  readonly filled: Readonly<Record<'day' | 'owner' | 'lifecycle', boolean>>
   readonly day: Day | undefined
   /** Set if the flag is a candidate for removal. */
   readonly stale: Staleness | undefined
   readonly selection: Selection
 }
 
-export function FlagRow({ flag, environments, index, day, stale, selection }: RowProps) {
+export function FlagRow({ flag, environments, index, filled, day, stale, selection }: RowProps) {
   const about = flag.description ?? flag.name ?? flag.tags?.join(', ')
   return (
     <tr aria-rowindex={index}>
@@ -43,15 +45,21 @@ export function FlagRow({ flag, environments, index, day, stale, selection }: Ro
           <InEnvironment flag={flag} name={name} />
         </td>
       ))}
-      <td class="desk">
-        <DaySpark day={day} flagKey={flag.key} />
-      </td>
-      <td class="muted desk" title={flag.owner}>
-        {flag.owner}
-      </td>
-      <td class="muted desk">
-        <Lifecycle flag={flag} stale={stale} />
-      </td>
+      {filled.day && (
+        <td class="desk">
+          <DaySpark day={day} flagKey={flag.key} />
+        </td>
+      )}
+      {filled.owner && (
+        <td class="muted desk" title={flag.owner}>
+          {flag.owner}
+        </td>
+      )}
+      {filled.lifecycle && (
+        <td class="muted desk">
+          <Lifecycle flag={flag} stale={stale} />
+        </td>
+      )}
       <td class="muted wide-only" title={flag.updatedBy}>
         <span class="twolines changed">
           <Ago at={flag.updatedAt} by={flag.updatedBy} />

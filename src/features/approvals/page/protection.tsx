@@ -5,10 +5,11 @@ import { SelectField } from '../../../dashboard/components/fields.tsx'
 import { Card } from '../../../dashboard/components/layout.tsx'
 import { EnvironmentBadge } from '../../../dashboard/components/reason-dialog.tsx'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
-import { environments, may, namespace } from '../../../dashboard/state/scope.ts'
+import { environments, may, namespace, namespaceOfSettings } from '../../../dashboard/state/scope.ts'
 import { provider, readProvider } from '../../../dashboard/state/session.ts'
 import { show, showProblem } from '../../../dashboard/state/toast.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
+import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import type { ProtectionList } from '../schemas.ts'
 import { protectionTexts as t } from './texts.ts'
 
@@ -16,17 +17,22 @@ const choices = [0, 1, 2, 3]
 
 /** Sets how many people must approve a change of an environment. Hidden on nodes without sign-in. */
 export function Protection() {
-  const query = { namespace: namespace.value }
-  const { body, problem, again } = useResponse<ProtectionList>('/protections', query)
+  const { body, problem, again } = useResponse<ProtectionList>('/protections', { namespace: namespace.value })
   useEffect(() => void readProvider(), [])
   const required = new Map(body?.protections.map(({ environment, approvals }) => [environment, approvals]))
   if (required.size === 0 && !provider.value?.issuer) return null
   async function set(environment: string, approvals: number): Promise<void> {
     const path = `/protections/${encodeURIComponent(environment)}`
+    const query = { namespace: namespaceOfSettings.peek() }
     try {
       const options = approvals === 0 ? { method: 'DELETE', query } : { method: 'PUT', query, body: { approvals } }
       const response = await ask(path, { ...options, warnings: 'caller' })
-      show({ text: withWarnings(t.saved(environment), warningsOf(response)) })
+      show({
+        text: withWarnings(
+          t.saved(query.namespace ? environment : taskTexts.environment.inAllNamespaces(environment)),
+          warningsOf(response),
+        ),
+      })
     } catch (error) {
       showProblem(error)
     }

@@ -18,7 +18,7 @@ import { createAndDeleteRoutes } from './resource-writes.ts'
 import { rolloutRoute } from './rollout.ts'
 
 /** Characters of a search, far more than people type. */
-const searchCharactersMax = 200
+export const searchCharactersMax = 200
 
 const shownAs = key.optional().describe('Return the settings of this environment')
 const listQuery = z.strictObject({
@@ -108,9 +108,7 @@ function shown(request: FastifyRequest, flag: Flag, environment: string | undefi
 /** Returns the flags with all words, or those with any word if there is none. */
 function flagsWith(words: string, flags: readonly Flag[]): readonly Flag[] {
   const wanted = [...new Set(words.toLowerCase().split(/\s+/).filter(Boolean))]
-  const texts = flags.map(({ key, name = '', description = '', owner = '', tags = [] }) =>
-    [key, name, description, owner, ...tags].join('\n').toLowerCase(),
-  )
+  const texts = flags.map(searchedText)
   const all = flags.filter((_, i) => wanted.every((word) => texts[i]?.includes(word)))
   return all.length > 0 ? all : flags.filter((_, i) => wanted.some((word) => texts[i]?.includes(word)))
 }
@@ -119,4 +117,9 @@ function existing(catalog: Catalog, namespace: string, key: string): Flag {
   const flag = catalog.flags.get(namespace, key)
   if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
   return flag
+}
+
+/** Returns what a search covers, in lower case. */
+export function searchedText({ key, name, description, owner, tags = [] }: Flag): string {
+  return [key, name, description, owner, ...tags].join('\n').toLowerCase()
 }

@@ -1,9 +1,11 @@
 import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
 import { forEachYielding } from '../../../base/pauses/yield-every.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import { type ListedStop, stopsResponse } from '../../../schemas/stops.ts'
 import { reading } from '../../access/access.ts'
@@ -29,23 +31,33 @@ export function stopsRoute(app: App, { catalog: { ruleset, currentKey } }: Pick<
     },
     schema: { querystring: stopsQuery },
     async handler({ query, view }) {
-      const nowMs = nodeTime.wallMs()
-      const asked = query.environment === undefined ? view.environments : [query.environment]
-      const inForce: FlagStop[] = []
-      const all = ruleset.stops(query.namespace, query.key && currentKey(query.namespace, query.key))
-      await forEachYielding(all, (stop) => {
-        const flag = ruleset.flag(stop.namespace, stop.key)
-        if (!flag || (query.held && !stop.held)) return
-        if ((asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))) inForce.push(stop)
-      })
-      const stops = inForce
-        .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
-        .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {
-          return { key, environment, action, held, at, version: stamp, ...(view.authors && { by, reason }) }
-        })
-      return { stops }
+      return {
+        stops: await listStops(ruleset, view, { ...query, key: query.key && currentKey(query.namespace, query.key) }),
+      }
     },
   })
+}
+
+/** Returns the stops in force that a caller sees, newest first. */
+export async function listStops(
+  ruleset: Ruleset,
+  view: Permissions,
+  query: z.infer<typeof stopsQuery>,
+): Promise<ListedStop[]> {
+  const nowMs = nodeTime.wallMs()
+  const asked = query.environment === undefined ? view.environments : [query.environment]
+  const inForce: FlagStop[] = []
+  const all = ruleset.stops(query.namespace, query.key)
+  await forEachYielding(all, (stop) => {
+    const flag = ruleset.flag(stop.namespace, stop.key)
+    if (!flag || (query.held && !stop.held)) return
+    if ((asked ?? [stop.environment]).some((name) => appliesIn(stop, flag, name, nowMs))) inForce.push(stop)
+  })
+  return inForce
+    .sort((a, b) => (a.stamp < b.stamp ? 1 : -1))
+    .map(({ key, environment, action, held, at, stamp, by, reason }): ListedStop => {
+      return { key, environment, action, held, at, version: stamp, ...(view.authors && { by, reason }) }
+    })
 }
 
 function appliesIn(stop: FlagStop, flag: Flag, environment: string, nowMs: number): boolean {

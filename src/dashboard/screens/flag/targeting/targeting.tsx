@@ -93,7 +93,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
       heading={t.heading}
       head={
         <>
-          <span class="quiet">{t.order}</span>
+          <span class="quiet">{servedIn(flag, environment.value, now.value).enabled ? t.order : t.whenOn}</span>
           <span class="grow" />
           {may('write') && (
             <Button look="ghost" icon="plus" onClick={add}>

@@ -1,0 +1,84 @@
+import type { Command } from 'commander'
+import { changeVerb } from '../../authoring/description/entry-text.ts'
+import { counted } from '../../authoring/description/words.ts'
+import { allNamespaces } from '../../base/register-keys.ts'
+import { firstNames } from '../../base/text/list-text.ts'
+import { stopText } from '../../evaluation/model/stop.ts'
+import type { CompanyStatus } from '../../schemas/overview.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
+import { type Start, talking } from '../connection/session.ts'
+import { ago, utcTime } from '../output/ago.ts'
+import { entryDetails } from '../output/entry-details.ts'
+import { formatTable } from '../output/table.ts'
+
+/** Rows of a section. `--json` has all. */
+const rowsMax = 15
+const changesMax = 10
+
+type Rows = readonly (readonly string[])[]
+
+/** `status`. */
+export function addStatusCommand(program: Command, start: Start): void {
+  const status = program
+    .command('status')
+    .description('show stopped flags, running releases, proposals, last changes and nodes, for all namespaces')
+    .option('-n, --namespace <name>', 'only this namespace')
+  talking(status).action(
+    start(async ({ api, print }, { namespace }: { readonly namespace?: string }) => {
+      const read = <Body>(path: string, query = {}) => api.request({ method: 'GET', path, query }) as Promise<Body>
+      const [company, { proposals }, { entries }, mesh] = await Promise.all([
+        read<CompanyStatus>('/status', { namespace }),
+        read<{ readonly proposals: readonly ApiResponse<'proposal'>[] }>('/proposals', { namespace }),
+        read<ApiResponse<'audit'>>('/audit', { namespace, limit: String(changesMax) }),
+        read<ApiResponse<'mesh'>>('/mesh'),
+      ])
+      const sections = () => [
+        section(
+          'Stopped flags',
+          company.stops.map((stop) => [nameOf(stop), stopText(stop, utcTime(stop.at))]),
+        ),
+        section(
+          'Running releases',
+          company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
+        ),
+        section('Waiting proposals', proposals.map(proposalRow)),
+        section('Last changes', entries.map(changeRow)),
+        section('Nodes', nodeRows(mesh)),
+        `Namespaces: ${company.namespaces.join(', ') || 'none'}\n`,
+      ]
+      await print({ ...company, proposals, changes: entries, mesh }, () => sections().join('\n'))
+    }),
+  )
+}
+
+function section(heading: string, rows: Rows): string {
+  if (rows.length === 0) return `${heading}: none\n`
+  const rest = rows.length > rowsMax ? `  and ${rows.length - rowsMax} more: see --json\n` : ''
+  return `${heading}\n${formatTable(rows.slice(0, rowsMax).map((row) => ['', ...row]))}${rest}`
+}
+
+function nameOf({ namespace, key }: { readonly namespace?: string | undefined; readonly key: string }): string {
+  return namespace && namespace !== allNamespaces ? `${namespace}/${key}` : key
+}
+
+function proposalRow({ id, changes, state, createdAt, author }: ApiResponse<'proposal'>): readonly string[] {
+  return [firstNames(changes.map(nameOf), 3), state, `${ago(Date.now() - Date.parse(createdAt))} by ${author.name}`, id]
+}
+
+function changeRow(entry: ApiResponse<'entry'>): readonly string[] {
+  const what = `${changeVerb(entry)} ${entry.kind} ${nameOf(entry)}`
+  return [ago(Date.now() - Date.parse(entry.at)), entry.actor.name, what, entry.version, entryDetails(entry)]
+}
+
+function nodeRows({ self, members, ruleset, hints = [] }: ApiResponse<'mesh'>): Rows {
+  const others = members.filter(({ id, state }) => id !== self.id && state !== 'left')
+  const odd = others.filter(({ state, root }) => state !== 'alive' || root !== ruleset.root)
+  return [
+    `${others.length - odd.length + 1} of ${counted(others.length + 1, 'node')} alive with the same flags`,
+    ...odd.map(
+      ({ name, address, state }) =>
+        `${name || address} ${state === 'alive' ? 'last reported other flags' : `is ${state}`}`,
+    ),
+    ...hints,
+  ].map((line) => [line])
+}

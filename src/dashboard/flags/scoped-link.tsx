@@ -1,0 +1,23 @@
+import { chooseNamespace } from '../state/connection.ts'
+import { withScope } from '../state/environment-names.ts'
+import { chooseEnvironment, namespace as selected } from '../state/scope.ts'
+
+interface ScopedLinkProps {
+  readonly namespace: string
+  readonly environment?: string | undefined
+  readonly name: string
+  readonly path: string
+}
+
+/** Links to a screen of any namespace, and selects that namespace. */
+export function ScopedLink({ namespace, environment, name, path }: ScopedLinkProps) {
+  function select(): void {
+    if (environment !== undefined) chooseEnvironment(environment)
+    if (namespace !== selected.peek()) void chooseNamespace(namespace)
+  }
+  return (
+    <a class="link key" href={withScope(path, namespace, environment)} onClick={select}>
+      {namespace}/<bdi>{name}</bdi>
+    </a>
+  )
+}

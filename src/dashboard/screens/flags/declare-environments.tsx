@@ -1,0 +1,43 @@
+import { useState } from 'preact/hooks'
+import { ask } from '../../api/client.ts'
+import { Button } from '../../components/button.tsx'
+import { TextField } from '../../components/fields.tsx'
+import { FormDialog } from '../../components/form-dialog.tsx'
+import { loadDeclared } from '../../state/declared.ts'
+import { startEnvironment } from '../../state/environment-names.ts'
+import { chooseEnvironment, declared, may, self, unused } from '../../state/scope.ts'
+import { show } from '../../state/toast.ts'
+import { taskTexts } from '../../texts/tasks.ts'
+
+const t = taskTexts.environment
+
+/** Offers `init` to the administrator of a mesh without flags. */
+export function DeclareEnvironments() {
+  const [isOpen, setOpen] = useState(false)
+  const [text, setText] = useState('staging, production')
+  const hasFlags = self.value?.namespaces.some((name) => name !== 'default')
+  if (!may('admin') || hasFlags || declared.value.length > 0) return null
+
+  async function declare(): Promise<void> {
+    const environments = text.split(/[\s,]+/).filter(Boolean)
+    await ask('/init', { method: 'POST', body: { environments }, warnings: 'toast' })
+    unused.value = ['default']
+    await loadDeclared()
+    chooseEnvironment(startEnvironment(environments, ''))
+    show({ text: t.done(environments.join(', ')) })
+  }
+
+  return (
+    <div class="note filters">
+      {t.firstVisit}
+      <Button onClick={() => setOpen(true)}>{t.declare}</Button>
+      {isOpen && (
+        <FormDialog heading={t.declare} action={t.declareNow} onSubmit={declare} onClose={() => setOpen(false)}>
+          <TextField label={t.names} required value={text} onText={setText}>
+            <small class="quiet">{t.declareHint}</small>
+          </TextField>
+        </FormDialog>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,91 @@
+import { z } from 'zod'
+import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
+import { nodeTime } from '../../../base/node-time.ts'
+import { forEachYielding } from '../../../base/pauses/yield-every.ts'
+import { utcText } from '../../../base/text/utc-text.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+import { runningIn } from '../../../evaluation/model/served.ts'
+import { type CompanyStatus, searchResponse, statusResponse } from '../../../schemas/overview.ts'
+import { overviewing, readingOverview } from '../../access/access.ts'
+import { key } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
+import type { App } from '../../types.ts'
+import { searchCharactersMax, searchedText } from './flags.ts'
+import { listStops } from './stops.ts'
+
+const foundMax = 50
+
+const anyName = key.optional().describe('Default: all')
+const statusQuery = z.strictObject({ namespace: anyName, environment: anyName })
+const searchQuery = z.strictObject({
+  namespace: anyName,
+  text: z.string().max(searchCharactersMax).default('').describe('A part of the key, name, description, owner or tags'),
+})
+
+/** Adds `GET /status` and `GET /search`, which cover all namespaces that the caller may read. */
+export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteServices, 'catalog'>): void {
+  const namespacesOf = (view: Permissions, asked: string | undefined) =>
+    view.namespacesAsked(asked) ?? ruleset.namespaces()
+
+  app.route({
+    method: 'GET',
+    url: '/status',
+    config: {
+      access: readingOverview,
+      operation: {
+        tag: 'Flags',
+        summary: 'List running releases and stopped flags',
+        responses: { 200: statusResponse },
+      },
+    },
+    schema: { querystring: statusQuery },
+    async handler({ query, view }): Promise<CompanyStatus> {
+      const status: CompanyStatus = { namespaces: [...namespacesOf(view, query.namespace)], releases: [], stops: [] }
+      const asked = query.environment === undefined ? view.environments : [query.environment]
+      for (const namespace of status.namespaces) {
+        await forEachYielding(ruleset.flags(namespace), (flag) => void status.releases.push(...releasesOf(flag, asked)))
+        const stops = await listStops(ruleset, view, { ...query, namespace, held: true })
+        status.stops.push(...stops.map((stop) => ({ namespace, ...stop })))
+      }
+      status.stops.sort((a, b) => b.at.localeCompare(a.at))
+      return status
+    },
+  })
+
+  app.route({
+    method: 'GET',
+    url: '/search',
+    config: {
+      access: overviewing,
+      operation: { tag: 'Flags', summary: 'Find flags in all namespaces', responses: { 200: searchResponse } },
+    },
+    schema: { querystring: searchQuery },
+    async handler({ query, view }) {
+      const text = query.text.toLowerCase()
+      const byRank: Flag[][] = [[], [], [], []]
+      for (const namespace of namespacesOf(view, query.namespace))
+        await forEachYielding(ruleset.flags(namespace), (flag) => void byRank[rankOf(flag, text)]?.push(flag))
+      const found = byRank.flat().slice(0, foundMax)
+      return { flags: found.map(({ namespace, key, description }) => ({ namespace, key, description })) }
+    },
+  })
+}
+
+function releasesOf(flag: Flag, asked: readonly string[] | undefined): CompanyStatus['releases'] {
+  const { namespace, key, environments = {} } = flag
+  const nowMs = nodeTime.wallMs()
+  return (asked ?? [defaultEnvironment, ...Object.keys(environments)]).flatMap((environment) => {
+    const [running] = runningIn([flag], environment, nowMs)
+    if (!running?.next && !running?.rollout.guards) return []
+    const next = describeNextStep(flag, environment, nowMs, (at) => utcText(at))
+    return { namespace, key, environment, now: describeSettings(flag, environment, nowMs), next }
+  })
+}
+
+/** Returns -1 if the flag does not match. */
+function rankOf(flag: Flag, text: string): number {
+  const own = flag.key.toLowerCase()
+  return [own === text, own.startsWith(text), own.includes(text), searchedText(flag).includes(text)].indexOf(true)
+}

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { createMesh, failure } from './scripted-mesh.ts'
+
+const twoTeams = [
+  'init staging production',
+  ...['create cart -n shop', 'release cart --guard error -n shop -e production'],
+  ...['create pay -n billing', 'off pay --hold --reason slow -n billing -e production'],
+]
+
+test('status shows the releases, stops and changes of all namespaces', async () => {
+  const { run, env } = await createMesh(...twoTeams)
+  env.FLAGS_NAMESPACE = 'shop'
+  const { out } = await run('status')
+  expect(out).toMatch(/Stopped flags\n +billing\/pay +admin turned it off in production .*slow/)
+  expect(out).toMatch(/Running releases\n +shop\/cart +production +On for 5% +25%/)
+  expect(out).toMatch(/Last changes\n.*billing\/pay/)
+  expect((await run('status -n shop')).out).not.toContain('billing')
+})
+
+test.each(['off pay -e production', 'get pay', 'eval pay -u ann'])(
+  '%s names the namespace with the flag',
+  async (line) => {
+    const { run } = await createMesh(...twoTeams)
+    expect(await run(line)).toMatchObject(failure('Use -n billing'))
+  },
+)
+
+test('a key for one namespace learns nothing of the others', async () => {
+  const { run, env } = await createMesh(...twoTeams)
+  env.FLAGS_API_KEY = JSON.parse((await run('keys create team --role read --namespace shop --json')).out).secret
+  const [status, missing] = [await run('status'), await run('get pay')]
+  expect(status.out).toContain('shop/cart')
+  expect(status.out + missing.err).not.toContain('billing')
+})
