@@ -1,5 +1,8 @@
 import fc from 'fast-check'
+import { isInitialized } from '../../src/catalog/writes/declared-environments.ts'
 import { commandLines, readingCommandLine, rulesetCommandLines } from '../support/generators/command-lines.ts'
+import { furtherCommandLines } from '../support/generators/further-options.ts'
+import { environments } from '../support/generators/names.ts'
 import { requests, rulesetRequests } from '../support/generators/requests.ts'
 import { describeStep, type Generators, type Step } from '../support/generators/steps.ts'
 import { checkClients } from './checks/clients.ts'
@@ -7,7 +10,8 @@ import { checkEffect } from './checks/effect.ts'
 import { checkPast, checkSavedLog, checkUndo } from './checks/history.ts'
 import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/output.ts'
 import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
-import { checkRestrictions } from './checks/restrictions.ts'
+import { checkRestrictions, seesEnvironment } from './checks/restrictions.ts'
+import { checkResult } from './checks/result.ts'
 import { checkStops } from './checks/stops.ts'
 import { firedGuard } from './fired-guard.ts'
 import { differencesOf, writtenBetween } from './state.ts'
@@ -27,6 +31,7 @@ type Command = fc.AsyncCommand<Recorder, World>
 /** They leave the flags as they are. */
 const checks: readonly Check[] = [
   checkEffect,
+  checkResult,
   checkPreviews,
   checkOtherWays,
   checkNamedEnvironments,
@@ -87,7 +92,7 @@ async function runStep(
   run = world.driver.run,
 ): Promise<Transition> {
   world.wait(1_000)
-  const step = withAllKeys(world, await world.driver.resolve(generated))
+  const step = withAllKeys(world, withEnvironmentOfKey(world, await world.driver.resolve(generated)))
   const untouched = world.observe()
   const previews = await previewsOf(world, step)
   const before = world.observe()
@@ -97,6 +102,13 @@ async function runStep(
   const after = world.observe()
   world.past.push(after)
   return { world, step, outcome, previews, before, after, differences: differencesOf(before, after), pick }
+}
+
+/** After `init`, a key for one environment names it. */
+function withEnvironmentOfKey({ bed: { catalog } }: World, step: Step): Step {
+  const [only, ...others] = environments.filter((name) => seesEnvironment(step.caller, name))
+  const isImplied = others.length === 0 && step.effect?.environment === 'default' && isInitialized(catalog.ruleset)
+  return isImplied && only ? { ...step, effect: { ...step.effect, environment: only } } : step
 }
 
 /** After a rename, both keys name the same flag. */
@@ -144,6 +156,7 @@ export const command: fc.Arbitrary<Command> = fc.noBias(
   fc.oneof(
     { weight: 6, arbitrary: commandsOf({ ...rulesetRequests, ...rulesetCommandLines }) },
     { weight: 6, arbitrary: commandsOf({ ...requests, ...commandLines }) },
+    { weight: 3, arbitrary: commandsOf(furtherCommandLines) },
     { weight: 1, arbitrary: commandsOf({ alert: requests['POST /alerts/{secret}'] as Generators[string] }) },
     { weight: 1, arbitrary: commandsOf({ reading: readingCommandLine }) },
     { weight: 1, arbitrary: seed.map(guardCommand) },

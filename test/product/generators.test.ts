@@ -1,9 +1,12 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createProgram } from '../../src/cli/commands.ts'
 import { recordingTerminal } from '../cli/recording-terminal.ts'
 import { createTestbed } from '../http/testbed.ts'
-import { commandLines } from '../support/generators/command-lines.ts'
+import { commandLines, rulesetCommandLines } from '../support/generators/command-lines.ts'
+import { furtherCommandLines } from '../support/generators/further-options.ts'
 import { requests } from '../support/generators/requests.ts'
+import { isRequest } from '../support/generators/steps.ts'
 
 /** Operations with a body that store no flags, keys or settings: they evaluate, count, preview or sign in. */
 const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream|login|sign-in|mesh\/bulk)\b/
@@ -13,7 +16,7 @@ const readingCommands = [
   ...['serve', 'members', 'top', 'list', 'get', 'environments list', 'rule list', 'segments list', 'eval', 'why'],
   ...['whatif', 'diff', 'export', 'watch', 'audit export', 'audit verify', 'history', 'login', 'logout', 'profiles'],
   ...['open', 'keys list', 'keygen', 'stale', 'rollouts', 'usage', 'proposals list', 'proposals show', 'people list'],
-  ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help', 'backup'],
+  ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help', 'backup', 'status'],
 ]
 
 test('every operation of /openapi.json that writes has a generator', async () => {
@@ -30,4 +33,29 @@ test('every command that writes has a generator', () => {
     command.commands.length === 0 ? command.name() : command.commands.map((one) => `${command.name()} ${one.name()}`),
   )
   expect(Object.keys(commandLines).sort()).toEqual(names.filter((name) => !readingCommands.includes(name)).sort())
+})
+
+/** They select the node, the output or the confirmation. Previews add `--dry-run`. */
+const neutralOptions = ['--url', '--profile', '--output', '--json', '--yes', '--dry-run']
+
+test('every option of the commands that change flags is generated', () => {
+  const program = createProgram({}, recordingTerminal().terminal)
+  const missing = Object.entries(rulesetCommandLines).flatMap(([name, generator]) => {
+    const command = name
+      .split(' ')
+      .reduce((parent, word) => parent.commands.find((one) => one.name() === word) ?? parent, program)
+    const used = new Set(
+      fc
+        .sample(fc.oneof(generator, furtherCommandLines[name] ?? generator), 500)
+        .flatMap((steps) => steps.flatMap((step) => (isRequest(step) ? [] : step.argv))),
+    )
+    const unused = command.options.filter(
+      ({ long = '', short = '' }) => !used.has(long) && !used.has(short) && !neutralOptions.includes(long),
+    )
+    return unused.map(({ long }) => `${name} ${long}`)
+  })
+  // These need another server.
+  expect(missing).toEqual(
+    ['--from', '--token', '--project', '--default', '--api-url'].map((option) => `import ${option}`),
+  )
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { company } from '../support/generators/companies.ts'
+import { companyWithInit } from '../support/generators/companies.ts'
 import { randomSeed } from '../support/random-seed.ts'
 import { command, type Recorder } from './commands.ts'
 import { createWorld } from './world.ts'
@@ -36,7 +36,7 @@ test('generated steps keep all promises of the product in generated companies', 
   const startedMs = performance.now()
   const elapsedMs = () => performance.now() - startedMs
   const commands = fc.commands([command], { maxCommands: commandsMax, size: 'max' })
-  const property = fc.asyncProperty(fc.noBias(company), commands, async (requests, generated) => {
+  const property = fc.asyncProperty(fc.noBias(companyWithInit), commands, async (requests, generated) => {
     trail = []
     const world = await createWorld()
     try {

@@ -8,7 +8,8 @@ import type { Transition } from '../transition.ts'
 /** Checks that a step has changed only what it promises, and nothing if it has failed. */
 export function* checkEffect({ step: { effect }, outcome, before, after, differences }: Transition): Iterable<string> {
   if (outcome.status >= 500 || /^\s+at .*:\d+:\d+/m.test(outcome.err)) yield `crashed: ${outcome.out}${outcome.err}`
-  if (!outcome.isDone) {
+  // The removal of a user does what it can, and fails if a person must do the rest.
+  if (!outcome.isDone && !outcome.err.includes('is not completely removed')) {
     const written = writtenBetween(before, after)
     if (written.length + differences.length > 0) yield `failed, but has written: ${written} ${differences.map(placeOf)}`
     return

@@ -21,7 +21,8 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   world.wait(1_000)
   for (const version of new Set(writes)) {
     const undone = await world.send('POST /undo', { query: { emergency: 'true', reason: 'undo' }, body: { version } })
-    if (!undone.isDone) return yield `cannot be undone: ${undone.out}`
+    // The comparison below accepts this only after an emergency.
+    if (!undone.isDone && !undone.out.includes('A stop keeps the flag')) return yield `cannot be undone: ${undone.out}`
   }
   await world.settle()
   const left = differencesOf(before, world.observe(before.atMs))

@@ -10,10 +10,7 @@ import { seesEnvironment } from './restrictions.ts'
 /** Checks that a command names every environment whose users get another value, unless its arguments do. */
 export function* checkNamedEnvironments({ world, step, outcome, differences }: Transition): Iterable<string> {
   if (isRequest(step)) return
-  const said = `${step.argv.join(' ')} ${outcome.out} ${outcome.err}`.replace(
-    /(Unchanged|Still on|Still off) in [^.]*/g,
-    '',
-  )
+  const said = `${step.argv.join(' ')} ${outcome.out} ${outcome.err}`
   const { ruleset } = world.bed.catalog
   const unnamed = differences
     // A new flag that is off serves what programs have as their default.

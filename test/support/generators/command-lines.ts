@@ -66,7 +66,13 @@ function guarding(drawn: InFlag, argv: readonly string[], effect: Effect): Comma
 function switching(name: 'on' | 'off') {
   return steps({ ...inFlag, other: sometimes(flagKey), at: sometimes(laterTime) }, ({ other, at, ...drawn }) => {
     const flags = other === undefined ? [drawn.key] : [drawn.key, other]
-    const effect = { flags, settings: ['enabled'], turnsOff: name === 'off' && !at, turnsOn: name === 'on' && !at }
+    const effect = {
+      flags,
+      settings: ['enabled'],
+      turnsOff: name === 'off' && !at,
+      turnsOn: name === 'on' && !at,
+      result: at ? {} : { isOn: name === 'on' },
+    }
     return edit(drawn, [name, ...flags, ...option('--at', at)], effect)
   })
 }
@@ -81,12 +87,14 @@ const conditions = fc.constantFrom(
 const flagCommands: Generators = {
   create: steps({ ...common, key: newFlagKey, isOn: fc.boolean(), description: sometimes(text) }, (drawn) => {
     const argv = ['create', drawn.key, ...(drawn.isOn ? ['--on'] : []), ...option('--description', drawn.description)]
-    return write(drawn, argv, { flags: [drawn.key] })
+    return write(drawn, argv, { flags: [drawn.key], result: { exists: true } })
   }),
-  delete: steps(inFlag, (drawn) => write(drawn, ['delete', drawn.key, '--yes'], { flags: [drawn.key] })),
+  delete: steps(inFlag, (drawn) =>
+    write(drawn, ['delete', drawn.key, '--yes'], { flags: [drawn.key], result: { exists: false } }),
+  ),
   restore: steps(inFlag, (drawn) => [
     write(drawn, ['delete', drawn.key, '--yes'], { flags: [drawn.key] }),
-    write(drawn, ['restore', drawn.key], { flags: [drawn.key] }),
+    write(drawn, ['restore', drawn.key], { flags: [drawn.key], result: { exists: true } }),
   ]),
   on: switching('on'),
   off: fc.oneof(
@@ -100,7 +108,12 @@ const flagCommands: Generators = {
       write(drawn, ['set', drawn.key, `description=${drawn.description}`]),
     ),
     steps({ ...inFlag, isOn: fc.boolean() }, ({ isOn, ...drawn }) =>
-      edit(drawn, ['set', drawn.key, `enabled=${isOn}`], { settings: ['enabled'], turnsOff: !isOn, turnsOn: isOn }),
+      edit(drawn, ['set', drawn.key, `enabled=${isOn}`], {
+        settings: ['enabled'],
+        turnsOff: !isOn,
+        turnsOn: isOn,
+        result: { isOn },
+      }),
     ),
     steps({ ...inFlag, variation }, (drawn) =>
       edit(drawn, ['set', drawn.key, `offVariation=${drawn.variation}`], { settings: ['offVariation'] }),
@@ -119,7 +132,10 @@ const flagCommands: Generators = {
       ),
     },
     (drawn) =>
-      edit(drawn, ['rollout', drawn.key, `${drawn.percentage}`, ...drawn.more], { settings: ['fallthrough', 'rules'] }),
+      edit(drawn, ['rollout', drawn.key, `${drawn.percentage}`, ...drawn.more], {
+        settings: ['fallthrough', 'rules'],
+        result: drawn.more[0] === '--at' ? {} : { percentage: drawn.percentage },
+      }),
   ),
   release: steps(
     { ...inFlag, more: fc.constantFrom<string[]>([], ['--guard', 'error'], ['--steps', '50', '100', '--resume']) },
@@ -127,6 +143,7 @@ const flagCommands: Generators = {
       guarding(drawn, ['release', drawn.key, '--yes', ...more], {
         settings: ['enabled', 'fallthrough'],
         turnsOn: true,
+        result: { isOn: true },
       }),
   ),
   'guards add': steps({ ...inFlag, event: text }, (drawn) =>
@@ -145,7 +162,11 @@ const flagCommands: Generators = {
   'rule remove': steps(inFlag, (drawn) => edit(drawn, ['rule', 'remove', drawn.key, '1'], { settings: ['rules'] })),
   target: steps({ ...inFlag, users: someUsers, variation: fc.option(variation) }, ({ users, variation, ...drawn }) => {
     const change = variation === null ? ['--remove'] : ['--serve', variation]
-    return edit(drawn, ['target', drawn.key, ...users, ...change], { settings: ['overrides'], users })
+    return edit(drawn, ['target', drawn.key, ...users, ...change], {
+      settings: ['overrides'],
+      users,
+      result: { target: variation },
+    })
   }),
   hours: steps({ ...inFlag, hours: fc.constantFrom('09:00-17:00', '22:00-06:00', '--always') }, (drawn) =>
     edit(drawn, ['hours', drawn.key, drawn.hours], { settings: ['rules'] }),
@@ -201,7 +222,10 @@ const bulkCommands: Generators = {
     write(drawn, ['environments', 'copy', from, to], { environment: to }),
   ),
   'environments delete': steps({ ...common, environment }, ({ environment, ...drawn }) =>
-    write(drawn, ['environments', 'delete', environment, '--yes'], { environment }),
+    write(drawn, ['environments', 'delete', environment, '--yes'], {
+      environment,
+      result: { environmentExists: false },
+    }),
   ),
   'segments set': settingSegment('segments', 'set'),
   segment: settingSegment('segment'),
@@ -294,6 +318,7 @@ const policyCommands: Generators = {
   'webhooks remove': administering(['webhooks', 'remove', '{{hook}}'], addHook),
   'webhooks test': administering(['webhooks', 'test', '{{hook}}'], addHook),
   'webhooks resend': administering(['webhooks', 'resend', '{{hook}}', 'none']),
+  init: administering(['init', 'staging', 'production']),
   forget: administering(['forget', 'none']),
 }
 

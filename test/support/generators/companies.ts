@@ -54,3 +54,10 @@ function namespaceOf(namespace: string, keys: readonly string[]): fc.Arbitrary<C
 export const company: fc.Arbitrary<Company> = fc
   .tuple(namespaceOf(namespaces[0], flagKeys), namespaceOf(namespaces[1], flagKeys.slice(0, 2)))
   .map((parts) => parts.flat())
+
+const init: Request = { caller: 'owner', method: 'POST', path: '/init', body: { environments: environments.slice(1) } }
+
+/** A company that runs `init` before its first flag, after its last one, or never. */
+export const companyWithInit = company.chain((all) =>
+  fc.constantFrom<Company>(all, all, [init, ...all.filter(({ path }) => !path.endsWith('/rollout'))], [...all, init]),
+)

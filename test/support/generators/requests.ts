@@ -49,8 +49,15 @@ export function importEffect(
   { flags, segments }: { readonly flags: readonly Definition[]; readonly segments?: readonly object[] },
   replaces: boolean,
 ): Effect {
-  if (replaces) return { namespace }
-  return { namespace, flags: flags.map(({ key }) => key), segments: segments ? segmentKeys : [], keepsFlags: true }
+  const result = { definitions: flags }
+  if (replaces) return { namespace, result }
+  return {
+    namespace,
+    result,
+    flags: flags.map(({ key }) => key),
+    segments: segments ? segmentKeys : [],
+    keepsFlags: true,
+  }
 }
 
 /** Returns whether a definition or patch says `enabled: true` anywhere. */
@@ -85,7 +92,15 @@ function patchEffect(drawn: Common & { readonly environment: string }, key: stri
   const { namespace, environment } = drawn
   const { enabled, switchSchedule } = patch as { readonly enabled?: boolean; readonly switchSchedule?: unknown }
   const turnsOff = enabled === false && switchSchedule === undefined
-  return { namespace, environment, flags: [key], settings: Object.keys(patch), turnsOff, turnsOn: enabled === true }
+  return {
+    namespace,
+    environment,
+    flags: [key],
+    settings: Object.keys(patch),
+    turnsOff,
+    turnsOn: enabled === true,
+    result: { isOn: switchSchedule === undefined ? enabled : undefined },
+  }
 }
 
 /** Returns the steps that protect production and propose a change. Sometimes, an emergency then makes the change. */
@@ -348,6 +363,9 @@ const accessRequests: Generators = {
         }),
       ]
     },
+  ),
+  'POST /init': steps(administrative, ({ caller }) =>
+    send(caller, 'POST /init', { body: { environments: ['staging', 'production', 'canary'] } }),
   ),
   'POST /grants': steps(administrative, ({ caller }) => send(caller, 'POST /grants', { body: grant })),
   'DELETE /grants/{id}': steps(administrative, ({ caller }) => [

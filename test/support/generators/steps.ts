@@ -25,10 +25,25 @@ export interface Effect {
   readonly holdsPercentages?: boolean
   /** The step asks explicitly to turn flags on, which ends a stop. */
   readonly turnsOn?: boolean
+  /** What must be true after a success. */
+  readonly result?: Result | undefined
   /** The step deletes no flag. */
   readonly keepsFlags?: boolean
   /** The step may create this flag, in addition. */
   readonly creates?: string
+}
+
+/** What a step asks for, in the flags and the environment of its effect. */
+export interface Result {
+  readonly isOn?: boolean | undefined
+  readonly exists?: boolean
+  readonly environmentExists?: boolean
+  /** Of the variation `on` in the default rule. */
+  readonly percentage?: number | undefined
+  /** The individual target of `users`, or null for none. */
+  readonly target?: string | null
+  /** Each switch that these definitions state. */
+  readonly definitions?: readonly object[]
 }
 
 interface BaseStep {

@@ -13,10 +13,12 @@ const everySurroundings: readonly Surroundings[] = [
   { input: 'script', scope: 'profile' },
 ]
 
+/** Earlier releases lack `init`. */
+const { init: _command, 'POST /init': _request, ...released } = { ...requests, ...commandLines }
+
 /** The generators of the comparison, by operation or command. */
 export const generators: Generators = {
-  ...requests,
-  ...commandLines,
+  ...released,
   reading: readingCommandLine,
   login: caller.map((one) => [{ caller: one, argv: ['login', '$FLAGS_URL', '--name', 'home'] }]),
 }
