@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers())
 
 /** Returns a function that changes what the node sees, and resolves with whether it is then cut off. */
 function watch() {
-  const world = { live: 0, dead: 0, others: 0, agrees: false }
+  const world = { live: 0, dead: 0, others: 0, agrees: false, isReady: false }
   const members = () =>
     Array.from({ length: world.live + world.dead }, (_, i) =>
       livePeer({ id: `${i}`, state: i < world.live ? 'alive' : 'dead' }),
@@ -22,6 +22,7 @@ function watch() {
   void cutOff.start()
   return async (change: Partial<typeof world>, ms = 1_000) => {
     Object.assign(world, change)
+    if (change.isReady) cutOff.onReady()
     await vi.advanceTimersByTimeAsync(ms)
     return cutOff.isCutOff
   }
@@ -39,6 +40,7 @@ test.each([
 
 test.each([
   ['when it has caught up', { agrees: true }, 1_000],
+  ['as soon as its start is complete', { isReady: true }, 0],
   ['after ten seconds without a synchronization', {}, 10_000],
 ])('a node that has its peers back serves %s', async (_name, change, ms) => {
   const after = watch()

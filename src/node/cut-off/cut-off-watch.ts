@@ -52,12 +52,7 @@ export class CutOffWatch {
     const isCutOff = await this.#check()
     if (this.#isStopped) return
     this.#timer = setTimeout(() => this.start(), checkEveryMs).unref()
-    if (isCutOff === this.#isCutOff) return
-    this.#isCutOff = isCutOff
-    if (isCutOff) {
-      this.#deps.logger.warn('cut off from nodes that serve, rejecting requests of the load balancer')
-      for (const listener of this.#listeners) listener()
-    } else this.#deps.logger.info('accepting requests of the load balancer again')
+    this.#set(isCutOff)
   }
 
   stop(): void {
@@ -67,6 +62,20 @@ export class CutOffWatch {
 
   onEvent(event: ReplicaEvent): void {
     if (event.type === 'synced' && this.#isCutOff) this.#hasSynced = this.#deps.minoritySize() === undefined
+  }
+
+  /** A starting node is cut off until it reaches its seeds. If it becomes ready among its peers, it has their flags. */
+  onReady(): void {
+    if (this.#deps.minoritySize() === undefined) this.#set(false)
+  }
+
+  #set(isCutOff: boolean): void {
+    if (isCutOff === this.#isCutOff) return
+    this.#isCutOff = isCutOff
+    if (isCutOff) {
+      this.#deps.logger.warn('cut off from nodes that serve, rejecting requests of the load balancer')
+      for (const listener of this.#listeners) listener()
+    } else this.#deps.logger.info('accepting requests of the load balancer again')
   }
 
   async #check(): Promise<boolean> {
