@@ -67,7 +67,6 @@ export class ClientCensus implements CounterSource {
   #published = new Map<string, ClientGroup>()
   /** Wall clock of the first flush, before which the node has not read the stored counters. */
   #startedMs: number | undefined
-  #hasPublished = false
   #isStopping = false
 
   constructor(run: RunId, name: string) {
@@ -108,6 +107,11 @@ export class ClientCensus implements CounterSource {
     return this.#startedMs === undefined ? undefined : sumOf(this.#inherited(wallMs), scope)
   }
 
+  /** True if the census that a node publishes when it stops has arrived. */
+  hasLastOf(id: string): boolean {
+    return this.#heard.get(nodeOf(id))?.stoppedMs !== undefined
+  }
+
   /** Returns the clients of the nodes that have stopped. `memberIds` are the nodes that answer for themselves. */
   ofStopped(scope: ClientScope, wallMs: number, memberIds: readonly string[]): (FormerClients & { node: string })[] {
     const members = new Set(memberIds.map(nodeOf))
@@ -126,10 +130,8 @@ export class ClientCensus implements CounterSource {
     const hasGrown = [...groups].some(([name, [, , , count]]) => count > countIn(this.#published, name))
     if (this.#isStopping) {
       for (const [name, group] of this.#published) if (group[3] >= countIn(groups, name)) groups.set(name, group)
-      if (groups.size === 0 && !this.#hasPublished) return []
     } else if (!hasGrown && shrunk.length === 0) return []
     this.#published = groups
-    this.#hasPublished = true
     const census = { name: this.#name, groups: [...groups.values()], ...(this.#isStopping && { stoppedMs: wallMs }) }
     return [{ key: counterKey({ kind, run: this.#runs.at(-1) ?? '', name: '' }), value: writeJson(census) }]
   }

@@ -92,7 +92,7 @@ export interface NodeApi {
    */
   readonly claim: Claim
   /** Remembers the number of clients beyond the end of a node. */
-  readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped'> | undefined
+  readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf'> | undefined
   /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
   readonly backUp?: (() => Promise<FileHandle>) | undefined
   /** Asks another node. Resolves with undefined if it does not answer. */

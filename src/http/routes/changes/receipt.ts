@@ -25,6 +25,8 @@ type Asked = readonly [member: Pick<MeshMember, 'name' | 'url' | 'state'>, answe
 
 /** Number of writes in which the route looks for a later change of the switch. */
 const laterWritesMax = 20
+/** Time that the last census of a node may need after the node has left. Earlier releases can omit it. */
+const lastCensusMs = 10_000
 
 const receiptQuery = z.strictObject({
   namespace,
@@ -48,6 +50,15 @@ export function receiptRoute(
     if (member.state === 'dead') return [member, undefined]
     const response = nodeReceipt.safeParse(await askNode?.(member.address, question))
     return [member, response.data]
+  }
+
+  /** Returns the nodes that have just left, and whose clients are not known yet. */
+  function findUncounted(memberIds: readonly string[]): readonly Asked[] {
+    const left = node
+      .members()
+      .filter(({ state, stateMs }) => state === 'left' && (stateMs ?? lastCensusMs) < lastCensusMs)
+    const uncounted = left.filter(({ id }) => !memberIds.includes(id) && census?.hasLastOf(id) === false)
+    return uncounted.map((member) => [member, undefined])
   }
 
   /** Returns the clients of stopped nodes that have not returned to another one. */
@@ -79,11 +90,14 @@ export function receiptRoute(
       // Other environments inherit from `default`.
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
       const others = otherNodes(node)
+      const memberIds = [node.id, ...others.map(({ id }) => id)]
+      const uncounted = findUncounted(memberIds)
       // First, so that the counts of the nodes include every client that has returned.
-      const stopped = await findAbsent(question, [node.id, ...others.map(({ id }) => id)])
+      const stopped = await findAbsent(question, memberIds)
       const all = await Promise.all([
         reachHere(question).then((response): Asked => [{ name: node.name, url: node.url, state: 'alive' }, response]),
         ...others.map((member) => ask(member, question)),
+        ...uncounted,
       ])
       return { key, namespace, version, ...summaryOf(all, stopped), switch: switchOf(catalog, question, all) }
     },
