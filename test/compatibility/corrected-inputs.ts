@@ -8,6 +8,7 @@ export interface CorrectedInput {
 }
 
 export const correctedInputs: readonly CorrectedInput[] = [
+  { input: 'FILES/header.csv', field: 'included', reason: 'The header of a table without rows was a user.' },
   {
     input: 'create c --tag a,b',
     field: 'tags',

@@ -132,7 +132,7 @@ async function faultsOf(url: string, steps: readonly Step[], home = temporaryFol
 test('the commands of the pages run in their order, with the output that the pages show', async () => {
   const { url } = await startTestbed()
   // The node of the test does not restart with the admin key of the page.
-  const withoutKeys: Step = { page: '', command: 'unset FLAGS_API_KEY FLAGS_ADMIN_KEY' }
+  const withoutKeys: Step = { page: '', command: 'unset FLAGS_API_KEY FLAGS_ADMIN_KEY FLAGS_ENVIRONMENT' }
   const steps = pages.flatMap((page) => [...stepsOf(page), withoutKeys])
   expect(steps.length).toBeGreaterThan(25)
   expect(await faultsOf(url, steps)).toBe('')

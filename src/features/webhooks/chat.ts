@@ -1,3 +1,4 @@
+import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { printable } from '../../base/text/printable.ts'
 import type { WebhookFormat } from './webhook-format.ts'
@@ -107,7 +108,8 @@ function linesOf(news: News): readonly string[] {
 /** `ada changed the flag checkout` */
 function headline({ type, data: { namespace, kind = 'flag', key, change = '', actor, stops } }: News): string {
   // Proposals have no namespace.
-  const place = !namespace || namespace === 'default' ? '' : ` in the namespace ${namespace}`
+  const scope = namespace === allNamespaces ? ' in all namespaces' : ` in the namespace ${namespace}`
+  const place = !namespace || namespace === 'default' ? '' : scope
   const subject = `${kind} ${key}${place}`
   if (type === 'flag.stale') return `The ${subject} is stale`
   // A webhook without `guard.fired` gets the stop as `flag.changed`.

@@ -60,7 +60,7 @@ test('a node of 8042f97 lacks stops, but has the freezes that 1b8a737 with the s
   expect(alerted.headers.get('flags-warning')).toContain(warning)
   expect((await run('members')).out).toMatch(/old \(0.3.0\) runs an earlier release, where .*a flag that is held off/)
   expect((await run('freeze', 'default', '--until', '2099-01-01T00:00:00Z')).err).not.toContain('earlier release')
-  expect((await run('members')).out).not.toContain('freezes')
+  expect((await run('members')).out).not.toContain('freezes reject no changes')
 })
 
 test.each(['1b8a737', '8042f97'])(

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { rulesetCommandLines } from './command-lines.ts'
 import { type CommandLine, type Generators, isRequest, type Step } from './steps.ts'
 
-const waiting = ['--wait --timeout 5s']
+const waiting = ['--wait --timeout 200ms']
 const guarding = ['--worse-by 20%', '--better up', '--then pause']
 
 /** The options that the generator of a command does not draw. */

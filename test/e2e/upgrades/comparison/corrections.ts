@@ -3,13 +3,19 @@ import type { Difference, Task } from './compare-programs.ts'
 
 /** A wrong result of an earlier release. */
 interface Correction {
-  readonly release: string
+  /** Default: all. */
+  readonly release?: string
   readonly step: RegExp
   readonly change: RegExp
   readonly reason: string
 }
 
 const corrections: readonly Correction[] = [
+  {
+    step: /flags-mesh \["user",/,
+    change: /^output: body\.places had|^status was 0 and is 1 .*is not completely removed/s,
+    reason: 'The search for a user omitted proposals, and a removal succeeded although places still named the user.',
+  },
   {
     release: '8042f97',
     step: /^(tester|developer|releaser): /,
@@ -80,7 +86,8 @@ const corrections: readonly Correction[] = [
 
 export function isCorrected(release: string, difference: Difference): boolean {
   return corrections.some(
-    ({ release: own, step, change }) => own === release && step.test(difference.step) && change.test(difference.change),
+    ({ release: own = release, step, change }) =>
+      own === release && step.test(difference.step) && change.test(difference.change),
   )
 }
 
