@@ -122,8 +122,15 @@ export interface GuardBadge {
   readonly tone: '' | 'warn' | 'bad'
 }
 
-/** Returns the state of the guards in an environment, by flag key. */
-export type UseGuards = (environment: string) => Loaded<ReadonlyMap<string, readonly GuardBadge[]>>
+/** What the nodes have seen of a rollout. */
+export interface Evidence {
+  readonly badges: readonly GuardBadge[]
+  /** What its next step waits for. */
+  readonly waiting: string | undefined
+}
+
+/** Returns the evidence in an environment, by flag key. */
+export type UseGuards = (environment: string) => Loaded<ReadonlyMap<string, Evidence>>
 
 /** What all features add to the page. */
 export interface Features {

@@ -21,6 +21,7 @@ export function createFeatures(node: NodeServices) {
   const signIn = signInFeature(node)
   const approvals = approvalsFeature(node, signIn.grants)
   const usage = usageFeature(node)
+  const outcomes = experiments(node, usage.counts)
   return {
     signIn,
     approvals,
@@ -28,10 +29,11 @@ export function createFeatures(node: NodeServices) {
     keyPatterns: keyPatterns(node),
     defaultAlgorithms: defaultAlgorithms(node),
     usage,
-    experiments: experiments(node, usage.counts),
+    experiments: outcomes,
     webhooks: webhooks(node, {
       expiredProposals: approvals.proposals.expired,
       staleFlags: usage.staleFlags,
+      waitingReleases: (nowMs) => outcomes.releases.list(nowMs),
     }),
     alerts: alerts(node),
     userRemoval: userRemoval(async (view) =>

@@ -24,6 +24,8 @@ export interface NodeServices {
   readonly rank: () => number
   /** Returns the number of dead nodes. */
   readonly outOfReach: () => number
+  /** True if all live peers have the flags of this node. */
+  readonly agreesWithPeers: () => boolean
   /** Calls `listener` with every event of the ruleset's collection. */
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
 }

@@ -52,7 +52,14 @@ export function firedGuard(world: World, pick: Transition['pick']) {
   async function run(): Promise<Outcome> {
     const errors: string[] = []
     const logger = pino({ level: 'error' }, { write: (line: string) => errors.push(line) })
-    if (change) await carryOut(change, guardActor, { catalog, logger, nodeName: 'test', outOfReach: () => 0 })
+    if (change)
+      await carryOut(change, guardActor, {
+        catalog,
+        logger,
+        nodeName: 'test',
+        outOfReach: () => 0,
+        agreesWithPeers: () => true,
+      })
     // No freeze or protection may reject a guard, so a failure counts as a crash.
     return { status: errors.length > 0 ? 500 : 200, isDone: errors.length === 0, out: errors.join(), err: '' }
   }

@@ -1,7 +1,8 @@
-import type { Bandit, Experiment, Guard, Rollout, Serve, Weight } from '../../evaluation/model/model.ts'
+import type { Bandit, Experiment, Guard, Rollout, Serve, WaitingSteps, Weight } from '../../evaluation/model/model.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { describeGuard } from './guard-text.ts'
 import { nameText, valueText } from './value-text.ts'
+import { waitText } from './wait-text.ts'
 
 /** Returns the text of a stored time. The page uses the time zone of the reader. */
 export type TimeText = (at: string) => string
@@ -19,12 +20,13 @@ export function serveLines(serve: Serve, time: TimeText): readonly string[] {
 }
 
 function rolloutLines({ weights, schedule, curve, coverage, guards, bandit, ...others }: Rollout, time: TimeText) {
-  const { algorithm, bucketBy, salt, buckets, ...rest } = others
+  const { algorithm, bucketBy, salt, buckets, waitingSteps, ...rest } = others
   const bucketing = bucketingText({ algorithm, bucketBy, salt, buckets })
   return [
     weightsText(weights),
     ...(schedule ?? []).map((step) => `from ${time(step.at)}: ${weightsText(step.weights)}`),
     ...(schedule?.length === 0 ? ['no scheduled steps'] : []),
+    ...(waitingSteps ? [waitingStepsText(waitingSteps)] : []),
     ...(curve === undefined ? [] : [curve === 'linear' ? 'gradually between the steps' : 'in steps']),
     ...(coverage === undefined ? [] : [`for ${toPercent(coverage)}% of users`]),
     ...(bucketing === '' ? [] : [bucketing.trimStart()]),
@@ -32,6 +34,11 @@ function rolloutLines({ weights, schedule, curve, coverage, guards, bandit, ...o
     ...(bandit === undefined ? [] : [banditText(bandit, time)]),
     ...(restText(rest) === '' ? [] : [restText(rest).trimStart()]),
   ]
+}
+
+/** `steps to 25%, 100% on, each after 1 hour and 200 users` */
+export function waitingStepsText(steps: WaitingSteps): string {
+  return `steps to ${steps.percentages.join('%, ')}% ${nameText(steps.variation)}, each ${waitText(steps)}`
 }
 
 export function weightsText(weights: readonly Weight[]): string {

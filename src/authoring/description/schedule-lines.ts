@@ -1,12 +1,15 @@
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { rolloutIn, stepsMs } from '../../evaluation/model/served.ts'
+import { withSettingsIn } from '../edits/with-settings.ts'
 import type { TimeText } from './definition-text.ts'
 import { describeGuard } from './guard-text.ts'
 import { describeSettings } from './settings-text.ts'
+import { waitText } from './wait-text.ts'
 
 /** A step or a guard of a release. */
 export interface PlanLine {
-  /** `now`, a time, or `guard`. */
+  /** `now`, a time, `then`, or `guard`. */
   readonly label: string
   readonly text: string
 }
@@ -22,6 +25,17 @@ export function scheduleLines(
   const steps = [start, ...[...laterMs].map((atMs) => ({ label: time(new Date(atMs).toISOString()), atMs }))]
   return [
     ...steps.map(({ label, atMs }) => ({ label, text: describeSettings(flag, environment, atMs) })),
+    ...waitingLines(flag, environment, start.atMs),
     ...(rolloutIn(flag, environment)?.guards ?? []).map((guard) => ({ label: 'guard', text: describeGuard(guard) })),
   ]
+}
+
+function waitingLines(flag: FlagDefinition, environment: string, atMs: number): readonly PlanLine[] {
+  const rollout = rolloutIn(flag, environment)
+  if (!rollout?.waitingSteps) return []
+  const condition = waitText(rollout.waitingSteps)
+  return pendingSteps(rollout, atMs).map(({ weights }) => {
+    const later = withSettingsIn(flag, environment, { fallthrough: { rollout: { ...rollout, weights } } })
+    return { label: 'then', text: `${describeSettings(later, environment, atMs)}, ${condition}` }
+  })
 }

@@ -1,9 +1,11 @@
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition as Flag, Serve, Weight } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
-import { servedIn, stepsMs } from '../../evaluation/model/served.ts'
+import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
+import { rolloutIn, servedIn, stepsMs } from '../../evaluation/model/served.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import type { TimeText } from './definition-text.ts'
+import { waitText } from './wait-text.ts'
 import { counted } from './words.ts'
 
 /** Maximum characters of a value in a summary. Longer ones have only the name of their variation. */
@@ -24,8 +26,12 @@ export function describeAudience(flag: Flag, environment: string, atMs: number):
   return audienceOf(flag, environment, atMs).text
 }
 
-/** Describes the next scheduled step, such as `50% from Mon 09:00`. Returns undefined if none changes the summary. */
+/** Describes the next step, such as `50% from Mon 09:00`. Returns undefined if none changes the summary. */
 export function describeNextStep(flag: Flag, environment: string, nowMs: number, time: TimeText): string | undefined {
+  const rollout = rolloutIn(flag, environment)
+  const [next] = pendingSteps(rollout, nowMs)
+  if (next && rollout?.waitingSteps && servedIn(flag, environment, nowMs).enabled)
+    return `${describeShares(flag, next.weights)} ${waitText(rollout.waitingSteps)}`
   const current = describeSettings(flag, environment, nowMs)
   const atMs = stepsMs(flag, environment).find(
     (stepMs) => stepMs > nowMs && describeSettings(flag, environment, stepMs) !== current,

@@ -1,9 +1,10 @@
 import type { Experiment, FlagDefinition, Guard, Rollout, ScheduleStep, Serve } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
+import { pendingSteps } from '../../evaluation/model/pending-steps.ts'
 import { servedIn, weightsOf } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { partsOf } from '../edits/parts.ts'
-import { serveLines, type TimeText, weightsText } from './definition-text.ts'
+import { serveLines, type TimeText, waitingStepsText, weightsText } from './definition-text.ts'
 import { type ChangedSetting, describeChanges } from './describe-changes.ts'
 import { describeGuard } from './guard-text.ts'
 import { fallthroughLabel, partLabel } from './part-labels.ts'
@@ -144,15 +145,27 @@ function serveSentences(
     ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
     ...(canceled.length > 0 ? [`Canceled ${steps(canceled)}`] : []),
     ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
+    ...waitingSentences(former, next, options),
     ...guards('Removed', former?.guards, next?.guards),
     ...guards('Added', next?.guards, former?.guards),
   ]
 }
 
+function waitingSentences(
+  former: Partial<Rollout> | undefined,
+  next: Partial<Rollout> | undefined,
+  { atMs, isolate = String }: SummaryOptions,
+): readonly string[] {
+  if (sameJson(former?.waitingSteps, next?.waitingSteps)) return []
+  if (next?.waitingSteps) return [`Planned ${isolate(waitingStepsText(next.waitingSteps))}`]
+  const isComplete = sameJson(pendingSteps(former, atMs).at(-1)?.weights, next?.weights)
+  return [isComplete ? 'Took the last step' : 'Canceled the remaining steps']
+}
+
 /** Describes a serve at a time, without its schedule and its guards: `25% on and 75% off, split by company`. */
 function currentText(serve: Serve, atMs: number, time: TimeText): string {
   if (!('rollout' in serve)) return serveLines(serve, time).join(', ')
-  const { schedule: _schedule, guards: _guards, bandit, ...rollout } = serve.rollout
+  const { schedule: _schedule, guards: _guards, waitingSteps: _steps, bandit, ...rollout } = serve.rollout
   const weights = weightsOf(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
   const [, ...settings] = serveLines({ rollout }, time)

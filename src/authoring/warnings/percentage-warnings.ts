@@ -52,11 +52,11 @@ function ignoredParts(sent: Sent, stored: Targeting, held: Targeting, place: str
 function replacedParts(fallthrough: unknown, weights: readonly Weight[]): string[] {
   if (!isObject(fallthrough)) return []
   const { rollout, variation, ...others } = fallthrough
-  const { coverage, schedule, curve, bandit, weights: sent } = isObject(rollout) ? rollout : {}
+  const { coverage, schedule, curve, bandit, waitingSteps, weights: sent } = isObject(rollout) ? rollout : {}
   const shared = new Set<unknown>(weights.map((one) => one.variation))
   const isRest = variation !== 'on' && shared.has(variation)
   const hasOthers = Array.isArray(sent) && (sent as Weight[]).some((one) => !shared.has(one.variation))
-  const ofRollout = { coverage, schedule, curve, bandit, weights: hasOthers ? sent : undefined }
+  const ofRollout = { coverage, schedule, curve, bandit, waitingSteps, weights: hasOthers ? sent : undefined }
   return [
     ...namesIn({ variation: isRest ? undefined : variation, ...others }),
     ...namesIn(ofRollout).map((name) => `rollout.${name}`),

@@ -62,6 +62,8 @@ export type WarningCode =
   | 'TIME_WITHOUT_ZONE'
   /** An abbreviation such as MST, which does not follow the clocks of a place. */
   | 'TIME_ZONE_ABBREVIATED'
+  /** A running release loses its steps or its guards. */
+  | 'RELEASE_ENDED'
   /** An import keeps the current weights of a bandit. */
   | 'WEIGHTS_LEARNED'
   /** Stored variations are kept in a rollout by another attribute than the user. */

@@ -187,12 +187,16 @@ function rolloutWarnings({ fallthrough, rules = [], offVariation }: Targeting, p
 }
 
 /** Warns about 0.25 %, for which a user can have typed the fraction 0.25. Schedules often start with small weights. */
-function tinyWarning({ weights, schedule, bandit }: Rollout, at: string, offVariation: string | undefined): Warning[] {
+function tinyWarning(
+  { weights, schedule, bandit, waitingSteps }: Rollout,
+  at: string,
+  offVariation: string | undefined,
+): Warning[] {
   const rest = offVariation ?? weights.toSorted((one, other) => other.weight - one.weight)[0]?.variation
   const served = weights.filter(({ variation, weight }) => variation !== rest && weight > 0)
   const [first] = served
   const sum = served.reduce((total, { weight }) => total + weight, 0)
-  if (!first || sum >= toBasisPoints(1) || schedule || bandit) return []
+  if (!first || sum >= toBasisPoints(1) || schedule || bandit || waitingSteps) return []
   const { variation, weight } = first
   // A fraction of 0.25 is stored as 25 basis points, and means 25 %.
   const message = `"${variation}" goes to ${toPercent(weight)} % of the users. For ${weight} %, set the percentage ${weight}.`

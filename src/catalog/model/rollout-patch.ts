@@ -69,7 +69,7 @@ function withStep(held: Serve | undefined, next: Serve, at: string): object {
   // An environment that inherits the rollout gets a copy, which must serve the same until the new step.
   const { coverage, curve } = former ?? {}
   const current = { ...withoutUndefined({ coverage, curve }), weights: former?.weights ?? allTo(held, weights) }
-  return { variation: null, rollout: { ...rollout, ...current, schedule } }
+  return { variation: null, rollout: { ...rollout, ...current, schedule, waitingSteps: null } }
 }
 
 /** Returns weights that serve the variation in force to all, in the order of the next ones. */

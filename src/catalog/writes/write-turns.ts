@@ -6,6 +6,8 @@ import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 export interface Turn {
   /** False if the request has waited for too long. It is then concurrent with the writes at other nodes. */
   readonly isGranted: boolean
+  /** Also false if a live peer has not responded, and so can have writes that this node lacks. */
+  readonly isUnanimous: boolean
   /** The registers of the stops that have overtaken the request. See `WriteOptions`. */
   readonly laterStops: ReadonlySet<string>
   /** Call it when the peers serve the writes of the request, also after an error. */
@@ -18,7 +20,7 @@ export class WriteTurns {
   readonly #now: () => Now
   readonly #waiting = new Map<
     number,
-    { readonly start: (isGranted: boolean) => void; readonly laterStops: Set<string> }
+    { readonly start: (grant: Pick<Turn, 'isGranted' | 'isUnanimous'>) => void; readonly laterStops: Set<string> }
   >()
   /** The later stops of all requests that wait or run. */
   readonly #open = new Set<Set<string>>()
@@ -39,7 +41,7 @@ export class WriteTurns {
     }
     this.#open.add(laterStops)
     return new Promise((resolve) => {
-      this.#waiting.set(id, { start: (isGranted) => resolve({ isGranted, laterStops, end }), laterStops })
+      this.#waiting.set(id, { start: (grant) => resolve({ ...grant, laterStops, end }), laterStops })
       this.#collection.requestTurn(this.#now(), id)
     })
   }
@@ -52,7 +54,7 @@ export class WriteTurns {
 
   onEvent(event: ReplicaEvent): void {
     if (event.type === 'turn') {
-      this.#waiting.get(event.id)?.start(event.isGranted)
+      this.#waiting.get(event.id)?.start(event)
       this.#waiting.delete(event.id)
     } else if (event.type === 'changed' && !event.local) {
       for (const key of event.keys.filter(isStopKey)) for (const laterStops of this.#open) laterStops.add(key)

@@ -93,6 +93,7 @@ export const flagsTexts = {
     count: (count: number, environment: string) => `${count.toLocaleString('en')} in ${environment}`,
     now: 'Now',
     rollout: 'rollout in',
+    waiting: (share: string, condition: string) => `The step to ${share} ${condition}.`,
     soon: (share: string, time: string) => `next: ${share}, ${time}`,
     over: (key: string, environment: string) => `${key} has no active rollout in ${environment}`,
     overText: 'To start one, open the flag and choose Release.',

@@ -150,7 +150,7 @@ export interface Guard {
   readonly worseBy?: { readonly absolute: number } | { readonly relative: number }
   /** Default: 0.99. At most one of 100 harmless rollouts is stopped, regardless of the number of checks. */
   readonly confidence?: number
-  /** Minimum subjects of both variations. Default: 200. */
+  /** Minimum subjects of both variations. Default: none. */
   readonly minSubjects?: number
   /** `off` turns the flag off in the environment. `pause` keeps the current weights and ends the schedule. */
   readonly then: 'pause' | 'off'
@@ -172,6 +172,18 @@ export interface Bandit {
   readonly decidedAt?: string
 }
 
+/** Steps that nodes take when they have enough evidence. Evaluation ignores them. */
+export interface WaitingSteps {
+  /** The variation that reaches more subjects with each step. */
+  readonly variation: string
+  /** Ascending. The next step is the first one above the present percentage. */
+  readonly percentages: readonly number[]
+  /** Minimum duration of a step. */
+  readonly everyMs: number
+  /** Subjects that must have had the variation in a step. */
+  readonly minUsers: number
+}
+
 /** Splits subjects by bucket. Weights claim consecutive ranges from 0, in order. */
 export interface Rollout extends Bucketing {
   /**
@@ -191,6 +203,8 @@ export interface Rollout extends Bucketing {
    * Only in the fallthrough, and without schedule, guards and experiment, because it changes the weights continuously.
    */
   readonly bandit?: Bandit
+  /** Only in the fallthrough, and without schedule and bandit. */
+  readonly waitingSteps?: WaitingSteps
 }
 
 /**

@@ -185,6 +185,15 @@ const banditSchema = z
   })
   .meta({ id: 'Bandit' })
 
+const waitingStepsSchema = z
+  .strictObject({
+    variation: nameSchema,
+    percentages: z.array(z.number().gt(0).max(100).multipleOf(0.01)).min(1).max(100),
+    everyMs: z.int().min(1_000),
+    minUsers: z.int().min(1),
+  })
+  .meta({ id: 'WaitingSteps' })
+
 const experimentSchema = z
   .strictObject({
     control: nameSchema,
@@ -212,6 +221,7 @@ const rolloutSchema = z
     curve: z.enum(['step', 'linear']).optional(),
     guards: z.array(guardSchema).min(1).max(measuredEventsMax).optional(),
     bandit: banditSchema.optional(),
+    waitingSteps: waitingStepsSchema.optional(),
   })
   .superRefine(({ algorithm, weights, schedule = [] }, context) => {
     const check = (shares: typeof weights, path: PropertyKey[]) => {

@@ -1,5 +1,7 @@
 import { settingsIn } from './effective-settings.ts'
-import type { Flag, FlagDefinition, Rollout, ScheduleStep, Serve, Weight } from './model.ts'
+import type { Flag, FlagDefinition, Rollout, Serve, Weight } from './model.ts'
+import type { PendingStep } from './pending-steps.ts'
+import { pendingSteps } from './pending-steps.ts'
 
 /** The default result of a flag in an environment, for users without a matching rule. */
 export interface Served {
@@ -88,21 +90,21 @@ export function stepsMs(flag: FlagDefinition, environment: string): readonly num
   return [...switchSchedule, ...steps].map(({ at }) => Date.parse(at)).sort((a, b) => a - b)
 }
 
-/** A flag that serves several variations in an environment, or has a scheduled step. */
+/** A flag that serves several variations in an environment, or has a further step. */
 export interface Running {
   readonly flag: Flag
   readonly rollout: Rollout
   /** The current shares of all users. */
   readonly weights: readonly Weight[]
-  /** The next scheduled step. */
-  readonly next: ScheduleStep | undefined
+  readonly next: PendingStep | undefined
 }
 
 /** Returns the rollouts in progress: scheduled ones by their next step, then the last changed ones. */
 export function runningIn(flags: Iterable<Flag>, environment: string, nowMs: number): readonly Running[] {
   const found = [...flags].flatMap((flag) => runningOf(flag, environment, nowMs) ?? [])
+  const dueMs = ({ at }: PendingStep) => (at === undefined ? nowMs : Date.parse(at))
   return found.sort((a, b) => {
-    if (a.next && b.next) return Date.parse(a.next.at) - Date.parse(b.next.at)
+    if (a.next && b.next) return dueMs(a.next) - dueMs(b.next)
     return Number(Boolean(b.next)) - Number(Boolean(a.next)) || (a.flag.version < b.flag.version ? 1 : -1)
   })
 }
@@ -111,7 +113,7 @@ function runningOf(flag: Flag, environment: string, nowMs: number): Running | un
   const rollout = rolloutIn(flag, environment)
   if (!rollout) return undefined
   const { enabled, weights } = servedIn(flag, environment, nowMs)
-  const next = rollout.schedule?.find(({ at }) => Date.parse(at) > nowMs)
+  const [next] = pendingSteps(rollout, nowMs)
   const isDivided = weights.filter(({ weight }) => weight > 0).length > 1
   return enabled && (next || isDivided) ? { flag, rollout, weights, next } : undefined
 }

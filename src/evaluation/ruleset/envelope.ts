@@ -1,5 +1,7 @@
+import { isObject } from '../../base/is-object.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
 import { jsonDepthMax } from '../../base/limits.ts'
+import type { Targeting } from '../model/model.ts'
 import { holdsNegativeZero, nestsDeeperThan } from '../model/values/well-formed.ts'
 
 /** The envelope of every register value. All schemas use this format, so that older nodes recognize newer values. */
@@ -14,7 +16,27 @@ export interface Envelope {
   readonly ends?: readonly string[] | undefined
   /** For a value that a merge has written again: the stamp of the original write. */
   readonly written?: string
+  /**
+   * Belongs to the rollout in `data`, where version 0.4.0 and earlier would reject it. Here they ignore it, and serve
+   * the present step.
+   */
+  readonly waitingSteps?: unknown
   readonly data?: unknown
+}
+
+/** Returns the fields of an envelope that hold the data of a register. */
+export function packData(data: Pick<Targeting, 'fallthrough'>): Pick<Envelope, 'data' | 'waitingSteps'> {
+  const { fallthrough } = data
+  if (!fallthrough || !('rollout' in fallthrough) || !fallthrough.rollout.waitingSteps) return { data }
+  const { waitingSteps, ...rollout } = fallthrough.rollout
+  return { waitingSteps, data: { ...data, fallthrough: { rollout } } }
+}
+
+/** Reverses `packData`. The result is not validated. */
+export function unpackData({ data, waitingSteps }: Envelope): unknown {
+  if (!waitingSteps || !isObject(data) || !isObject(data.fallthrough) || !isObject(data.fallthrough.rollout))
+    return data
+  return { ...data, fallthrough: { rollout: { ...data.fallthrough.rollout, waitingSteps } } }
 }
 
 const encoder = new TextEncoder()

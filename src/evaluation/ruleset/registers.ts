@@ -5,7 +5,7 @@ import type { FlagDefinition, SegmentDefinition } from '../model/model.ts'
 import { canBeOn } from '../model/stop.ts'
 import { sameJson } from '../model/values/same-json.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
-import { sealEnvelope } from './envelope.ts'
+import { packData, sealEnvelope } from './envelope.ts'
 import { digestOf, type PartStamps, settingsPart } from './flag-version.ts'
 import { schemaOf } from './schema-of.ts'
 
@@ -169,8 +169,8 @@ function encode(
     const key = registerKeyOf(resource, part)
     if (data === null) return { key, value: null }
     const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? idsFor(part, ends) : [] } : undefined
-    const envelope = { schema: schemaOf(data), birth, ended, by, others, ...overruled, data: withoutUndefined(data) }
-    return { key, value: sealEnvelope(envelope) }
+    const envelope = { schema: schemaOf(data), birth, ended, by, others, ...overruled }
+    return { key, value: sealEnvelope({ ...envelope, ...packData(withoutUndefined(data)) }) }
   })
 }
 

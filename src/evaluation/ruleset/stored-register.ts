@@ -3,7 +3,7 @@ import { memoize } from '../../base/cache/memoize.ts'
 import { isObject } from '../../base/is-object.ts'
 import { registerSchemaOf } from '../../base/register-schema.ts'
 import { shapeIssues } from '../model/values/shape-issues.ts'
-import { openEnvelope, takeSealed } from './envelope.ts'
+import { openEnvelope, takeSealed, unpackData } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
 import type { RegisterValue } from './versions.ts'
 
@@ -73,7 +73,7 @@ export class StoredRegister<Data> {
     this.seen = opened?.written === undefined ? seen : ''
     this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
     this.notice = kept === undefined ? '' : newer
-    this.#data = newer === '' ? sharedIfCommon(opened?.data) : kept
+    this.#data = newer === '' ? sharedIfCommon(opened && unpackData(opened)) : kept
     if (typeof envelope === 'string') this.#broken = envelope
     else if (newer !== '') this.#broken = kept === undefined ? newer : ''
     else this.#broken = value === null || own ? '' : schema

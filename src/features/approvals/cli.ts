@@ -13,7 +13,7 @@ import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
-import { addedStepsMs, changedFlags } from './model/changed-flags.ts'
+import { addsSteps, changedFlags } from './model/changed-flags.ts'
 import type { ProtectionList } from './schemas.ts'
 
 type Proposal = ApiResponse<'proposal'>
@@ -157,11 +157,11 @@ function complete(change: Proposal['changes'][number]) {
 /** Describes the schedules that a proposal adds, as `release` does. */
 function plansOf(proposal: Proposal): readonly string[] {
   const start = { label: 'after the approval', atMs: Date.now() }
-  return changedFlags(proposal).flatMap(({ before, after, environment }) =>
-    addedStepsMs(before, after, environment).length > 0
-      ? formatPlan(after.key, environment, scheduleLines(after, environment, start, utcTime))
-      : [],
-  )
+  return changedFlags(proposal)
+    .filter((change) => addsSteps(change, 0))
+    .map(({ after, environment }) =>
+      formatPlan(after.key, environment, scheduleLines(after, environment, start, utcTime)),
+    )
 }
 
 function describeProposal(proposal: Proposal, terminal: Terminal): string {

@@ -141,5 +141,5 @@ function* servedSegments(
  */
 function isPermitted({ approval, change, actor }: LogEntry): boolean {
   const isApproved = approval !== undefined && !('by' in approval && approval.by.length === 0)
-  return isApproved || change === 'rolledBack' || actor.id === 'guard' || actor.id === 'bandit'
+  return isApproved || change === 'rolledBack' || ['guard', 'bandit', 'release'].includes(actor.id)
 }

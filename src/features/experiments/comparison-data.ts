@@ -49,7 +49,7 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
   }
 }
 
-const names = { experiment: 'experiment', guards: 'guard', bandit: 'bandit' }
+const names = { experiment: 'experiment', guards: 'guard', bandit: 'bandit', step: 'release' }
 
 /** Returns one sentence for the hints of a node. */
 export function hintOf({ namespace, environment, key, kind, message }: MissingData): string {

@@ -3,6 +3,7 @@ import type { NodeServices } from '../../node/feature.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
 import { ComparisonsInForce, type InForce } from './model/comparisons-in-force.ts'
 import { LeftOutSubjects } from './model/left-out-subjects.ts'
+import { originFinder } from './model/origins.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
 import { Samples } from './model/samples.ts'
 
@@ -25,11 +26,12 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
   const { ruleset } = catalog
   const { sha256 } = secrets
   const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })
-  const comparisons = new ComparisonsInForce(ruleset, sha256)
+  const originOf = originFinder(ruleset, catalog.log)
+  const comparisons = new ComparisonsInForce(ruleset, sha256, originOf)
   const inForce = () => comparisons.at(catalog.root(), now().wallMs)
   const arrived = new ArrivedEvents(counting.newRun())
   const leftOut = new LeftOutSubjects(counting.newRun())
-  const tracker = new OutcomeTracker(ruleset, samples, sha256, arrived, leftOut)
+  const tracker = new OutcomeTracker(ruleset, samples, sha256, { arrived, leftOut, originOf })
   for (const source of [samples, arrived, leftOut]) {
     counting.add(source)
     counting.listen(({ key, value }) => source.take(key, value))

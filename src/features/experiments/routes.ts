@@ -1,6 +1,8 @@
 import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
+import { rolloutIn } from '../../evaluation/model/served.ts'
 import { explaining } from '../../http/access/access.ts'
 import { warnOfEnvironment } from '../../http/evaluation/warnings.ts'
 import { missing as notFound } from '../../http/openapi/operation.ts'
@@ -10,6 +12,7 @@ import type { App } from '../../http/types.ts'
 import type { ComparisonData } from './comparison-data.ts'
 import { guardsIn } from './model/comparison.ts'
 import type { OutcomeTracker } from './model/outcome-tracker.ts'
+import type { WaitingReleases } from './model/release/waiting-releases.ts'
 import {
   allGuardsResponse,
   eventsResponse,
@@ -21,6 +24,7 @@ import {
 export type ExperimentDeps = Pick<RouteServices, 'catalog' | 'meter'> & {
   readonly tracker: OutcomeTracker
   readonly comparisons: ComparisonData
+  readonly releases: Pick<WaitingReleases, 'find'>
 }
 
 /** Adds `GET /flags/:key/experiment`, which returns the outcomes by variation and their statistical analysis. */
@@ -92,7 +96,10 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
 }
 
 /** Adds `GET /guards`, which returns the guards of all rollouts in an environment. */
-export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons }: ExperimentDeps): void {
+export function allGuardsRoute(
+  app: App,
+  { catalog: { ruleset }, tracker, comparisons, releases }: ExperimentDeps,
+): void {
   app.route({
     method: 'GET',
     url: '/guards',
@@ -106,14 +113,18 @@ export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, compar
       const missing = (await comparisons.missing()).filter(
         (one) => one.kind === 'guards' && one.namespace === namespace && one.environment === measured,
       )
-      const guarded = ruleset.flags(namespace).filter((flag) => guardsIn(flag, measured).length > 0)
+      const guarded = ruleset
+        .flags(namespace)
+        .filter((flag) => guardsIn(flag, measured).length > 0 || rolloutIn(flag, measured)?.waitingSteps)
       const rollouts: GuardedRollout[] = []
       await forEachYielding(guarded, (flag) => {
         const warnings = missing.filter(({ key }) => key === flag.key).map(({ message }) => message)
+        const release = releases.find(flag, measured, nodeTime.wallMs())
         rollouts.push({
           key: flag.key,
           guards: tracker.guards(flag, measured, nodeTime.wallMs()).map((one) => ({ ...one })),
           warnings,
+          waiting: release && { until: formatInstant(release.dueMs), users: release.users, lacks: [...release.lacks] },
         })
       })
       return { rollouts }

@@ -71,7 +71,18 @@ export const guardsResponse = () =>
     warnings,
   })
 
-const guardedRollout = () => guardsResponse().extend({ key: z.string() })
+const guardedRollout = () =>
+  guardsResponse().extend({
+    key: z.string(),
+    waiting: z
+      .object({
+        until: z.string().describe('The end of the interval of the present step'),
+        users: z.int().describe('Users who have had the variation in the present step'),
+        lacks: z.array(z.string()).describe('What else the next step waits for'),
+      })
+      .optional()
+      .describe('Only while the rollout is on and has waiting steps'),
+  })
 export const allGuardsResponse = () => z.object({ rollouts: z.array(guardedRollout()) })
 
 export const eventsResponse = () =>

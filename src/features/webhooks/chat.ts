@@ -24,6 +24,8 @@ interface News {
     readonly changes?: readonly string[]
     readonly summary?: readonly string[]
     readonly stops?: readonly { readonly environment: string }[]
+    /** Of a release that waits. */
+    readonly environment?: string
     /** Of a stale flag. */
     readonly reasons?: readonly ('unused' | 'oneSided' | 'overdue')[]
     readonly variation?: string
@@ -106,11 +108,13 @@ function linesOf(news: News): readonly string[] {
 }
 
 /** `ada changed the flag checkout` */
-function headline({ type, data: { namespace, kind = 'flag', key, change = '', actor, stops } }: News): string {
+function headline({ type, data }: News): string {
+  const { namespace, kind = 'flag', key, change = '', actor, stops, environment } = data
   // Proposals have no namespace.
   const scope = namespace === allNamespaces ? ' in all namespaces' : ` in the namespace ${namespace}`
   const place = !namespace || namespace === 'default' ? '' : scope
   const subject = `${kind} ${key}${place}`
+  if (type === 'release.waits') return `In ${environment}, the release of ${key}${place} waits for:`
   if (type === 'flag.stale') return `The ${subject} is stale`
   // A webhook without `guard.fired` gets the stop as `flag.changed`.
   if (type === 'guard.fired' || (actor === 'guard' && stops)) return `A guard stopped the rollout of ${key}${place}`
@@ -137,10 +141,10 @@ function staleLines({ reasons = [], variation, expectedUntil, owner }: News['dat
   return [...reasons.map((one) => `• ${texts[one]}`), ...(owner === undefined ? [] : [`• Owner: ${owner}`])]
 }
 
-function linkTo({ data: { kind = 'flag', key, namespace, stops } }: News, pageUrl: string | null) {
+function linkTo({ data: { kind = 'flag', key, namespace, stops, environment } }: News, pageUrl: string | null) {
   const screen = screens[kind]
   if (pageUrl === null || key === undefined || screen === undefined) return undefined
-  const scope = Object.entries({ namespace, env: stops?.[0]?.environment })
+  const scope = Object.entries({ namespace, env: environment ?? stops?.[0]?.environment })
   const query = scope.flatMap(([name, value]) =>
     value && value !== 'default' ? `${name}=${encodeURIComponent(value)}` : [],
   )

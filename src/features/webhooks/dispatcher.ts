@@ -11,7 +11,7 @@ import type { ReplicaEvent } from '../../replica/ports.ts'
 import { Deliveries } from './deliveries.ts'
 import { DeliveryMarks } from './delivery-marks.ts'
 import type { News } from './message.ts'
-import { expiredNews, type NewsSources, staleNews } from './news.ts'
+import { expiredNews, type NewsSources, staleNews, waitingNews } from './news.ts'
 import { sendTest } from './send-test.ts'
 import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'
 
@@ -19,6 +19,8 @@ import type { StoredWebhook, WebhookEvent, Webhooks } from './webhooks.ts'
 const newsMs = 2 * 86_400_000
 /** Interval of the search for expired proposals and stale flags. */
 const newsEveryMs = 3_600_000
+/** Interval of the search for releases that wait. */
+const releasesEveryMs = 15_000
 /** Log entries per turn of the event loop. */
 const entriesAtOnceMax = 100
 /** Registers of a change that chats get ahead of an earlier import. */
@@ -92,6 +94,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
       logger.error({ err: error }, 'failed to notify webhooks of stale flags'),
     )
   }, newsEveryMs).unref()
+  const releaseTimer = setInterval(() => offerReleases(deps, deliveries, startedMs), releasesEveryMs).unref()
 
   return {
     counters: deliveries.counters,
@@ -122,6 +125,7 @@ export function deliverWebhooks(deps: WebhookDeps) {
     stop(): void {
       stopListening()
       clearInterval(timer)
+      clearInterval(releaseTimer)
       clearTimeout(settling)
       deliveries.stop()
     },
@@ -141,6 +145,19 @@ async function offerNews({ hooks, sources, now }: WebhookDeps, deliveries: Deliv
     'flag.stale',
     (await sources.staleFlags?.())?.map((flag) => staleNews(flag, wallMs)),
   )
+}
+
+/** Tells the chats that follow flags or guards which releases wait. */
+function offerReleases({ hooks, sources, now }: WebhookDeps, deliveries: Deliveries, startedMs: number): void {
+  const follows = (event: WebhookEvent) => event === 'flag.changed' || event === 'guard.fired'
+  const chats = hooks.list().filter(({ format, events }) => format !== 'event' && events.some(follows))
+  if (chats.length === 0) return
+  const { wallMs } = now()
+  for (const news of waitingNews(sources.waitingReleases?.(wallMs) ?? [], wallMs)) {
+    const atMs = Date.parse(news.at)
+    const hasMarks = atMs > startedMs || wallMs > startedMs + settleMs
+    if (hasMarks && atMs > wallMs - newsMs) for (const chat of chats) deliveries.tell(chat, news)
+  }
 }
 
 /** Connects the marks of finished messages with the counters. They are published immediately, not with each flush. */

@@ -16,9 +16,19 @@ interface StaleFlag {
   readonly key: string
 }
 
+interface WaitingRelease {
+  /** Identifies the present step. */
+  readonly id: string
+  readonly flag: { readonly namespace: string; readonly key: string }
+  readonly environment: string
+  readonly dueMs: number
+  readonly lacks: readonly string[]
+}
+
 /** What other features know about events that happen without a write, and so have no entry in the audit log. */
 export interface NewsSources {
   expiredProposals?(): readonly ExpiredProposal[]
+  waitingReleases?(nowMs: number): readonly WaitingRelease[]
   staleFlags?(): Promise<readonly StaleFlag[]>
 }
 
@@ -41,4 +51,17 @@ export function staleNews(flag: StaleFlag, nowMs: number): News {
   const at = new Date(nowMs).toISOString()
   const id = secrets.sha256(JSON.stringify(['flag.stale', flag.namespace, flag.key, at.slice(0, 7)])).slice(0, 32)
   return { id, at, body: JSON.stringify({ type: 'flag.stale', timestamp: at, data: flag }) }
+}
+
+/** Time after the interval of a step in which its last users can still be counted. */
+const graceMs = 30_000
+
+/** Returns a message for each release that waits longer than its interval. Each step has one id on all nodes. */
+export function waitingNews(releases: readonly WaitingRelease[], nowMs: number): readonly News[] {
+  const late = releases.filter(({ dueMs, lacks }) => lacks.length > 0 && dueMs + graceMs < nowMs)
+  return late.map(({ id, flag: { namespace, key }, environment, dueMs, lacks }) => ({
+    id: secrets.sha256(JSON.stringify(['release.waits', id])).slice(0, 32),
+    at: new Date(dueMs).toISOString(),
+    body: JSON.stringify({ type: 'release.waits', data: { namespace, key, environment, summary: lacks } }),
+  }))
 }

@@ -152,6 +152,7 @@ export class Turns {
   #start(now: Now, id: number, isGranted: boolean): void {
     this.#waiting.delete(id)
     this.#running.set(id, now.monotonicMs)
-    this.#deps.effects.emit({ type: 'turn', id, isGranted })
+    const isUnanimous = isGranted && !this.#deps.peers.all().some((peer) => this.#channel.isSilent(peer))
+    this.#deps.effects.emit({ type: 'turn', id, isGranted, isUnanimous })
   }
 }

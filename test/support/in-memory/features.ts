@@ -30,6 +30,7 @@ export function createMemoryFeatures(
     keyUses,
     rank: () => 0,
     outOfReach: () => 0,
+    agreesWithPeers: () => true,
     onEvent: () => undefined,
   })
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })

@@ -125,6 +125,7 @@ type rollout struct {
 	}
 	Curve          string
 	Guards, Bandit any
+	WaitingSteps   any
 }
 
 type weight struct {

@@ -9,19 +9,22 @@ import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { findIntent, verdictOf } from './intent.ts'
-import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
+import { withFormerPercentages, withoutPendingSteps, withoutUnguardedSteps } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
 const advice = 'To end this, turn the flag on, or use apply --turn-on'
 /** Changes between two checks of the clock. */
 const checkedAtOnce = 100
 
-/** Keeps stopped flags as they are, unless the write may end the stop. Ends the rollouts of a new emergency. */
+/** Keeps stopped flags as they are, unless the write may end the stop. Ends the steps that a new stop cancels. */
 export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> {
   for (const [index, change] of write.changes.entries()) {
     if (index % checkedAtOnce === checkedAtOnce - 1) yield
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
+    const pause = (after: object) =>
+      before ? withoutUnguardedSteps(before, after as FlagDefinition, write.nowMs) : after
+    if (pause(change.after) !== change.after) yield { change, faults: [], adjust: pause }
     const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
     if (stopsFor(change.after).length === 0 && !intent?.stop?.held) continue

@@ -1,9 +1,10 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
+import { isOnAt, weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { isForExisting } from '../../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, Rule, Serve } from '../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 
@@ -30,10 +31,25 @@ export function withoutPendingSteps(flag: FlagDefinition, environment: string, n
   return result
 }
 
+/**
+ * Returns `after` without the scheduled steps of the guarded rollouts that it turns off. They would pass without
+ * evidence. Returns the same object if there are none.
+ */
+export function withoutUnguardedSteps(before: FlagDefinition, after: FlagDefinition, nowMs: number): FlagDefinition {
+  let result = after
+  for (const name of [defaultEnvironment, ...Object.keys(after.environments ?? {})]) {
+    const { guards, schedule } = rolloutIn(result, name) ?? {}
+    if (!guards || !schedule || !sameJson(schedule, rolloutIn(before, name)?.schedule)) continue
+    if (isOnAt(settingsIn(before, name), nowMs) && !canBeOn(settingsIn(result, name)))
+      result = withoutPendingSteps(result, name, nowMs)
+  }
+  return result
+}
+
 function constant(serve: Serve, nowMs: number): Serve {
   if (!('rollout' in serve)) return serve
-  const { schedule, curve: _, ...rollout } = serve.rollout
-  if ((parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
+  const { schedule, curve: _, waitingSteps, ...rollout } = serve.rollout
+  if (!waitingSteps && (parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
   try {
     return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
   } catch {
@@ -83,6 +99,6 @@ function isSameRule(one: Rule, other: Rule): boolean {
 /** Returns what decides how many users get each variation, now and later. */
 function sharesOf(serve: Serve | undefined): unknown {
   if (!serve || !('rollout' in serve)) return serve
-  const { weights, coverage, schedule, curve, bandit } = serve.rollout
-  return { weights, coverage, schedule, curve, hasBandit: bandit !== undefined }
+  const { weights, coverage, schedule, curve, bandit, waitingSteps } = serve.rollout
+  return { weights, coverage, schedule, curve, waitingSteps, hasBandit: bandit !== undefined }
 }

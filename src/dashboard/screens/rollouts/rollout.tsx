@@ -1,6 +1,7 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { describeShares } from '../../../authoring/description/settings-text.ts'
+import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
 import { type Running, rolledOut, rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
 import type { Flag, Rollout } from '../../api/types.ts'
 import { now, weekdayTime } from '../../components/format.ts'
@@ -10,6 +11,7 @@ import { Stops } from '../../flags/stops.tsx'
 import { KillSwitch, switchingOff } from '../../flags/switch.tsx'
 import { Division } from '../../flags/variation.tsx'
 import { Panels } from '../../frame/panels.tsx'
+import { useFeatures } from '../../page-feature.ts'
 import { isLoaded } from '../../state/flags.ts'
 import { environment, flags, may } from '../../state/scope.ts'
 import { listen } from '../../state/shortcuts.ts'
@@ -54,6 +56,7 @@ export function RolloutScreen() {
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
       {flag && <Stops flag={flag} environment={environment.value} hasActions />}
+      {running?.next && !running.next.at && <Waiting flag={running.flag} step={running.next} />}
       {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} />}
     </section>
   )
@@ -64,9 +67,14 @@ function Now({ running: { flag, weights, next } }: { readonly running: Running }
     <span class="share">
       <Division flag={flag} weights={weights} />
       <b>{describeShares(flag, weights)}</b>
-      {next && <span class="quiet">{t.soon(describeShares(flag, next.weights), weekdayTime(next.at))}</span>}
+      {next?.at && <span class="quiet">{t.soon(describeShares(flag, next.weights), weekdayTime(next.at))}</span>}
     </span>
   )
+}
+
+function Waiting({ flag, step }: { readonly flag: Flag; readonly step: PendingStep }) {
+  const { waiting } = useFeatures().useGuards?.(environment.value).body?.get(flag.key) ?? {}
+  return waiting ? <p class="note">{t.waiting(describeShares(flag, step.weights), waiting)}</p> : null
 }
 
 function Watched({ flag, rollout }: { readonly flag: Flag; readonly rollout: Rollout }) {

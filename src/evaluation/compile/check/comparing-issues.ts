@@ -1,6 +1,6 @@
 import type { InputIssue } from '../../../base/errors.ts'
 import { measuredVariationsMax } from '../../../base/limits.ts'
-import type { FlagDefinition, Rule, Serve, Targeting } from '../../model/model.ts'
+import type { FlagDefinition, Serve, Targeting } from '../../model/model.ts'
 import { joinPath } from '../../model/values/well-formed.ts'
 
 /**
@@ -9,14 +9,16 @@ import { joinPath } from '../../model/values/well-formed.ts'
  */
 export function comparingIssues(flag: FlagDefinition): InputIssue[] {
   const { variations, environments = {} } = flag
+  const issuesIn = (settings: Targeting, prefix: string) => [
+    ...misplacedIssues(settings, prefix),
+    ...guardIssues(settings, prefix, variations),
+    ...banditIssues(settings, prefix, flag),
+    ...waitingIssues(settings, prefix, variations),
+  ]
   return [
     ...experimentIssues(flag),
-    ...guardIssues(flag, '', variations),
-    ...banditIssues(flag, '', flag),
-    ...Object.entries(environments).flatMap(([name, settings]) => {
-      const prefix = `${joinPath('environments', name)}.`
-      return [...guardIssues(settings, prefix, variations), ...banditIssues(settings, prefix, flag)]
-    }),
+    ...issuesIn(flag, ''),
+    ...Object.entries(environments).flatMap(([name, own]) => issuesIn(own, `${joinPath('environments', name)}.`)),
   ]
 }
 
@@ -31,30 +33,50 @@ function experimentIssues({ experiment, variations }: FlagDefinition): InputIssu
   return issues
 }
 
+function misplacedIssues({ rules = [] }: Targeting, prefix: string): InputIssue[] {
+  return rules.flatMap(({ serve }, index) =>
+    (['guards', 'bandit', 'waitingSteps'] as const)
+      .filter((name) => rolloutOf(serve)?.[name])
+      .map((name) => ({
+        path: `${prefix}rules[${index}].serve.rollout.${name}`,
+        message: `${name === 'bandit' ? 'is' : 'are'} only allowed in the fallthrough`,
+      })),
+  )
+}
+
 function guardIssues(
-  { fallthrough, rules = [] }: Targeting,
+  { fallthrough }: Targeting,
   prefix: string,
   variations: FlagDefinition['variations'],
 ): InputIssue[] {
-  const issues = guardsOf(fallthrough).flatMap(({ against }, index) =>
+  return guardsOf(fallthrough).flatMap(({ against }, index) =>
     controlIssues(against, `${prefix}fallthrough.rollout.guards[${index}].against`, variations),
   )
-  const misplaced = rules.flatMap(({ serve }: Rule, index) =>
-    guardsOf(serve).length === 0
-      ? []
-      : [{ path: `${prefix}rules[${index}].serve.rollout.guards`, message: 'are only allowed in the fallthrough' }],
-  )
-  return [...issues, ...misplaced]
 }
 
-function banditIssues({ fallthrough, rules = [] }: Targeting, prefix: string, flag: FlagDefinition): InputIssue[] {
-  const issues = rules.flatMap(({ serve }, index) =>
-    rolloutOf(serve)?.bandit
-      ? [{ path: `${prefix}rules[${index}].serve.rollout.bandit`, message: 'is only allowed in the fallthrough' }]
-      : [],
-  )
+function waitingIssues(
+  { fallthrough }: Targeting,
+  prefix: string,
+  variations: FlagDefinition['variations'],
+): InputIssue[] {
+  const { waitingSteps, schedule, bandit, weights = [] } = rolloutOf(fallthrough) ?? {}
+  if (!waitingSteps) return []
+  const path = `${prefix}fallthrough.rollout.waitingSteps`
+  const { variation, percentages } = waitingSteps
+  const issues = controlIssues(variation, `${path}.variation`, variations)
+  if (schedule ?? bandit)
+    issues.push({ path, message: 'cannot be combined with a schedule or a bandit. Set a percentage to end them' })
+  if (weights.length !== 2 || weights.filter((one) => one.variation === variation).length !== 1)
+    issues.push({ path, message: `require weights for "${variation}" and one other variation` })
+  if (percentages.some((step, index) => step <= (percentages[index - 1] ?? 0)))
+    issues.push({ path: `${path}.percentages`, message: 'must grow' })
+  return issues
+}
+
+function banditIssues({ fallthrough }: Targeting, prefix: string, flag: FlagDefinition): InputIssue[] {
   const rollout = rolloutOf(fallthrough)
-  if (!rollout?.bandit) return issues
+  if (!rollout?.bandit) return []
+  const issues: InputIssue[] = []
   const path = `${prefix}fallthrough.rollout.bandit`
   const { weights, schedule, guards, bandit } = rollout
   if (schedule ?? guards ?? flag.experiment)

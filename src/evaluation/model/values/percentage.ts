@@ -104,8 +104,8 @@ export function mainVariation({ variations }: Pick<FlagDefinition, 'variations'>
   return Object.hasOwn(variations, 'on') ? 'on' : Object.keys(variations).find((name) => variations[name] === true)
 }
 
-/** Converts a serve to a merge patch of `fallthrough` that ends a schedule and a bandit. */
+/** Converts a serve to a merge patch of `fallthrough` that ends all steps and a bandit. */
 export function fallthroughPatch(serve: Serve): object {
   const rollout = 'rollout' in serve ? serve.rollout : undefined
-  return { variation: null, rollout: { ...rollout, schedule: null, curve: null, bandit: null } }
+  return { variation: null, rollout: { ...rollout, schedule: null, curve: null, bandit: null, waitingSteps: null } }
 }

@@ -26,7 +26,7 @@ import { useMoveOn } from '../../../dashboard/state/use-navigation.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { addedStepsMs, changedFlags } from '../model/changed-flags.ts'
+import { addedStepsMs, addsSteps, changedFlags } from '../model/changed-flags.ts'
 import { ClosedProposal } from './closed.tsx'
 import { Decision } from './decision.tsx'
 import { titleOf } from './proposals.tsx'
@@ -128,9 +128,7 @@ function stepsOf(proposal: Proposal): readonly AddedStep[] {
 function Planned({ proposal }: { readonly proposal: Proposal }) {
   const passed = stepsOf(proposal).findLast(({ atMs }) => atMs <= now.value)
   const changed = changedFlags(proposal)
-  const scheduled = changed.filter(({ before, after, environment }) =>
-    addedStepsMs(before, after, environment).some((atMs) => atMs > now.value),
-  )
+  const scheduled = changed.filter((change) => addsSteps(change, now.value))
   // An import can change thousands of flags, and the stops of each take a request.
   const [only] = proposal.changes.length === 1 && proposal.state === 'open' ? changed : []
   const current = only?.namespace === namespace.value ? flags.value.get(only.after.key) : undefined

@@ -18,6 +18,7 @@ import { guardControl, guardsPatch, withGuards } from '../model/release/plan-rel
 import type { GuardsResponse } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
+import { patchRollout } from './patch-rollout.ts'
 
 interface ChangeOptions extends GuardOptions {
   readonly event?: string
@@ -140,7 +141,7 @@ async function removeGuard(session: Session, guarded: Guarded, { event, reason }
 }
 
 async function writeGuards(
-  { api, namespace, print }: Session,
+  session: Session,
   { flag, environment, rollout }: Guarded,
   {
     guards,
@@ -148,9 +149,6 @@ async function writeGuards(
     reason,
   }: { readonly guards: readonly Guard[]; readonly message: string; readonly reason?: string },
 ): Promise<void> {
-  const body = JSON.stringify(guardsPatch(rollout, environment, guards))
-  const path = pathOf('flags', flag.key)
-  const query = { namespace, reason }
-  const written = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
-  await print(written, () => `${printable(message)}\n${warningsOf(written, environment)}`)
+  const written = await patchRollout(session, { flag, environment }, guardsPatch(rollout, environment, guards), reason)
+  await session.print(written, () => `${printable(message)}\n${warningsOf(written, environment)}`)
 }

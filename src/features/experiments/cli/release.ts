@@ -1,9 +1,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { describeNextStep } from '../../../authoring/description/settings-text.ts'
+import { listed } from '../../../authoring/description/words.ts'
+import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import { parseList } from '../../../base/text/list-text.ts'
-import { CommandError } from '../../../cli/command-error.ts'
+import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
+import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { followRename } from '../../../cli/connection/follow-renames.ts'
+import { environmentNames } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { requireHeldStops, stopSentence } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
@@ -12,19 +16,26 @@ import { utcTime } from '../../../cli/output/ago.ts'
 import { formatPlan } from '../../../cli/output/plan.ts'
 import { warningsOf } from '../../../cli/output/warnings-of.ts'
 import { UsageError } from '../../../config/option-parser.ts'
-import type { Flag, RolloutAlgorithm } from '../../../evaluation/model/model.ts'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag, FlagDefinition, RolloutAlgorithm } from '../../../evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
+import { nextStepPatch } from '../../../evaluation/model/pending-steps.ts'
 import { parseDuration } from '../../../evaluation/model/relative-time.ts'
+import { runningIn } from '../../../evaluation/model/served.ts'
 import { parsePercentage, percentageForm } from '../../../evaluation/model/values/percentage.ts'
 import type { ApiResponse } from '../../../schemas/responses.ts'
 import { planRelease, ReleaseError, type ReleasePlan } from '../model/release/plan-release.ts'
 import { formerPace, type LoggedFlag, paceEntries } from '../model/release/release-pace.ts'
-import { lateApprovalText, planLines } from '../model/release/release-text.ts'
+import { planLines } from '../model/release/release-text.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
+import type { RolloutPlace } from './patch-rollout.ts'
+import { patchRollout, scopeOfPatch } from './patch-rollout.ts'
 
 interface ReleaseOptions extends GuardOptions {
   readonly steps?: readonly string[]
   readonly every?: number
+  readonly minUsers?: number
+  readonly next?: boolean
   readonly guard?: readonly string[]
   readonly variation?: string
   readonly by?: string
@@ -35,9 +46,11 @@ interface ReleaseOptions extends GuardOptions {
   readonly reason?: string
 }
 
+const planOptions = ['steps', 'every', 'minUsers', 'guard', 'variation', 'by', 'algorithm', 'resume']
+
 const example = `
 Example:
-  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --guard error -e production
+  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --guard error -e production
 
 A guard needs events: your service calls track('error', user) for each user who has an error, with or without the feature.
 If there are several environments, -e is required. flags-mesh rollouts follows the release.`
@@ -53,12 +66,18 @@ export function addReleaseCommand(program: Command, start: Start): void {
       'the first applies immediately (default: 5 25 50 100, from the current percentage on)',
     )
     .option('--every <time>', 'time between the steps, such as 30m or 1d (default: 1h)', parseInterval)
+    .option(
+      '--min-users <number>',
+      'each step also waits until so many users have had the feature in it (default: 0)',
+      parseUsers,
+    )
     .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')
   withGuardOptions(release)
     .option('--variation <name>', 'the variation to release (default: on, or the only new one)')
     .option('--by <attribute>', 'split by this attribute, such as company (default: by user)')
     .addOption(new Option('--algorithm <name>', 'hash for the SDKs of another server').choices(rolloutAlgorithms))
     .option('--resume', 'continue after a guard, an alert, a pause or off --hold, with the former steps and interval')
+    .addOption(new Option('--next', 'take the next step of a running release now').conflicts(planOptions))
     .option('--dry-run', 'show the plan without starting it')
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption())
@@ -78,10 +97,20 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   if (stop && !options.resume)
     throw new CommandError(`${stopSentence(stop)} Nothing was changed. After you have fixed the cause, add --resume.`)
 
+  if (options.next) return takeNextStep(session, { flag, environment }, options)
   const guards = [...new Set(events.flatMap(parseList))].map((event) => guardOf(event, options))
   const log = options.resume ? await readLog(session, key) : []
   const split = { bucketBy, algorithm }
-  const request = { environment, steps, everyMs: options.every, log, variation, guards, split }
+  const request = {
+    environment,
+    steps,
+    everyMs: options.every,
+    minUsers: options.minUsers,
+    log,
+    variation,
+    guards,
+    split,
+  }
   const planNow = () => {
     try {
       return planRelease(flag, request, Date.now())
@@ -92,7 +121,7 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
     }
   }
   const plan = planNow()
-  const text = formatPlan(key, environment, planLines(plan, environment, utcTime))
+  const text = await describePlan(session, { flag, environment }, plan.patch, plan.flag)
   if (options.dryRun) await print(planJson(plan, environment), () => text)
   else terminal.err(text)
   const replaced = describeNextStep(flag, environment, Date.now(), utcTime)
@@ -109,21 +138,41 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
   await confirmed('Start the release?', terminal, options.yes)
 
   // The first step keeps its whole interval, however long the answer has taken.
-  const body = JSON.stringify(planNow().patch)
-  const query = { namespace, reason }
-  const written = await api
-    .request({ method: 'PATCH', path: pathOf('flags', key), query, ifMatch: flag.version, body })
-    .catch((error) => {
-      const isProposed = error instanceof CommandError && error.exitCode === 3
-      if (isProposed && plan.stepsMs.length > 1) warn(lateApprovalText)
-      throw error
-    })
+  const written = await patchRollout(session, { flag, environment }, planNow().patch, reason)
   const follow = `flags-mesh rollouts${scopeOptions({ namespace, environment })}`
   await print(
     written,
     () =>
       `${options.resume ? 'Resumed' : 'Started'} the release of ${key} in ${environment}. Follow it: ${follow}\n${warningsOf(written, environment)}`,
   )
+}
+
+async function takeNextStep(session: Session, place: RolloutPlace, { dryRun, reason }: ReleaseOptions): Promise<void> {
+  const { flag, environment } = place
+  const [running] = runningIn([flag], environment, Date.now())
+  if (!running?.next) throw new CommandError(`${flag.key} has no running release with a next step in ${environment}.`)
+  const patch = patchIn(environment, nextStepPatch(running.rollout, Date.now()))
+  if (dryRun) {
+    const text = await describePlan(session, place, patch)
+    return session.print({ key: flag.key, environment, patch }, () => text)
+  }
+  const written = await patchRollout(session, place, patch, reason)
+  await session.print(written, () => `Took the next step of ${flag.key}.\n${warningsOf(written, environment)}`)
+}
+
+/** Describes each environment that changes in the dry run of the node. Keys that may not write see `expected`. */
+async function describePlan(session: Session, place: RolloutPlace, patch: object, expected?: FlagDefinition) {
+  const { flag, environment } = place
+  const body = JSON.stringify({ [flag.key]: patch })
+  const query = { ...scopeOfPatch(session, environment), dryRun: 'true' }
+  const report = (await session.api.request({ method: 'PATCH', path: '/flags', query, body }).catch((error) => {
+    if (!(expected && error instanceof RejectedError && error.status !== 422)) throw error
+  })) as { readonly changes?: readonly { readonly after: FlagDefinition }[] } | undefined
+  const after = report?.changes?.[0]?.after ?? expected ?? flag
+  const others = environmentsAffected(flag, after, await environmentNames(session))
+  const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])
+  const plans = Map.groupBy(names, (name) => JSON.stringify(planLines(after, name, Date.now(), utcTime)))
+  return Array.from(plans, ([lines, equal]) => formatPlan(flag.key, listed(equal), JSON.parse(lines))).join('')
 }
 
 async function readLog({ api, namespace = 'default' }: Session, key: string): Promise<readonly LoggedFlag[]> {
@@ -146,4 +195,9 @@ function parseInterval(text: string): number {
   if (ms === undefined)
     throw new InvalidArgumentError('It must be minutes, hours, days or weeks, such as 30m, 1h or 2d.')
   return ms
+}
+
+function parseUsers(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number, such as 100.')
+  return Number(text)
 }

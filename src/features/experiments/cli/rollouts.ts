@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { describeNextStep, describeSettings } from '../../../authoring/description/settings-text.ts'
+import { describeNextStep, describeSettings, describeShares } from '../../../authoring/description/settings-text.ts'
 import { environmentNames, warnOfUnknownEnvironment } from '../../../cli/connection/read-environments.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readPages } from '../../../cli/connection/read-pages.ts'
@@ -8,9 +8,12 @@ import { type Session, type Start, scopeOptions, talking } from '../../../cli/co
 import { utcTime } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import type { Flag, Weight } from '../../../evaluation/model/model.ts'
+import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
+import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, runningIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../schemas/stops.ts'
 import { findingName, guardState } from '../model/guard-findings.ts'
+import { waitingText } from '../model/release/release-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
 import { describeWarnings } from './describe-warnings.ts'
 
@@ -21,7 +24,7 @@ interface ListedRollout extends Partial<GuardedRollout> {
   readonly enabled: boolean
   /** The shares of all users while the flag is on. */
   readonly weights: readonly Weight[]
-  readonly next: { readonly at: string; readonly weights: readonly Weight[] } | undefined
+  readonly next: PendingStep | undefined
   readonly stop: ListedStop | undefined
 }
 
@@ -57,7 +60,7 @@ async function rolloutsIn(session: Session, flags: ReadonlyMap<string, Flag>, en
     const flag = flags.get(key)
     const rollout = flag && rolloutIn(flag, environment)
     if (!rollout) return []
-    const next = rollout.schedule?.find(({ at }) => Date.parse(at) > nowMs)
+    const [next] = pendingSteps(rollout, nowMs)
     const stop = stops.find((one) => one.key === key)
     const guards = guarded?.rollouts.find((one) => one.key === key)
     return [{ key, environment, ...servedIn(flag, environment, nowMs), next, stop, ...guards }]
@@ -72,9 +75,9 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
   const rows = listed
     .toSorted((a, b) => rank(a) - rank(b))
     .map((rollout) => {
-      const { key, environment, stop } = rollout
+      const { key, environment } = rollout
       const flag = flags.get(key) as Flag
-      const next = stop ? 'stopped' : (describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none')
+      const next = nextText(flag, rollout)
       return [key, environment, describeSettings(flag, environment, Date.now()), next, guardsText(rollout)]
     })
   const stops = listed.flatMap(({ key, environment, stop }) =>
@@ -85,6 +88,12 @@ function describeRollouts(listed: readonly ListedRollout[], flags: ReadonlyMap<s
   )
   const table = formatTable([['FLAG', 'ENVIRONMENT', 'NOW', 'NEXT STEP', 'GUARDS'], ...rows])
   return `${stops.join('')}${table}${describeWarnings(warnings)}`
+}
+
+function nextText(flag: Flag, { environment, next, stop, waiting }: ListedRollout): string {
+  if (stop) return 'stopped'
+  if (next && waiting) return `${describeShares(flag, next.weights)} ${waitingText(waiting, Date.now(), utcTime)}`
+  return describeNextStep(flag, environment, Date.now(), utcTime) ?? 'none'
 }
 
 function guardsText({ guards = [], stop }: ListedRollout): string {

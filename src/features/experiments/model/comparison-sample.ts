@@ -151,6 +151,13 @@ export class ComparisonSample {
     return this.served.reduce((sum, { size, level }) => sum + size * 2 ** level, 0)
   }
 
+  /** Returns the number of subjects that have had a variation until a time. An estimate if the sample is full. */
+  subjectsUntil(variation: number, seconds: number): number {
+    const served = this.served[0] as Observations
+    const found = served.all().filter((one) => one.at <= seconds && this.variationOf(one) === variation)
+    return new Set(found.map(({ key }) => key)).size * 2 ** served.level
+  }
+
   /** Returns whether any subject had the event with this index. */
   hasEvent(place: number): boolean {
     return (this.converted[place]?.size ?? 0) > 0 || this.#totals.has(place)

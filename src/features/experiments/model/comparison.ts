@@ -1,11 +1,14 @@
+import { wallMsOf } from '../../../base/register.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import type { Flag, Guard, OutcomeEvent, Rollout } from '../../../evaluation/model/model.ts'
+import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag, Guard, OutcomeEvent, Rollout, WaitingSteps } from '../../../evaluation/model/model.ts'
+import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
-import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import type { FindOrigin } from './origins.ts'
 
-/** The subject of an experiment, of the guards of a rollout, or of a bandit in one environment. */
+/** What an experiment, the guards of a rollout, a bandit or a waiting step counts in one environment. */
 export interface Comparison {
-  readonly kind: 'experiment' | 'guards' | 'bandit'
+  readonly kind: 'experiment' | 'guards' | 'bandit' | 'step'
   /**
    * 16 hex digits, equal on all nodes. A new id restarts the evidence. The id changes with the variations and events,
    * and for guards also with each write to a setting that they change.
@@ -24,7 +27,7 @@ export type Compared = Omit<Comparison, 'id'>
 export type Sha256 = (text: string) => string
 
 export interface ComparisonDeps {
-  readonly ruleset: Pick<Ruleset, 'lastWrites'>
+  readonly originOf: FindOrigin
   readonly sha256: Sha256
 }
 
@@ -41,7 +44,7 @@ export function experimentIn(flag: Flag, environment: string, sha256: Sha256): C
 export function guardedIn(
   flag: Flag,
   environment: string,
-  { ruleset, sha256 }: ComparisonDeps,
+  { originOf, sha256 }: ComparisonDeps,
 ): Comparison | undefined {
   const guards = guardsIn(flag, environment)
   if (guards.length === 0) return undefined
@@ -49,10 +52,35 @@ export function guardedIn(
   for (const { event, better = 'down' } of guards) events.set(event, { name: event, kind: 'conversion', better })
   const all = [...events.values()]
   // A user who enables a rollout again after a guard has stopped it starts without evidence. All other changes keep it.
-  const written = ruleset.lastWrites(flag.namespace, flag.key, environment)
-  const since = guards.map((guard) => (guard.then === 'off' ? written?.switch : written?.targeting))
+  const { key, createdAt, ...written } = originOf(flag, environment)
+  const since = guards.map((guard) => (guard.then === 'off' ? written.switch : written.targeting))
   const endsMs = endMsOf(rolloutIn(flag, environment) as Rollout)
-  return { ...comparison('guards', flag, [environment, flag.createdAt, 'guards', all, since], all, sha256), endsMs }
+  const epoch = [environment, createdAt, 'guards', all, since]
+  return { ...comparison('guards', { ...flag, key }, epoch, all, sha256), endsMs }
+}
+
+/** The users of the present step of a release. All environments that serve the same rollout share it. */
+export interface StepComparison extends Comparison {
+  readonly steps: WaitingSteps
+  /** The environment that defines the rollout. */
+  readonly owner: string
+  /** The wall clock of the last change of its settings. */
+  readonly startMs: number
+}
+
+/** Returns the comparison of the present step, or undefined unless a further one waits. */
+export function stepIn(
+  flag: Flag,
+  environment: string,
+  { originOf, sha256 }: ComparisonDeps,
+): StepComparison | undefined {
+  const rollout = rolloutIn(flag, environment)
+  if (!rollout?.waitingSteps || pendingSteps(rollout, 0).length === 0) return undefined
+  const owner = environmentsWith(flag, 'fallthrough').includes(environment) ? environment : defaultEnvironment
+  const { key, switch: switched = '', targeting = '' } = originOf(flag, owner)
+  const startMs = wallMsOf(switched > targeting ? switched : targeting)
+  const counted = comparison('step', { ...flag, key }, [owner, 'step', switched, targeting], [], sha256)
+  return { ...counted, steps: rollout.waitingSteps, owner, startMs }
 }
 
 function endMsOf({ weights, schedule = [] }: Rollout): number | undefined {
@@ -98,6 +126,7 @@ export function comparisonsOf(flag: Flag, environment: string, deps: ComparisonD
     experimentIn(flag, environment, sha256),
     guardedIn(flag, environment, deps),
     banditIn(flag, environment, sha256),
+    stepIn(flag, environment, deps),
   ].filter((comparison) => comparison !== undefined)
 }
 

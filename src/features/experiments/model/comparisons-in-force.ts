@@ -1,9 +1,12 @@
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import { isCompared } from '../../../evaluation/model/is-compared.ts'
 import type { Flag, FlagDefinition, Serve } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import { banditIn, type Comparison, experimentIn, guardedIn, judgedUntilMs, type Sha256 } from './comparison.ts'
+import type { ComparisonDeps } from './comparison.ts'
+import { banditIn, type Comparison, experimentIn, guardedIn, judgedUntilMs, type Sha256, stepIn } from './comparison.ts'
+import { originFinder } from './origins.ts'
 
-/** A rollout with guards or a bandit in one environment. */
+/** A rollout with guards, a bandit or waiting steps in one environment. */
 export interface Compared {
   readonly flag: Flag
   readonly environment: string
@@ -18,6 +21,8 @@ export interface InForce {
   readonly ids: ReadonlySet<string>
   readonly guarded: readonly Compared[]
   readonly bandits: readonly Compared[]
+  /** The releases whose next step waits, in each environment that serves them. */
+  readonly waiting: readonly Compared[]
 }
 
 interface Found {
@@ -25,21 +30,26 @@ interface Found {
   readonly ids: Set<string>
   readonly guarded: Compared[]
   readonly bandits: Compared[]
+  readonly waiting: Compared[]
 }
 
 /** The active comparisons of all flags and environments. Updated when the ruleset changes or one of them ends. */
 export class ComparisonsInForce {
   readonly #ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>
-  readonly #sha256: Sha256
+  readonly #deps: ComparisonDeps
   /** By the list of a namespace, which stays the same while its flags do. */
   readonly #compared = new WeakMap<readonly Flag[], readonly Flag[]>()
   #root: string | undefined
   #nextEndMs = Number.POSITIVE_INFINITY
-  #found: InForce = { compared: [], ids: new Set(), guarded: [], bandits: [] }
+  #found: InForce = { compared: [], ids: new Set(), guarded: [], bandits: [], waiting: [] }
 
-  constructor(ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>, sha256: Sha256) {
+  constructor(
+    ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>,
+    sha256: Sha256,
+    originOf = originFinder(ruleset),
+  ) {
     this.#ruleset = ruleset
-    this.#sha256 = sha256
+    this.#deps = { originOf, sha256 }
   }
 
   /** Returns the comparisons for a version of the ruleset. */
@@ -47,7 +57,7 @@ export class ComparisonsInForce {
     if (root !== this.#root || nowMs >= this.#nextEndMs) {
       this.#nextEndMs = Number.POSITIVE_INFINITY
       this.#root = root
-      const found = { compared: [], ids: new Set<string>(), guarded: [], bandits: [] }
+      const found = { compared: [], ids: new Set<string>(), guarded: [], bandits: [], waiting: [] }
       for (const namespace of this.#ruleset.namespaces()) this.#collectComparisons(namespace, nowMs, found)
       this.#found = found
     }
@@ -55,33 +65,35 @@ export class ComparisonsInForce {
   }
 
   #findActiveGuards(flag: Flag, environment: string, nowMs: number): Comparison | undefined {
-    const guards = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    const guards = guardedIn(flag, environment, this.#deps)
     if (!guards || nowMs >= judgedUntilMs(guards)) return undefined
     this.#nextEndMs = Math.min(this.#nextEndMs, judgedUntilMs(guards))
     return guards
   }
 
-  #collectComparisons(namespace: string, nowMs: number, { compared: all, ids, guarded, bandits }: Found): void {
+  #collectComparisons(namespace: string, nowMs: number, found: Found): void {
     const flags = this.#ruleset.flags(namespace)
     // Most flags have no comparisons, and there can be 10,000 flags.
     const compared = this.#compared.getOrInsertComputed(flags, () => flags.filter(mayCompare))
     if (compared.length === 0) return
     const environments = new Set([defaultEnvironment, ...this.#ruleset.others(namespace).environments.keys()])
-    for (const flag of compared) {
-      for (const environment of environments) {
-        const experiment = experimentIn(flag, environment, this.#sha256)
-        const guards = this.#findActiveGuards(flag, environment, nowMs)
-        const bandit = banditIn(flag, environment, this.#sha256)
-        for (const comparison of [experiment, guards, bandit]) if (comparison) ids.add(comparison.id)
-        if (experiment ?? guards ?? bandit) all.push({ flag, environment })
-        if (guards) guarded.push({ flag, environment, id: guards.id })
-        if (bandit) bandits.push({ flag, environment, id: bandit.id })
-      }
-    }
+    for (const flag of compared) for (const environment of environments) this.#collect(flag, environment, nowMs, found)
+  }
+
+  #collect(flag: Flag, environment: string, nowMs: number, { compared, ids, guarded, bandits, waiting }: Found): void {
+    const experiment = experimentIn(flag, environment, this.#deps.sha256)
+    const guards = this.#findActiveGuards(flag, environment, nowMs)
+    const bandit = banditIn(flag, environment, this.#deps.sha256)
+    const step = stepIn(flag, environment, this.#deps)
+    for (const comparison of [experiment, guards, bandit, step]) if (comparison) ids.add(comparison.id)
+    if (experiment ?? guards ?? bandit) compared.push({ flag, environment })
+    if (guards) guarded.push({ flag, environment, id: guards.id })
+    if (bandit) bandits.push({ flag, environment, id: bandit.id })
+    if (step) waiting.push({ flag, environment, id: step.id })
   }
 }
 
-/** True if the flag has an experiment, a guard or a bandit in any environment. */
+/** True if the flag has an experiment, a guard, a bandit or waiting steps in any environment. */
 export function mayCompare({ experiment, fallthrough, environments = {} }: FlagDefinition): boolean {
   if (experiment !== undefined || hasComparison(fallthrough)) return true
   for (const name in environments) if (hasComparison(environments[name]?.fallthrough)) return true
@@ -89,5 +101,5 @@ export function mayCompare({ experiment, fallthrough, environments = {} }: FlagD
 }
 
 function hasComparison(serve: Serve | undefined): boolean {
-  return serve !== undefined && 'rollout' in serve && Boolean(serve.rollout.guards ?? serve.rollout.bandit)
+  return serve !== undefined && 'rollout' in serve && isCompared(serve.rollout, undefined)
 }

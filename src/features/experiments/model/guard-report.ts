@@ -40,7 +40,7 @@ export function reportGuards(
   const affected = sample.converted.map((set) => subjectsWith(sample, set, size))
   const assignments = comparison.events.map((_, place) => assignmentsAt(sample, place))
   return guardsIn(flag, environment).flatMap((guard) => {
-    const { event, against, better = 'down', worseBy = { relative: 0 }, confidence = 0.99, minSubjects = 200 } = guard
+    const { event, against, better = 'down', worseBy = { relative: 0 }, confidence = 0.99, minSubjects = 0 } = guard
     const place = comparison.events.findIndex(({ name }) => name === event)
     const control = comparison.variations.indexOf(against)
     if (control < 0) return []

@@ -1,12 +1,13 @@
-import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
-import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import { pausePatch, pendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import { describeRates } from './guard-findings.ts'
 import type { GuardReport } from './guard-report.ts'
 
-/** A change to a flag by a guard or a bandit. */
+/** A change to a flag by a guard, a bandit or a release. */
 export interface FlagChange {
   readonly namespace: string
   readonly key: string
@@ -29,16 +30,11 @@ export function stopFor(flag: Flag, environment: string, report: GuardReport, no
   return { namespace, key, version, patch, reason: sentenceOf(report), stop: { action: report.then, environment } }
 }
 
-/** Returns the rollout with its current weights and without its schedule, or undefined without remaining steps. */
+/** Returns the rollout with its current weights and without its steps, or undefined if none remain. */
 function pausedAt(flag: Flag, environment: string, nowMs: number): object | undefined {
-  const { fallthrough } = settingsIn(flag, environment).targeting
-  if (!fallthrough || !('rollout' in fallthrough)) return undefined
-  const { rollout } = fallthrough
-  const lastAtMs = parseInstant(rollout.schedule?.at(-1)?.at ?? '') ?? 0
-  if (lastAtMs <= nowMs) return undefined
-  // The complete rollout, because an environment can inherit it.
-  const weights = weightsInForce(rollout, nowMs)
-  return { fallthrough: { rollout: { ...rollout, weights, schedule: null, curve: null } } }
+  const rollout = rolloutIn(flag, environment)
+  if (!rollout || pendingSteps(rollout, nowMs).length === 0) return undefined
+  return pausePatch(rollout, weightsInForce(rollout, nowMs))
 }
 
 function sentenceOf(report: GuardReport): string {

@@ -6,6 +6,7 @@ import { exposureEvent } from '../../../evaluation/model/names.ts'
 import type { CompiledFlag, Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import { ArrivedEvents } from './arrived-events.ts'
 import { armOf, firstServed, type Subjects } from './compare.ts'
+import type { ComparisonDeps, StepComparison } from './comparison.ts'
 import {
   banditIn,
   type Comparison,
@@ -15,12 +16,14 @@ import {
   hasEnded,
   judgedUntilMs,
   type Sha256,
+  stepIn,
 } from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
 import { mayCompare } from './comparisons-in-force.ts'
 import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
 import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
+import { originFinder } from './origins.ts'
 import { type Received, receivedBy } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
 import type { Samples, ServedSubject } from './samples.ts'
@@ -34,7 +37,7 @@ type Watchers = ReadonlyMap<string, readonly CompiledFlag[]>
 export class OutcomeTracker implements OutcomeObserver {
   readonly #ruleset: Ruleset
   readonly #samples: Samples
-  readonly #sha256: Sha256
+  readonly #deps: ComparisonDeps
   readonly #arrived: ArrivedEvents
   readonly #leftOut: LeftOutSubjects
   /** Cached by compiled flag, which is replaced with each change. */
@@ -47,12 +50,11 @@ export class OutcomeTracker implements OutcomeObserver {
     ruleset: Ruleset,
     samples: Samples,
     sha256: Sha256,
-    arrived = new ArrivedEvents(''),
-    leftOut = new LeftOutSubjects(''),
+    { arrived = new ArrivedEvents(''), leftOut = new LeftOutSubjects(''), originOf = originFinder(ruleset) } = {},
   ) {
     this.#ruleset = ruleset
     this.#samples = samples
-    this.#sha256 = sha256
+    this.#deps = { originOf, sha256 }
     this.#arrived = arrived
     this.#leftOut = leftOut
   }
@@ -99,7 +101,7 @@ export class OutcomeTracker implements OutcomeObserver {
   /** Returns the results of a flag's experiment, or undefined without one. */
   experiment(flag: Flag, environment: string, nowMs: number): ExperimentReport | undefined {
     const { experiment } = flag
-    const comparison = experimentIn(flag, environment, this.#sha256)
+    const comparison = experimentIn(flag, environment, this.#deps.sha256)
     if (!experiment || !comparison) return undefined
     const sample = this.#samples.of(comparison)
     const about = { flag, experiment, environment }
@@ -111,15 +113,23 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** Returns the results of a flag's guards for each variation. */
   guards(flag: Flag, environment: string, nowMs: number): GuardReport[] {
-    const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    const comparison = guardedIn(flag, environment, this.#deps)
     if (!comparison) return []
     const sample = nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
     return reportGuards(flag, environment, comparison, sample ?? new ComparisonSample(comparison))
   }
 
+  /** Returns the present step of a release, with the users who have had its variation until a time. */
+  step(flag: Flag, environment: string, untilMs: number): (StepComparison & { readonly users: number }) | undefined {
+    const step = stepIn(flag, environment, this.#deps)
+    if (!step) return undefined
+    const variation = step.variations.indexOf(step.steps.variation)
+    return { ...step, users: this.#samples.of(step)?.subjectsUntil(variation, untilMs / 1_000) ?? 0 }
+  }
+
   /** True if the rollout has guards, and their comparison has ended. */
   haveGuardsEnded(flag: Flag, environment: string, nowMs: number): boolean {
-    const comparison = guardedIn(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
+    const comparison = guardedIn(flag, environment, this.#deps)
     return comparison !== undefined && hasEnded(comparison, nowMs)
   }
 
@@ -130,7 +140,7 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** Returns the subjects of a bandit by variation, and how many of them had its event. */
   bandit(flag: Flag, environment: string, nowMs: number): ReadonlyMap<string, Outcomes> {
-    const comparison = banditIn(flag, environment, this.#sha256)
+    const comparison = banditIn(flag, environment, this.#deps.sha256)
     const sample = comparison && this.#samples.of(comparison)
     const [event] = comparison?.events ?? []
     if (!sample || !event) return new Map()
@@ -145,8 +155,8 @@ export class OutcomeTracker implements OutcomeObserver {
 
   /** Returns the data of each active comparison of a flag. */
   received(flag: Flag, environment: string, nowMs: number): Received[] {
-    const all = comparisonsOf(flag, environment, { ruleset: this.#ruleset, sha256: this.#sha256 })
-    const active = all.filter((comparison) => !hasEnded(comparison, nowMs))
+    const all = comparisonsOf(flag, environment, this.#deps)
+    const active = all.filter((comparison) => comparison.kind !== 'step' && !hasEnded(comparison, nowMs))
     return active.map((comparison) => ({
       ...receivedBy({ flag, environment }, comparison, this.#samples.of(comparison), this.#arrived),
       leftOut: (cause: LeftOutCause) => this.#leftOut.of(comparison.id, cause, nowMs),
@@ -157,7 +167,7 @@ export class OutcomeTracker implements OutcomeObserver {
   endedBy(before: FlagDefinition, after: FlagDefinition, environment: string): number {
     const { createdAt } = this.#ruleset.flag(before.namespace, before.key) ?? {}
     const [held, next] = [before, after].map((flag) =>
-      experimentIn({ ...flag, createdAt } as Flag, environment, this.#sha256),
+      experimentIn({ ...flag, createdAt } as Flag, environment, this.#deps.sha256),
     )
     return held && next && held.id !== next.id ? (this.#samples.of(held)?.subjects ?? 0) : 0
   }
@@ -194,7 +204,7 @@ export class OutcomeTracker implements OutcomeObserver {
   }
 
   #leaveOut(comparisons: readonly Comparison[], cause: LeftOutCause, subject: string, nowMs: number): void {
-    for (const { id } of comparisons) this.#leftOut.note(id, cause, this.#sha256(subject).slice(0, 12), nowMs)
+    for (const { id } of comparisons) this.#leftOut.note(id, cause, this.#deps.sha256(subject).slice(0, 12), nowMs)
   }
 
   /** Returns the comparisons that count the subject, and the assignment by the rollout. */
@@ -209,7 +219,7 @@ export class OutcomeTracker implements OutcomeObserver {
       .map((comparison) => {
         const { id, kind, variations } = comparison
         const stratum = kind === 'bandit' ? pooled : this.#stratumOf(weights, variations, nowMs)
-        const hash = subjectHash(this.#sha256(`${id}\n${subject}`))
+        const hash = subjectHash(this.#deps.sha256(`${id}\n${subject}`))
         return { comparison, stratum, variation: variations.indexOf(variation), hash, bucket }
       })
   }
@@ -225,9 +235,8 @@ export class OutcomeTracker implements OutcomeObserver {
   #comparisonsOf(flag: CompiledFlag): readonly Comparison[] {
     const held = this.#comparisons.get(flag)
     if (held) return held
-    const deps = { ruleset: this.#ruleset, sha256: this.#sha256 }
-    const definition = deps.ruleset.flag(flag.namespace, flag.key)
-    const comparisons = definition ? comparisonsOf(definition, flag.environment, deps) : []
+    const definition = this.#ruleset.flag(flag.namespace, flag.key)
+    const comparisons = definition ? comparisonsOf(definition, flag.environment, this.#deps) : []
     this.#comparisons.set(flag, comparisons)
     return comparisons
   }

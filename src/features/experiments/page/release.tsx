@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { intervalText } from '../../../authoring/description/wait-text.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
@@ -30,12 +31,15 @@ import {
   type ReleaseRequest,
 } from '../model/release/plan-release.ts'
 import { paceEntries } from '../model/release/release-pace.ts'
-import { intervalText, lateApprovalText, planLines } from '../model/release/release-text.ts'
+import { planLines } from '../model/release/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
 
 /** 10 minutes to a week. */
 const usualIntervalsMs = [10, 30, 60, 240, 1_440, 10_080].map((minutes) => minutes * 60_000)
+
+const usualMinUsers = 100
+const userCounts = [0, 10, 30, usualMinUsers, 300, 1_000, 10_000]
 
 /** Starts a release in the selected environment. Shown while some users lack the feature. */
 export function Release({ flag }: FlagProps) {
@@ -71,6 +75,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const [variation, setVariation] = useState(defaultVariation(flag, environment, Date.now()) ?? '')
   const [typedSteps, setSteps] = useState<string>()
   const [chosenEveryMs, setEveryMs] = useState<number>()
+  const [chosenMinUsers, setMinUsers] = useState<number>()
   const [guard, setGuard] = useState<GuardRequest>(rolloutIn(flag, environment)?.guards?.[0] ?? usualGuard)
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
@@ -81,12 +86,13 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   )
   const steps = typedSteps ?? pace.steps.join(', ')
   const everyMs = chosenEveryMs ?? pace.everyMs
+  const minUsers = chosenMinUsers ?? pace.minUsers ?? usualMinUsers
   const intervalsMs = [...new Set([...usualIntervalsMs, everyMs])]
   // Only a flag with a percentage can have an earlier release, whose steps are about to replace the usual ones.
   const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
-  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs })
+  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
@@ -136,16 +142,21 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           onChoose={(text) => setEveryMs(Number(text))}
         />
       </div>
+      <SelectField
+        label={t.minUsers}
+        value={minUsers}
+        options={Object.fromEntries([...userCounts, minUsers].map((count) => [count, t.users(count)]))}
+        onChoose={(text) => setMinUsers(Number(text))}
+      />
       <NotLoaded what="steps" problem={unlessForbidden(problem)} />
       <GuardFields guard={guard} environment={environment} isOptional onChange={setGuard} />
       {isValid ? (
-        <PlanList label={t.plan} lines={planLines(plan, environment, weekdayTime)} />
+        <PlanList label={t.plan} lines={planLines(plan.flag, environment, now.value, weekdayTime)} />
       ) : (
         <p class="err" role="alert">
           {plan}
         </p>
       )}
-      {isProposed && plan.stepsMs.length > 1 && <p class="note">{lateApprovalText}</p>}
       <Unsaved flags={[flag]} environments={affected} onOpen={onClose} />
     </ReasonDialog>
   )

@@ -73,6 +73,8 @@ export const releaseTexts = {
   steps: 'Steps (%)',
   noSteps: 'Enter percentages from 0 to 100, such as 0.5, 25, 100.',
   every: 'Time between steps',
+  minUsers: 'Each step also waits for',
+  users: (count: number) => (count === 0 ? 'Nothing else' : `${counted(count, 'user')} with the feature`),
   plan: 'Plan',
   start: 'Start release',
   started: (key: string, environment: string) => `Started the release of ${key} in ${environment}`,

@@ -1,10 +1,11 @@
 import { useMemo } from 'preact/hooks'
-import { now } from '../../../dashboard/components/format.ts'
+import { now, weekdayTime } from '../../../dashboard/components/format.ts'
 import type { GuardBadge, UseGuards } from '../../../dashboard/page-feature.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import { findingName, guardState } from '../model/guard-findings.ts'
+import { waitingText } from '../model/release/release-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
 
 /** Updates with the clock of the page, and after changes of flags. */
@@ -12,11 +13,11 @@ export const useGuards: UseGuards = (environment) => {
   const version = useMemo(() => ({}), [now.value, flags.value])
   const query = { namespace: namespace.value, environment }
   const { body, problem } = useResponse<{ readonly rollouts: readonly GuardedRollout[] }>('/guards', query, version)
-  const badges = body?.rollouts.map(
-    ({ key, guards, warnings }) =>
-      [key, guards.map((finding) => badgeOf(finding, warnings, findingName(finding, guards)))] as const,
-  )
-  return { body: badges && new Map(badges), problem }
+  const evidence = body?.rollouts.map(({ key, guards, warnings, waiting }) => {
+    const badges = guards.map((finding) => badgeOf(finding, warnings, findingName(finding, guards)))
+    return [key, { badges, waiting: waiting && waitingText(waiting, now.value, weekdayTime) }] as const
+  })
+  return { body: evidence && new Map(evidence), problem }
 }
 
 /** Returns the state of a guard after a name. It has a warning color if the guard lacks data. */

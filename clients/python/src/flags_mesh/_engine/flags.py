@@ -187,7 +187,7 @@ class FlagCompiler(ConditionCompiler):
     def _rollout(self, rollout: dict[str, Any], rule_id: str | None) -> _Step:
         clock = self.resolver.clock
         subject, bucket, without_subject = compile_buckets(rollout, self._key, clock)
-        is_compared = "experiment" in self._definition or "guards" in rollout or "bandit" in rollout
+        is_compared = "experiment" in self._definition or not {"guards", "bandit", "waitingSteps"}.isdisjoint(rollout)
         stages = [
             _Stage(
                 ends=[round(end, 1) for end in accumulate(weight["weight"] for weight in step["weights"])][:-1],

@@ -44,7 +44,10 @@ export function sortedByTime<Step extends { readonly at: string }>(steps: readon
 }
 
 /** Replaces the steps of the rollout in the draft. */
-export function setSchedule({ schedule: _, ...rollout }: Rollout, steps: readonly ScheduleStep[]): void {
+export function setSchedule(
+  { schedule: _, waitingSteps: _w, ...rollout }: Rollout,
+  steps: readonly ScheduleStep[],
+): void {
   setPart('fallthrough', { rollout: steps.length > 0 ? { ...rollout, schedule: sortedByTime(steps) } : rollout })
 }
 

@@ -16,6 +16,8 @@ export interface ReleaseRequest {
   readonly steps?: readonly number[] | undefined
   /** Default: `defaultPace`. */
   readonly everyMs?: number | undefined
+  /** Lets each step wait for so many users. With 0, the steps follow the clock. Default: `defaultPace`. */
+  readonly minUsers?: number | undefined
   /** The newest entries of the audit log of the flag, to continue its last release. */
   readonly log?: readonly LoggedFlag[] | undefined
   /** Default: `defaultVariation`. */
@@ -30,8 +32,6 @@ export interface ReleasePlan {
   readonly variation: string
   /** The variation of the other users. */
   readonly control: string
-  /** The start, and the times of the later steps. */
-  readonly stepsMs: readonly number[]
   readonly guards: readonly Guard[]
   /** The flag after the start. */
   readonly flag: FlagDefinition
@@ -64,11 +64,12 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
   if (current === 100)
     throw new ReleaseError(`All users of ${flag.key} in ${environment} already have the variation ${variation}.`)
   const pace = defaultPace(log, environment, variation, current)
-  const { steps = pace.steps, everyMs = pace.everyMs } = request
+  const { steps = pace.steps, everyMs = pace.everyMs, minUsers = pace.minUsers } = request
   checkSteps(steps, current)
+  if (minUsers && steps[0] === 0) throw new ReleaseError('The first step must be above 0%, because it waits for users.')
 
   const held: Partial<Rollout> = rolloutIn(flag, environment) ?? {}
-  const { schedule: _steps, curve: _curve, bandit: _bandit, weights: _weights, guards: formerGuards, ...split } = held
+  const { schedule: _s, curve: _c, bandit: _b, waitingSteps: _w, guards: formerGuards, ...split } = held
   const changed = Object.entries(request.split ?? {}).filter(([, value]) => value !== undefined)
   if (current > 0 && changed.some(([name, value]) => String(value) !== String(split[name as keyof typeof split])))
     throw new ReleaseError(`${current}% of the users have ${variation}, and another split would take it from them.`)
@@ -84,28 +85,48 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
     return isTurned ? weights.reverse() : weights
   }
   // Later steps begin at whole seconds, which people can read.
-  const stepsMs = steps.map((_, index) => (index === 0 ? nowMs : Math.ceil(nowMs / 1_000) * 1_000 + index * everyMs))
+  const startMs = Math.ceil(nowMs / 1_000) * 1_000
   const [first, ...schedule] = steps.map((percentage, index) => ({
-    at: new Date(stepsMs[index] as number).toISOString(),
+    at: new Date(startMs + index * everyMs).toISOString(),
     weights: weightsAt(percentage),
   }))
+  const later = minUsers ? { waitingSteps: { variation, percentages: steps, everyMs, minUsers } } : { schedule }
   const kept = formerGuards?.map((guard) => ({ ...guard, against: control }))
   const guards = withGuards(kept, request.guards, control)
   const rollout: Rollout = {
     ...split,
     ...Object.fromEntries(changed),
     weights: first?.weights ?? [],
-    ...(schedule.length > 0 && { schedule }),
+    ...(schedule.length > 0 && later),
     ...(guards.length > 0 && { guards }),
   }
-  const settings = { enabled: true, switchSchedule: undefined, fallthrough: { rollout } }
-  const fallthrough = {
-    variation: null,
-    jsonLogic: null,
-    rollout: { schedule: null, curve: null, bandit: null, ...rollout },
+  return { variation, control, guards, ...started(flag, { environment, variation, rollout }, nowMs) }
+}
+
+/** Returns the flag with the rollout, and its patch. Environments keep what they inherit if it reaches more users. */
+function started(
+  flag: FlagDefinition,
+  {
+    environment,
+    variation,
+    rollout,
+  }: { readonly environment: string; readonly variation: string; readonly rollout: Rollout },
+  nowMs: number,
+): Pick<ReleasePlan, 'flag' | 'patch'> {
+  const next = withSettingsIn(flag, environment, { enabled: true, switchSchedule: undefined, fallthrough: { rollout } })
+  const losing = Object.keys(flag.environments ?? {}).filter(
+    (name) => currentPercentage(next, name, variation, nowMs) < currentPercentage(flag, name, variation, nowMs),
+  )
+  const kept = { fallthrough: flag.fallthrough }
+  const ended = { schedule: null, curve: null, bandit: null, waitingSteps: null }
+  const fallthrough = { variation: null, jsonLogic: null, rollout: { ...ended, ...rollout } }
+  return {
+    flag: losing.reduce((result, name) => withSettingsIn(result, name, kept), next),
+    patch: {
+      ...patchIn(environment, { enabled: true, fallthrough }),
+      ...(losing.length > 0 && { environments: Object.fromEntries(losing.map((name) => [name, kept])) }),
+    },
   }
-  const patch = patchIn(environment, { enabled: true, fallthrough })
-  return { variation, control, stepsMs, guards, flag: withSettingsIn(flag, environment, settings), patch }
 }
 
 /** Returns the guards with these, which replace those for the same events. */
@@ -151,9 +172,9 @@ export function currentPercentage(flag: FlagDefinition, environment: string, var
 
 /** Returns the pace of the last release in the log, or else the usual one, from the current percentage on. */
 export function defaultPace(log: readonly LoggedFlag[], environment: string, variation: string, current: number): Pace {
-  const { steps, everyMs } = formerPace(log, environment, variation) ?? usualPace
+  const { steps, ...pace } = formerPace(log, environment, variation) ?? usualPace
   const later = steps.filter((step) => step > current)
-  return { steps: current === 0 ? later : [current, ...later], everyMs }
+  return { steps: current === 0 ? later : [current, ...later], ...pace }
 }
 
 function checkSteps(steps: readonly number[], current: number): void {

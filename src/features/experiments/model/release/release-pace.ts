@@ -6,6 +6,8 @@ import { toPercent } from '../../../../evaluation/model/values/percentage.ts'
 export interface Pace {
   readonly steps: readonly number[]
   readonly everyMs: number
+  /** Set if the steps wait for evidence. */
+  readonly minUsers?: number | undefined
 }
 
 /** An entry of the audit log. A segment can have the key of the flag. */
@@ -31,6 +33,10 @@ export function formerPace(log: readonly LoggedFlag[], environment: string, vari
   for (const { at, after } of log.filter(({ kind }) => kind === 'flag')) {
     const rollout = after && rolloutIn(after as FlagDefinition, environment)
     if (!rollout || (start && !leadsTo(rollout, start.rollout))) break
+    if (rollout.waitingSteps?.variation === variation) {
+      const { percentages: steps, everyMs, minUsers } = rollout.waitingSteps
+      return { steps, everyMs, minUsers }
+    }
     if (rollout.schedule?.length) start = { at, rollout }
   }
   if (!start) return undefined

@@ -1,26 +1,29 @@
 import type { TimeText } from '../../../../authoring/description/definition-text.ts'
 import { scheduleLines } from '../../../../authoring/description/schedule-lines.ts'
-import { counted } from '../../../../authoring/description/words.ts'
+import type { FlagDefinition } from '../../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../../evaluation/model/names.ts'
-import { servedIn } from '../../../../evaluation/model/served.ts'
-import type { ReleasePlan } from './plan-release.ts'
+import { pendingSteps } from '../../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
 
 /** Describes the plan of a release, and says if no guard can stop it. */
-export function planLines({ flag, stepsMs: timesMs, guards }: ReleasePlan, environment: string, time: TimeText) {
-  const [nowMs = 0] = timesMs
+export function planLines(flag: FlagDefinition, environment: string, nowMs: number, time: TimeText) {
   const lines = scheduleLines(flag, environment, { label: 'now', atMs: nowMs }, time)
-  if (guards.length === 0) return [...lines, { label: 'guard', text: 'none, so nothing stops this release' }]
+  if (!rolloutIn(flag, environment)?.guards)
+    return [...lines, { label: 'guard', text: 'none, so nothing stops this release' }]
   const isComplete = servedIn(flag, environment, nowMs).weights.some(({ weight }) => weight === bucketsCount)
   const idle = { label: 'note', text: 'a guard compares two groups of users, so it needs a step below 100%' }
-  return isComplete && timesMs.length === 1 ? [...lines, idle] : lines
+  return isComplete && pendingSteps(rolloutIn(flag, environment), nowMs).length === 0 ? [...lines, idle] : lines
 }
 
-const units = { week: 604_800_000, day: 86_400_000, hour: 3_600_000, minute: 60_000 }
-
-/** Formats whole minutes in their largest unit: `90 minutes`, `2 hours`. */
-export function intervalText(ms: number): string {
-  const [unit, unitMs] = Object.entries(units).find(([, length]) => ms % length === 0) ?? ['minute', units.minute]
-  return counted(ms / unitMs, unit)
+/** Describes when a waiting step follows: `waits for users (12 of 200), and until Mon 09:00`. */
+export function waitingText(
+  { until, lacks }: { readonly until: string; readonly lacks: readonly string[] },
+  nowMs: number,
+  time: TimeText,
+): string {
+  const conditions = [
+    ...lacks.map((what) => `for ${what}`),
+    ...(Date.parse(until) > nowMs ? [`until ${time(until)}`] : []),
+  ]
+  return conditions.length > 0 ? `waits ${conditions.join(', and ')}` : 'follows now'
 }
-
-export const lateApprovalText = 'The steps keep their times, so a late approval skips the first ones.'

@@ -1,0 +1,28 @@
+import { pathOf } from '../../../cli/connection/api-client.ts'
+import type { Session } from '../../../cli/connection/session.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
+
+/** A flag as a command has read it, and the environment that the command changes. */
+export interface RolloutPlace {
+  readonly flag: Flag
+  readonly environment: string
+}
+
+/** Returns the query for a patch of a whole flag, which names each environment itself, except for `default`. */
+export function scopeOfPatch({ namespace }: Session, environment: string) {
+  return { namespace, environment: environment === defaultEnvironment ? environment : undefined }
+}
+
+/** Writes a patch of a whole flag, unless the flag has changed since the command read it. */
+export async function patchRollout(
+  session: Session,
+  { flag, environment }: RolloutPlace,
+  patch: object,
+  reason?: string,
+): Promise<Flag> {
+  const query = { ...scopeOfPatch(session, environment), reason }
+  const body = JSON.stringify(patch)
+  const path = pathOf('flags', flag.key)
+  return (await session.api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
+}

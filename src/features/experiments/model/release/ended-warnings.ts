@@ -1,0 +1,38 @@
+import type { Warning } from '../../../../authoring/warnings/warning.ts'
+import { defaultEnvironment } from '../../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../../evaluation/model/former-key.ts'
+import type { Flag, FlagDefinition } from '../../../../evaluation/model/model.ts'
+import { pendingSteps } from '../../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, runningIn } from '../../../../evaluation/model/served.ts'
+import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
+import { joinPath } from '../../../../evaluation/model/values/well-formed.ts'
+import { mayCompare } from '../comparisons-in-force.ts'
+
+/** Warns of each environment in which a change takes the steps or the guards from a running release. */
+export function endedWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): readonly Warning[] {
+  // The release continues under the new key.
+  if (!mayCompare(before) || renamedTo(after) !== undefined) return []
+  const names = new Set([defaultEnvironment, ...Object.keys({ ...before.environments, ...after.environments })])
+  return [...names].flatMap((name) => {
+    const lost = lostParts(before, after, name, nowMs)
+    if (lost.length === 0) return []
+    const path = name === defaultEnvironment ? 'fallthrough' : `${joinPath('environments', name)}.fallthrough`
+    return { code: 'RELEASE_ENDED', path, message: `has a running release, which loses ${lost.join(' and ')}` }
+  })
+}
+
+function lostParts(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  environment: string,
+  nowMs: number,
+): readonly string[] {
+  const [running] = runningIn([before as Flag], environment, nowMs)
+  if (!running || !(running.rollout.guards ?? running.rollout.waitingSteps)) return []
+  const next = rolloutIn(after, environment)
+  const [first, second] = pendingSteps(running.rollout, nowMs)
+  const takesLastStep = !second && sameJson(first?.weights, next?.weights)
+  const losesSteps = first && !takesLastStep && pendingSteps(next, nowMs).length === 0
+  const losesGuards = running.rollout.guards && !next?.guards
+  return [...(losesSteps ? ['its remaining steps'] : []), ...(losesGuards ? ['its guards'] : [])]
+}

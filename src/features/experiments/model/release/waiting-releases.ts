@@ -1,0 +1,114 @@
+import { nameText } from '../../../../authoring/description/value-text.ts'
+import { counted } from '../../../../authoring/description/words.ts'
+import { patchIn } from '../../../../evaluation/model/effective-settings.ts'
+import type { Flag, Rollout } from '../../../../evaluation/model/model.ts'
+import { nextStepPatch } from '../../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import type { Ruleset } from '../../../../evaluation/ruleset/ruleset.ts'
+import type { Compared, InForce } from '../comparisons-in-force.ts'
+import type { FlagChange } from '../guard-stop.ts'
+import type { OutcomeTracker } from '../outcome-tracker.ts'
+
+/** A user counts after this time, in which their events reach all nodes, and a guard can act on them. */
+export const eventDelayMs = 15_000
+/** Milliseconds that each node leaves to the one before it. */
+const turnMs = 4_000
+/** Later nodes wait no longer, because all nodes before them can be of an earlier release. */
+const turnsMax = 10
+
+/** A release whose next step waits for evidence. */
+export interface WaitingRelease {
+  /** Identifies the present step on all nodes. */
+  readonly id: string
+  readonly flag: Flag
+  /** The environment that defines the rollout. */
+  readonly environment: string
+  /** The wall clock at which the interval of the present step ends. */
+  readonly dueMs: number
+  /** The users who have had the variation in this step. */
+  readonly users: number
+  /** What it waits for, except for the time. */
+  readonly lacks: readonly string[]
+}
+
+export interface WaitingReleasesDeps {
+  readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step'>
+  readonly ruleset: Pick<Ruleset, 'stops'>
+  readonly inForce: () => Pick<InForce, 'waiting'>
+  /** The number of dead nodes. Their guards and their users can have stopped the release. */
+  readonly outOfReach: () => number
+}
+
+/** Decides when releases take their next step (decision 76). All nodes decide, and take turns to write, by rank. */
+export class WaitingReleases {
+  readonly #deps: WaitingReleasesDeps
+  /** Maps steps to the time since which they have their evidence. */
+  #readySince = new Map<string, number>()
+
+  constructor(deps: WaitingReleasesDeps) {
+    this.#deps = deps
+  }
+
+  /** Returns the releases that are on in some environment. */
+  list(nowMs: number): readonly WaitingRelease[] {
+    const steps = Map.groupBy(this.#deps.inForce().waiting, ({ id }) => id)
+    return [...steps.values()].flatMap((places) => this.#stateOf(places, nowMs) ?? [])
+  }
+
+  /** Returns the release that an environment serves. */
+  find(flag: Flag, environment: string, nowMs: number): WaitingRelease | undefined {
+    const { id } = this.#deps.tracker.step(flag, environment, nowMs) ?? {}
+    return this.#stateOf(
+      this.#deps.inForce().waiting.filter((place) => place.id === id),
+      nowMs,
+    )
+  }
+
+  /** Returns the steps that this node should take. The node with rank 0 is the first. */
+  judge(nowMs: number, rank: number): readonly FlagChange[] {
+    const ready = this.list(nowMs).filter(({ dueMs, lacks }) => dueMs <= nowMs && lacks.length === 0)
+    const sinceMs = (id: string) => this.#readySince.get(id) ?? nowMs
+    this.#readySince = new Map(ready.map(({ id }) => [id, sinceMs(id)]))
+    return ready.filter(({ id }) => nowMs - sinceMs(id) >= Math.min(rank, turnsMax) * turnMs).map(advanceOf)
+  }
+
+  #stateOf(places: readonly Compared[], nowMs: number): WaitingRelease | undefined {
+    const { tracker, ruleset, outOfReach } = this.#deps
+    const serving = places.filter(({ flag, environment }) => servedIn(flag, environment, nowMs).enabled)
+    const [first] = serving
+    const step = first && tracker.step(first.flag, first.environment, nowMs - eventDelayMs)
+    if (!step) return undefined
+    const { flag } = first
+    const { id, owner, startMs, users } = step
+    const { everyMs, minUsers } = step.steps
+    const isHeld = ruleset
+      .stops(flag.namespace, flag.key)
+      .some(({ held, isOverruled, environment }) => held && !isOverruled && environment === owner)
+    const lacks = new Set([
+      ...(users < minUsers ? [`users (${users.toLocaleString('en')} of ${minUsers.toLocaleString('en')})`] : []),
+      ...serving.flatMap((place) => this.#objections(place, nowMs)),
+      ...(isHeld ? ['the end of its stop'] : []),
+      ...(outOfReach() > 0 ? [`${counted(outOfReach(), 'unreachable node')} (see flags-mesh members)`] : []),
+    ])
+    return { id, flag, environment: owner, dueMs: startMs + everyMs, users, lacks: [...lacks] }
+  }
+
+  /** Names the guards that have found harm, also among too few users for a stop, and those that cannot see any. */
+  #objections({ flag, environment }: Compared, nowMs: number): readonly string[] {
+    const { tracker } = this.#deps
+    const harmed = tracker.guards(flag, environment, nowMs).filter(({ evidence, needed }) => evidence >= needed)
+    const received = tracker.received(flag, environment, nowMs).find(({ kind }) => kind === 'guards')
+    if (received && received.subjects === undefined) return ['its guards, which exceed the limit of comparisons']
+    const misspelled = received?.events.filter(({ arrives, similar }) => !arrives && similar !== undefined) ?? []
+    return [
+      ...harmed.map(({ event }) => `the guard for ${nameText(event)}, which suspects harm`),
+      ...misspelled.map(({ name, similar = '' }) => `the event ${nameText(name)} (only ${nameText(similar)} arrives)`),
+    ]
+  }
+}
+
+function advanceOf({ flag, environment, dueMs, users }: WaitingRelease): FlagChange {
+  const { namespace, key, version } = flag
+  const patch = patchIn(environment, nextStepPatch(rolloutIn(flag, environment) as Rollout, dueMs))
+  return { namespace, key, version, patch, reason: `The release took its next step after ${counted(users, 'user')}.` }
+}
