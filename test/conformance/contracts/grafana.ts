@@ -20,7 +20,8 @@ function group(...alerts: readonly ReturnType<typeof alert>[]) {
   const isFiring = alerts.some(({ status }) => status === 'firing')
   const [status, state] = isFiring ? ['firing', 'alerting'] : ['resolved', 'ok']
   const title = `[${status.toUpperCase()}:${alerts.length}] Shop`
-  return { receiver: 'flags', status, alerts, commonLabels: {}, version: '1', truncatedAlerts: 0, title, state }
+  const commonLabels = new Set(alerts.map(({ labels }) => labels.alertname)).size === 1 ? alerts[0]?.labels : {}
+  return { receiver: 'flags', status, alerts, commonLabels, version: '1', truncatedAlerts: 0, title, state }
 }
 
 export const alerts: AlertExamples = {

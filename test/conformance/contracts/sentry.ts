@@ -27,8 +27,12 @@ export const alerts: AlertExamples = {
     'a critical metric alert': metricAlert('critical'),
     'the warning of a metric alert': metricAlert('warning'),
     'an issue alert': webhook('triggered', { event: { title: 'TypeError' }, triggered_rule: 'Checkout' }),
+    'an error with data of the application': webhook('triggered', { event: { extra: { status: 'pending' } } }),
+    'an error whose title looks like a state': webhook('triggered', { event: { title: '[OK] is undefined' } }),
   },
+  tests: { 'a test notification': webhook('triggered', { event: { tags: [['sample_event', 'yes']] } }) },
   others: {
+    'a comment': webhook('created', { comment: 'Looks harmless' }),
     'a resolved metric alert': metricAlert('resolved'),
     'an assigned issue': webhook('assigned', { issue: { title: 'TypeError', status: 'unresolved' } }),
     'the installation of the integration': webhook('created', { installation: { status: 'installed' } }),

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { isObject } from '../../../src/base/is-object.ts'
 import { readAlert } from '../../../src/features/alerts/alert-message.ts'
 import { type JsonPath, JsonScanner } from '../../../src/features/alerts/json-scanner.ts'
 import * as cloudwatch from '../../conformance/contracts/cloudwatch.ts'
@@ -19,6 +20,19 @@ describe.each(Object.entries({ cloudwatch, datadog, grafana, pagerduty, promethe
   })
   test.each(Object.entries(others))('%s is no problem', async (_, message) => {
     expect(await read(message)).toMatchObject({ calm: expect.any(String), isTest: false })
+  })
+  test('further data at any level does not change the decision', async () => {
+    const states = fc.constantFrom('ok', 'pending', 'firing', '[Recovered] [TEST] a')
+    const extra = fc.dictionary(fc.constantFrom('status', 'state', 'title', 'event_type', 'action'), states)
+    const messages = Object.values({ ...problems, ...others, ...tests }).filter((one) => typeof one === 'object')
+    await fc.assert(
+      fc.asyncProperty(fc.constantFrom(...messages), extra, async (message, custom) => {
+        const extended = JSON.parse(JSON.stringify(message), (_, value) =>
+          isObject(value) ? { custom, ...value } : value,
+        )
+        expect((await read(extended)).calm).toBe((await read(message)).calm)
+      }),
+    )
   })
   test.each(Object.entries(tests))('%s is a test', async (_, message) => {
     expect(await read(message)).toMatchObject({ calm: expect.any(String), isTest: true })

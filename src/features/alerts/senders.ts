@@ -1,0 +1,87 @@
+import { ifCalm, isTestTitle, stateInTitle } from './calm-states.ts'
+
+/** The documented fields that decide for a known sender. None has data of the user's application. */
+export const senderFields = [
+  ...['status', 'alerts', 'truncatedAlerts', 'groupLabels.alertname', 'commonLabels.alertname'],
+  ...['action', 'installation.uuid', 'data.event', 'data.metric_alert', 'data.issue', 'data.error', 'data.comment'],
+  ...['data.installation', 'project_slug', 'event', 'event.event_type', 'event.resource_type'],
+  ...['Type', 'SubscribeURL', 'NewStateValue', 'detail-type', 'detail.state.value'],
+  ...['title', 'alert_transition', 'last_updated', 'org.id'],
+] as const
+
+/** The values of these fields in a message. An object or a list has the value ''. */
+export type Fields = Partial<Record<(typeof senderFields)[number], string>>
+
+/** What the lists of a message contain. */
+interface Lists {
+  /** The state of the items of `alerts`, unless one reports a problem. */
+  readonly ofAlerts: string | undefined
+  /** True if Sentry has marked the event as its own example. */
+  readonly isSample: boolean
+}
+
+interface Sender {
+  readonly name: string
+  hasSent(fields: Fields): boolean
+  /** Returns the state if the message reports no problem. */
+  calmOf(fields: Fields, lists: Lists): string | undefined
+}
+
+/** Names of the alerts that Grafana fires if a query has no data or fails, and for the test of a contact point. */
+export const calmAlerts: ReadonlySet<string | undefined> = new Set(['DatasourceNoData', 'DatasourceError', 'TestAlert'])
+const problemActions = /^(?:triggered|critical|warning|created|unresolved)$/
+const problemResources = ['data.event', 'data.metric_alert', 'data.issue', 'data.error'] as const
+
+export const senders: readonly Sender[] = [
+  {
+    name: 'Alertmanager and Grafana',
+    hasSent: (fields) => 'status' in fields && ('alerts' in fields || 'commonLabels.alertname' in fields),
+    calmOf({ status, truncatedAlerts = '0', ...fields }, { ofAlerts }) {
+      // Only the labels of the group also describe the alerts that the message omits.
+      const ofSent = truncatedAlerts === '0' ? [fields['commonLabels.alertname'], ofAlerts] : []
+      return [fields['groupLabels.alertname'], ...ofSent].find((name) => calmAlerts.has(name)) ?? ifCalm(status)
+    },
+  },
+  {
+    name: 'Sentry',
+    hasSent: ({ action = '', ...fields }) =>
+      (action !== '' && 'installation.uuid' in fields) ||
+      (problemActions.test(action) && Object.keys(fields).some((name) => name.startsWith('data.'))),
+    calmOf({ action = '', ...fields }, { isSample }) {
+      if ('data.installation' in fields) return 'installation'
+      if ('data.comment' in fields) return 'comment'
+      if (isSample) return 'TEST'
+      return problemActions.test(action) && problemResources.some((name) => name in fields) ? undefined : action
+    },
+  },
+  {
+    name: 'Sentry, with its legacy webhooks',
+    hasSent: (fields) => 'project_slug' in fields && fields.event === '',
+    calmOf: (_fields, { isSample }) => (isSample ? 'TEST' : undefined),
+  },
+  {
+    name: 'PagerDuty',
+    hasSent: (fields) => 'event.event_type' in fields && 'event.resource_type' in fields,
+    calmOf: (fields) => ifCalm(fields['event.event_type']),
+  },
+  {
+    name: 'Amazon SNS',
+    hasSent: ({ Type = '' }) => /^(?:Subscription|Unsubscribe)Confirmation$/.test(Type),
+    calmOf: ({ Type }) => Type,
+  },
+  {
+    name: 'CloudWatch',
+    hasSent: (fields) => 'NewStateValue' in fields || /^CloudWatch Alarm /.test(fields['detail-type'] ?? ''),
+    calmOf: ({ 'detail-type': type, ...fields }) =>
+      type === 'CloudWatch Alarm Configuration Change'
+        ? type
+        : ifCalm(fields.NewStateValue ?? fields['detail.state.value']),
+  },
+  {
+    name: 'Datadog',
+    hasSent: (fields) =>
+      'alert_transition' in fields || ['org.id', 'last_updated', 'title'].every((name) => name in fields),
+    calmOf: ({ title = '', alert_transition: transition }) =>
+      isTestTitle(title) ? 'TEST' : ifCalm(transition ?? stateInTitle(title)),
+  },
+]
