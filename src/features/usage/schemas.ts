@@ -73,35 +73,49 @@ export const allUsageResponse = () =>
 export const environmentUsageResponse = () =>
   z.object({ environments: z.array(environment.extend({ evaluations: z.int().describe('Today and yesterday') })) })
 
+const staleFlag = () =>
+  z.object({
+    namespace: z.string(),
+    key: z.string(),
+    reasons: z
+      .array(z.enum(['unused', 'oneSided', 'overdue']))
+      .describe(
+        'unused: no evaluations; oneSided: the same variation for all users; overdue: past the expected removal date',
+      ),
+    variation: z.string().optional().describe('For oneSided: the variation of all users'),
+    lastEvaluatedAt: instant.nullable(),
+    owner: flagDocumentSchema.shape.owner,
+    lifecycle: flagDocumentSchema.shape.lifecycle,
+    expectedUntil: flagDocumentSchema.shape.expectedUntil,
+    blockedBy: z
+      .object({
+        flags: z.array(z.string()),
+        segments: z.array(z.string()),
+        clients: z.array(z.string()),
+        services: services(),
+      })
+      .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
+  })
+
 export const staleFlagsResponse = () =>
   z.object({
     partial: partial(),
     days: z.number(),
     countedSince: instant.describe('If this is later than the start of the period, only `overdue` is reported'),
-    flags: z.array(
-      z.object({
-        namespace: z.string(),
-        key: z.string(),
-        reasons: z
-          .array(z.enum(['unused', 'oneSided', 'overdue']))
-          .describe(
-            'unused: no evaluations; oneSided: the same variation for all users; overdue: past the expected removal date',
-          ),
-        variation: z.string().optional().describe('For oneSided: the variation of all users'),
-        lastEvaluatedAt: instant.nullable(),
-        owner: flagDocumentSchema.shape.owner,
-        lifecycle: flagDocumentSchema.shape.lifecycle,
-        expectedUntil: flagDocumentSchema.shape.expectedUntil,
-        blockedBy: z
-          .object({
-            flags: z.array(z.string()),
-            segments: z.array(z.string()),
-            clients: z.array(z.string()),
-            services: services(),
-          })
-          .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
-      }),
-    ),
+    flags: z.array(staleFlag()),
+    finished: z
+      .array(
+        staleFlag()
+          .omit({ reasons: true })
+          .extend({
+            variation: z.string(),
+            removable: z
+              .boolean()
+              .describe('True if nothing refers to the flag, and no client has evaluated it lately'),
+          }),
+      )
+      .optional()
+      .describe('Flags that are fully released in production, of any age. Their clients are those of up to 7 days'),
   })
 
 export const usageReportResponse = () => z.object({ counted: z.boolean().describe('false for a repeated report') })
@@ -110,3 +124,4 @@ export type FlagUsage = z.infer<ReturnType<typeof flagUsageResponse>>
 export type AllUsage = z.infer<ReturnType<typeof allUsageResponse>>
 export type StaleReport = z.infer<ReturnType<typeof staleFlagsResponse>>
 export type StaleFlag = StaleReport['flags'][number]
+export type FinishedFlag = NonNullable<StaleReport['finished']>[number]

@@ -7,12 +7,16 @@ import { namedFlags } from '../../evaluation/model/dependents.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { FlagTotals } from './model/all-usage.ts'
 import { type AllUsage, allUsage, flagName } from './model/all-usage.ts'
 import { clientsOf } from './model/clients.ts'
-import { staleReasons } from './model/stale-flags.ts'
+import { decidingEnvironments, releasedVariation } from './model/finished-flags.ts'
+import { soleVariation, staleReasons } from './model/stale-flags.ts'
 import type { Usage } from './model/usage.ts'
 
 const dayMs = 86_400_000
+/** Days without evaluations after which a service no longer uses a finished flag. They include weekly jobs. */
+const recentDays = 7
 
 interface StaleQuery {
   /** Default: all. */
@@ -33,63 +37,83 @@ export async function staleReport(
 ) {
   const now = nodeTime.now()
   const wants = ({ namespace }: { readonly namespace: string }) => namespaces.includes(namespace)
-  const used = await yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - days * dayMs, hours: 0, wants }))
-  const flags: StaleFlag[] = []
+  const usageIn = (period: number) =>
+    yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - period * dayMs, hours: 0, wants }))
+  const used = await usageIn(days)
+  const recent = days > recentDays ? await usageIn(recentDays) : used
+  const flags: NonNullable<ReturnType<Judge['stale']>>[] = []
+  const finished: NonNullable<ReturnType<Judge['finished']>>[] = []
   for (const namespace of namespaces) {
     // Their protocol has no reports, so the flags that they evaluate look unused.
     const hasFlagd = keyUses && keyUses.startingWith(sdkUse('flagd', namespace)).length > 0
     const uncounted = hasFlagd ? ['providers of flagd (not counted)'] : []
-    const judge = staleIn(catalog, namespace, { used, uncounted, days, nowMs: now.wallMs })
-    await forEachYielding(catalog.ruleset.flags(namespace), (flag) => flags.push(...judge(flag)))
+    const judge = judgeIn(catalog, namespace, { used, recent, uncounted, days, nowMs: now.wallMs })
+    await forEachYielding(catalog.ruleset.flags(namespace), (flag) => {
+      const [stale, released] = [judge.stale(flag), judge.finished(flag)]
+      if (stale) flags.push(stale)
+      if (released) finished.push(released)
+    })
   }
   return {
     days,
     partial: used.isPartial || undefined,
     countedSince: new Date(used.countedSinceMs).toISOString(),
     flags,
+    finished,
   }
 }
 
 interface Judgement {
   readonly used: AllUsage
+  readonly recent: AllUsage
   readonly uncounted: readonly string[]
   readonly days: number
   readonly nowMs: number
 }
 
-type StaleFlag = ReturnType<ReturnType<typeof staleIn>>[number]
+type Judge = ReturnType<typeof judgeIn>
 
-/** Returns a function that returns the entry of a stale flag, and none for others. */
-function staleIn({ ruleset }: Catalog, namespace: string, { used, uncounted, days, nowMs }: Judgement) {
+/** Returns functions that return the entry of a stale or finished flag, and undefined for others. */
+function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncounted, days, nowMs }: Judgement) {
+  const environments = decidingEnvironments([...ruleset.others(namespace).environments.keys()])
   let namedBy: ReturnType<typeof namedFlags> | undefined
-  return (flag: Flag) => {
-    const reasons = staleReasons(agingOf(flag), used, days * dayMs, nowMs).filter(
-      (reason) => reason !== 'oneSided' || !willChange(ruleset, flag, nowMs),
-    )
-    if (reasons.length === 0) return []
-    const { key, owner, lifecycle, expectedUntil } = flag
-    const totals = used.flags.get(flagName(namespace, key))
+
+  function entryOf({ key, owner, lifecycle, expectedUntil }: Flag, totals: FlagTotals | undefined) {
     namedBy ??= namedFlags(ruleset, namespace)
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
     const { clients, services } = clientsOf(totals?.clients ?? [])
-    return [
-      {
-        namespace,
-        key,
+    const lastEvaluatedAt = totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null
+    const blockedBy = {
+      flags,
+      segments,
+      clients: [...clients, ...uncounted],
+      ...(services.length > 0 && { services: [...services, ...uncounted] }),
+    }
+    return { namespace, key, lastEvaluatedAt, owner, lifecycle, expectedUntil, blockedBy }
+  }
+
+  return {
+    stale(flag: Flag) {
+      const aging = { ...agingOf(flag), released: releasedVariation(flag, environments, nowMs) }
+      const reasons = staleReasons(aging, used, days * dayMs, nowMs).filter(
+        (reason) => reason !== 'oneSided' || !willChange(ruleset, flag, nowMs),
+      )
+      if (reasons.length === 0) return undefined
+      const totals = used.flags.get(flagName(namespace, flag.key))
+      return {
+        ...entryOf(flag, totals),
         reasons,
-        ...(reasons.includes('oneSided') && { variation: [...(totals?.variations ?? [])][0] }),
-        lastEvaluatedAt: totals?.lastEvaluatedMs ? new Date(totals.lastEvaluatedMs).toISOString() : null,
-        owner,
-        lifecycle,
-        expectedUntil,
-        blockedBy: {
-          flags,
-          segments,
-          clients: [...clients, ...uncounted],
-          ...(services.length > 0 && { services: [...services, ...uncounted] }),
-        },
-      },
-    ]
+        ...(reasons.includes('oneSided') && { variation: soleVariation(aging, totals) }),
+      }
+    },
+    finished(flag: Flag) {
+      const variation = releasedVariation(flag, environments, nowMs)
+      if (variation === undefined) return undefined
+      const totals = recent.flags.get(flagName(namespace, flag.key))
+      const entry = entryOf(flag, totals)
+      const isEvaluated = recent.lacksFlags || totals?.isMarked || (totals?.evaluations ?? 0) > 0
+      return { ...entry, variation, removable: !isEvaluated && Object.values(entry.blockedBy).flat().length === 0 }
+    },
   }
 }
 

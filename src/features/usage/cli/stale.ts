@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
 import { CommandError } from '../../../cli/command-error.ts'
-import { type Start, talking } from '../../../cli/connection/session.ts'
+import { type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import type { StaleFlag, StaleReport } from '../schemas.ts'
+import type { FinishedFlag, StaleFlag, StaleReport } from '../schemas.ts'
 import { partialNotice } from './partial-notice.ts'
 import { findInSource, type SourceReference } from './source-references.ts'
 
@@ -27,7 +27,7 @@ export function addStaleCommand(program: Command, start: Start): void {
   const command = program
     .command('stale')
     .description(
-      'list flags without evaluations, with the same result for all users, or past their expected removal date',
+      'list finished releases, and flags that are unused, the same for all users, or past their removal date',
     )
     .option('--days <number>', 'length of the period without evaluations', '30')
     .option('--source <folders...>', 'list the lines of source code that contain the flag')
@@ -40,7 +40,7 @@ export function addStaleCommand(program: Command, start: Start): void {
         query: { namespace, days },
       })) as StaleResponse
       const response = source ? withSource(stale, source) : stale
-      await print(response, () => describe(response))
+      await print(response, () => describe(response) + describeFinished(response.finished))
       const { length } = response.flags
       if (fail && length > 0) throw new CommandError(length === 1 ? '1 flag is stale.' : `${length} flags are stale.`)
     }),
@@ -68,7 +68,7 @@ function describe({ days, countedSince, flags, partial }: StaleResponse): string
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
     lastEvaluatedAt === null ? 'never' : lastEvaluated(lastEvaluatedAt),
     owner,
-    [...blockedBy.flags, ...blockedBy.segments, ...(blockedBy.services ?? blockedBy.clients)].join(', '),
+    usersOf(blockedBy),
     ...(hasSource ? [sourceText(source)] : []),
   ])
   const head = ['FLAG', 'REASON', 'LAST EVALUATION', 'OWNER', 'USED BY', ...(hasSource ? ['IN SOURCE CODE'] : [])]
@@ -77,6 +77,21 @@ function describe({ days, countedSince, flags, partial }: StaleResponse): string
   const notice = isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : ''
   if (partial) return `${rows.length === 0 ? '' : table}${notice}${partialNotice} The list can lack stale flags.\n`
   return (rows.length === 0 ? 'No flag is stale.\n' : table) + notice
+}
+
+function usersOf({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {
+  return [...flags, ...segments, ...services].join(', ')
+}
+
+function describeFinished(finished: readonly FinishedFlag[] = []): string {
+  if (finished.length === 0) return ''
+  const rows = finished.map(({ namespace, key, owner = '', blockedBy, removable }) => [
+    namespace === 'default' ? key : `${namespace} ${key}`,
+    owner,
+    usersOf(blockedBy),
+    removable ? `flags-mesh delete ${key}${scopeOptions({ namespace, environment: undefined })}` : 'remove its uses',
+  ])
+  return `\n${formatTable([['FINISHED RELEASE', 'OWNER', 'USED BY', 'NEXT STEP'], ...rows])}`
 }
 
 function sentenceOf(reason: string, days: number, flag: Pick<ListedFlag, 'variation' | 'expectedUntil'>): string {

@@ -1,4 +1,5 @@
 import type { Now } from '../../../base/clock.ts'
+import { isProduction } from '../../../base/production.ts'
 import {
   type Cell,
   clientReason,
@@ -34,6 +35,7 @@ export interface FlagTotals {
   isMarked: boolean
   /** The served variations. */
   readonly variations: Set<string>
+  readonly productionVariations: Set<string>
   /** Evaluations by hour, oldest first. */
   readonly hours: number[]
   /** Client families and keys that evaluated the flag. See `clientsOf`. */
@@ -101,11 +103,11 @@ export function* allUsage(
     if (cell.reason === markReason) return markTaker(totals, fromMs, now.wallMs)
     let isServed = false
     return (count, beganMs, toMs) => {
-      if (beganMs < countedSinceMs && beganMs > oldestMs) countedSinceMs = beganMs
+      if (beganMs < countedSinceMs && toMs > oldestMs) countedSinceMs = Math.max(beganMs, oldestMs)
       if (toMs > totals.lastEvaluatedMs) totals.lastEvaluatedMs = Math.min(toMs, now.wallMs)
       if (toMs < fromMs) return
       totals.evaluations += count
-      if (!isServed) totals.variations.add(cell.variation)
+      if (!isServed) noteVariation(totals, cell)
       isServed = true
       if (beganMs < firstHourMs) return
       const hour = Math.floor((beganMs - firstHourMs) / hourMs)
@@ -116,6 +118,11 @@ export function* allUsage(
   const always = { fromMs: 0, toMs: Number.POSITIVE_INFINITY, minutesFromMs: Number.POSITIVE_INFINITY }
   yield* usage.read(now, { ...always, hoursFromMs: hours > 0 ? firstHourMs : Number.POSITIVE_INFINITY, takerOf })
   return { isPartial, lacksFlags, countedSinceMs, flags, missed: [...missed.values()].filter(({ count }) => count > 0) }
+}
+
+function noteVariation({ variations, productionVariations }: FlagTotals, { environment, variation }: Cell): void {
+  variations.add(variation)
+  if (isProduction(environment)) productionVariations.add(variation)
 }
 
 function markTaker(totals: FlagTotals, fromMs: number, nowMs: number): TakeCount {

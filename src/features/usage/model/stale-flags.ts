@@ -1,3 +1,4 @@
+import type { FlagTotals } from './all-usage.ts'
 import { type AllUsage, flagName } from './all-usage.ts'
 
 /** The properties of a flag that decide whether it is stale. */
@@ -6,6 +7,8 @@ export interface AgingFlag {
   readonly key: string
   readonly createdMs: number
   readonly lifecycle?: 'temporary' | 'permanent'
+  /** The variation of all users in production, if the flag is fully released there. */
+  readonly released?: string | undefined
   /** The expected removal date. */
   readonly expectedUntilMs?: number
 }
@@ -25,14 +28,18 @@ export function staleReasons(flag: AgingFlag, usage: AllUsage, forMs: number, no
   const reasons: StaleReason[] = []
   const knownSinceMs = Math.max(flag.createdMs, usage.countedSinceMs)
   if (knownSinceMs <= nowMs - forMs) {
-    const {
-      evaluations = 0,
-      isMarked = false,
-      variations = new Set(),
-    } = usage.flags.get(flagName(flag.namespace, flag.key)) ?? {}
+    const totals = usage.flags.get(flagName(flag.namespace, flag.key))
+    const { evaluations = 0, isMarked = false } = totals ?? {}
     if (evaluations === 0 && !isMarked && !usage.lacksFlags) reasons.push('unused')
-    if (variations.size === 1 && !usage.isPartial) reasons.push('oneSided')
+    if (soleVariation(flag, totals) !== undefined && !usage.isPartial) reasons.push('oneSided')
   }
   if (flag.expectedUntilMs !== undefined && flag.expectedUntilMs <= nowMs) reasons.push('overdue')
   return reasons
+}
+
+/** Returns the variation that all evaluations had. For a finished release, only production counts. */
+export function soleVariation({ released }: AgingFlag, totals: FlagTotals | undefined): string | undefined {
+  const isFinished = released !== undefined && totals?.productionVariations.has(released)
+  const [variation, ...others] = (isFinished ? totals?.productionVariations : totals?.variations) ?? []
+  return others.length === 0 ? variation : undefined
 }

@@ -15,7 +15,7 @@ import { isLoaded } from '../../../dashboard/state/flags.ts'
 import { flags as existing, may } from '../../../dashboard/state/scope.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import type { StaleFlag } from '../schemas.ts'
+import type { FinishedFlag, StaleFlag, StaleReport } from '../schemas.ts'
 import { LastEvaluation } from './last-evaluation.tsx'
 import { staleTexts as t } from './texts.ts'
 import { useStale } from './use-usage.ts'
@@ -30,7 +30,7 @@ export function StaleScreen() {
   // The report can be older than a deletion.
   const body = report && {
     ...report,
-    flags: report.flags.filter(({ key }) => !isLoaded.value || existing.value.has(key)),
+    flags: candidatesOf(report).filter(({ key }) => !isLoaded.value || existing.value.has(key)),
   }
   return (
     <Screen
@@ -51,6 +51,14 @@ export function StaleScreen() {
   )
 }
 
+/** A stale flag, or a finished release, which has no reasons yet. */
+type Candidate = StaleFlag & Partial<Pick<FinishedFlag, 'removable'>>
+
+function candidatesOf({ flags, finished = [] }: StaleReport): readonly Candidate[] {
+  const stale = new Set(flags.map(({ key }) => key))
+  return [...flags, ...finished.filter(({ key }) => !stale.has(key)).map((flag) => ({ ...flag, reasons: [] }))]
+}
+
 /** Explains an empty list, because evaluations before the start of the count are unknown. */
 function None({ countedSince, days }: { readonly countedSince: string; readonly days: number }) {
   const sinceMs = Date.parse(countedSince)
@@ -63,7 +71,7 @@ function None({ countedSince, days }: { readonly countedSince: string; readonly 
 }
 
 interface StaleFlagsProps {
-  readonly flags: readonly StaleFlag[]
+  readonly flags: readonly Candidate[]
   readonly countedSince: string
 }
 
@@ -110,9 +118,11 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
                   <Cells flag={flag} countedSince={countedSince} />
                   {may('write') && (
                     <td class="num action">
-                      <Button aria-label={t.remove(flag.key)} onClick={() => setDeleted([flag.key])}>
-                        {taskTexts.remove.action}
-                      </Button>
+                      {flag.removable !== false && (
+                        <Button aria-label={t.remove(flag.key)} onClick={() => setDeleted([flag.key])}>
+                          {taskTexts.remove.action}
+                        </Button>
+                      )}
                     </td>
                   )}
                 </tr>
@@ -139,7 +149,7 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
       <td class="title">
         <KeyLink name={key} to={flagPath(key)} />
       </td>
-      <td data-label={t.why}>{reasons.map((reason) => t.reasons[reason](variation)).join(', ')}</td>
+      <td data-label={t.why}>{reasons.map((reason) => t.reasons[reason](variation)).join(', ') || t.finished}</td>
       <td class="muted" data-label={t.lastAsked}>
         {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(dayOrTime(new Date(countedSince)))}
       </td>

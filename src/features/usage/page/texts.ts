@@ -25,6 +25,7 @@ export const staleTexts = {
   shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${counted(of, 'candidate')}`,
   days: (days: number) => `${days} days`,
   why: 'Reason',
+  finished: 'Release finished',
   lastAsked: 'Last evaluated',
   notSince: (time: string) => `Never (data since ${time})`,
   remove: (key: string) => `Delete ${key}`,
