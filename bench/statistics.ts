@@ -96,6 +96,39 @@ function harm() {
   })
 }
 
+/** Measures false alarms for products of several sizes. Small ones have frequent errors, and a look after each user. */
+function sizes() {
+  const rows = [
+    [50, 0.5, 1],
+    [300, 0.2, 5],
+    [20_000, 0.02, 1_000],
+  ] as const
+  return rows.map(([users, rate, lookEvery]) => {
+    const rollout = {
+      ...fixed(5_000, users),
+      rates: { error: { on: rate, off: rate } },
+      guards: [guard('error')],
+      lookEvery,
+    }
+    const stops = Array.from({ length: runs }, (_, seed) => runRollout(seed, rollout, isStopped))
+    return { users: String(users), 'stopped %': percent(stops.filter((visits) => visits !== undefined).length, runs) }
+  })
+}
+
+/** Counts the users with the feature until the stop at 50 %, if each of them fails and no other user does. */
+function outage() {
+  const rollout = { ...fixed(5_000, 300), rates: { error: { on: 1, off: 0 } }, guards: [guard('error')], lookEvery: 1 }
+  const harmed = Array.from({ length: fewRuns }, (_, seed) => {
+    let users = 0
+    runRollout(seed, rollout, (look) => {
+      users = look.guards()[0]?.served.n ?? 0
+      return isStopped(look)
+    })
+    return users
+  })
+  return [{ median: percentile(harmed, 50), most: Math.max(...harmed) }]
+}
+
 function isStopped({ guards }: Look): boolean {
   return guards().some(({ fires }) => fires)
 }
@@ -209,7 +242,7 @@ function bandits() {
   })
 }
 
-const measures = { falseAlarms, harm, intervals, power, losses, bandits }
+const measures = { outage, sizes, falseAlarms, harm, intervals, power, losses, bandits }
 const result = Object.fromEntries(
   Object.entries(measures).map(([name, measure]) => {
     console.log(`\n${name}`)
@@ -228,6 +261,7 @@ function isKept(row: object, accepted: number): boolean {
 
 // More errors than the method promises are wrong answers.
 const isCorrect =
-  (result.falseAlarms ?? []).every((row) => isKept(row, 0.01)) &&
+  (result.outage ?? []).every((row) => 'most' in row && row.most < 30) &&
+  [...(result.falseAlarms ?? []), ...(result.sizes ?? [])].every((row) => isKept(row, 0.01)) &&
   (result.intervals ?? []).every((row) => isKept(row, 0.05))
 process.exit(isCorrect ? 0 : 1)

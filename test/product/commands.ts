@@ -4,6 +4,7 @@ import { commandLines, readingCommandLine, rulesetCommandLines } from '../suppor
 import { furtherCommandLines } from '../support/generators/further-options.ts'
 import { environments } from '../support/generators/names.ts'
 import { requests, rulesetRequests } from '../support/generators/requests.ts'
+import type { CommandLine } from '../support/generators/steps.ts'
 import { describeStep, type Generators, type Step } from '../support/generators/steps.ts'
 import { checkClients } from './checks/clients.ts'
 import { checkEffect } from './checks/effect.ts'
@@ -12,6 +13,7 @@ import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/out
 import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
 import { checkRestrictions, seesEnvironment } from './checks/restrictions.ts'
 import { checkResult } from './checks/result.ts'
+import { checkSafeguards } from './checks/safeguards.ts'
 import { checkStops } from './checks/stops.ts'
 import { firedGuard } from './fired-guard.ts'
 import { differencesOf, writtenBetween } from './state.ts'
@@ -36,6 +38,7 @@ const checks: readonly Check[] = [
   checkOtherWays,
   checkNamedEnvironments,
   checkStops,
+  checkSafeguards,
   checkClients,
   checkRestrictions,
   checkPrintable,
@@ -69,12 +72,16 @@ function stepsCommand(generator: string, steps: readonly Step[], seed: number, i
   }
 }
 
-/** A guard stops a rollout, followed by all checks. */
-function guardCommand(seed: number): Command {
+/** A guarded release starts, and errors make a guard stop a rollout, each followed by all checks. */
+function guardCommand([step]: readonly Step[], action: string, seed: number): Command {
+  const { argv } = step as CommandLine
+  const guarded = [...argv, '--steps', '40', '100', '--guard', 'error', '--then', action]
+  const release = stepsCommand('release', [{ ...(step as CommandLine), argv: guarded }], seed, false)
   return {
     check: () => true,
-    toString: () => '\na guard fires',
+    toString: () => `${release}\na guard fires`,
     async run(recorder, world) {
+      await release.run(recorder, world)
       const pick = picker(seed)
       const guard = firedGuard(world, pick)
       if (!guard) return
@@ -148,6 +155,10 @@ function commandsOf(generators: Generators): fc.Arbitrary<Command> {
   )
 }
 
+const plainRelease = (rulesetCommandLines.release as Generators[string]).filter(
+  ([step]) => step?.caller === 'owner' && !(step as CommandLine).argv.includes('--steps'),
+)
+
 /** The longest wait exceeds the 90 days of the audit log. */
 const minutes = fc.constantFrom(1, 1, 20, 20, 100, 3_000, 3_000, 150_000)
 
@@ -159,7 +170,10 @@ export const command: fc.Arbitrary<Command> = fc.noBias(
     { weight: 3, arbitrary: commandsOf(furtherCommandLines) },
     { weight: 1, arbitrary: commandsOf({ alert: requests['POST /alerts/{secret}'] as Generators[string] }) },
     { weight: 1, arbitrary: commandsOf({ reading: readingCommandLine }) },
-    { weight: 1, arbitrary: seed.map(guardCommand) },
+    {
+      weight: 1,
+      arbitrary: fc.tuple(plainRelease, fc.constantFrom('off', 'pause'), seed).map((drawn) => guardCommand(...drawn)),
+    },
     { weight: 2, arbitrary: fc.tuple(minutes, seed).map((drawn) => waitCommand(...drawn)) },
   ),
 )

@@ -1,67 +1,49 @@
-import { pino } from 'pino'
-import { guardActor } from '../../src/catalog/audit-log/log-entry.ts'
-import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
-import { carryOut } from '../../src/features/experiments/guards.ts'
-import type { GuardReport } from '../../src/features/experiments/model/guard-report.ts'
-import { stopFor } from '../../src/features/experiments/model/guard-stop.ts'
+import { pendingSteps } from '../../src/evaluation/model/pending-steps.ts'
+import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Outcome } from '../support/generators/driver.ts'
 import type { Effect, Request } from '../support/generators/steps.ts'
-import { isOff, placeOf, type Served } from './state.ts'
+import { experimentsOf } from '../support/in-memory/features.ts'
+import { placeOf, type Served } from './state.ts'
 import type { Transition } from './transition.ts'
 import type { World } from './world.ts'
 
-/** The evidence of a guard that fires. Real events would take seconds for each step. */
-const evidence = {
-  event: 'error',
-  against: 'off',
-  variation: 'on',
-  served: { n: 500, x: 100 },
-  control: { n: 500, x: 5 },
-  affected: 105,
-  evidence: 1_000,
-  needed: 100,
-  enough: true,
-  fires: true,
+const users = Array.from({ length: 300 }, (_, i) => ({ targetingKey: `visitor-${i}` }))
+/** Users of both groups with which a guard must act. */
+const groupMin = 40
+
+/** Returns the users with the feature, if a guard for `error` must act when each of them fails. */
+function exposedIn({ bed: { catalog } }: World, { flag, namespace, environment, key }: Served) {
+  const [guard, ...others] = rolloutIn(flag, environment)?.guards ?? []
+  const isUsual = guard?.event === 'error' && !guard.better && !guard.worseBy && others.length === 0
+  if (!isUsual || catalog.ruleset.environment(namespace, environment) !== environment) return undefined
+  const compiled = catalog.ruleset.find(namespace, environment, key)
+  const { feature = [], control = [] } = Object.groupBy(users, (user) => {
+    const { reason, variation } = compiled?.evaluate(user, Date.now()) ?? {}
+    return reason !== 'SPLIT' ? 'none' : variation === guard.against ? 'control' : 'feature'
+  })
+  return Math.min(feature.length, control.length) >= groupMin ? feature : undefined
 }
 
-/** Selects a running rollout, and returns a step in which a guard stops it. Returns undefined if there is none. */
+/** Selects a guarded rollout, and returns a step in which its users report errors. Returns undefined without one. */
 export function firedGuard(world: World, pick: Transition['pick']) {
-  const { catalog } = world.bed
-  const isRunning = (served: Served) =>
-    !isOff(served) &&
-    'rollout' in (settingsIn(served.flag, served.environment).targeting.fallthrough ?? {}) &&
-    catalog.currentKey(served.namespace, served.key) === served.key &&
-    catalog.ruleset.environment(served.namespace, served.environment) === served.environment
-  const served = pick([...world.observe().served.values()].filter(isRunning))
+  const served = pick([...world.observe().served.values()].filter((one) => exposedIn(world, one)))
   if (!served) return undefined
   const { flag, namespace, environment, key } = served
-  const changeFor = (then: GuardReport['then']) => stopFor(flag, environment, { ...evidence, then }, Date.now())
-  const change = changeFor('pause') ?? changeFor('off')
-  if (!change) return undefined
-  const turnsOff = change.stop?.action === 'off'
-  const effect: Effect = {
-    namespace,
-    environment,
-    flags: [key],
-    turnsOff,
-    holds: turnsOff,
-    holdsPercentages: !turnsOff,
-  }
-  const step: Request = { caller: 'owner', method: 'POST', path: `(a guard of ${placeOf(served)})`, effect }
+  const rollout = rolloutIn(flag, environment)
+  const turnsOff = rollout?.guards?.[0]?.then === 'off'
+  if (!turnsOff && pendingSteps(rollout, Date.now() + 1_000).length === 0) return undefined
+  const scope = { namespace, environment }
+  const result = { isOn: !turnsOff }
+  const effect: Effect = { ...scope, flags: [key], turnsOff, holds: turnsOff, holdsPercentages: !turnsOff, result }
+  const step: Request = { caller: 'owner', method: 'POST', path: `(errors with ${placeOf(served)})`, effect }
+  const events = (exposedIn(world, served) ?? []).map((context) => ({ event: 'error', context }))
 
   async function run(): Promise<Outcome> {
-    const errors: string[] = []
-    const logger = pino({ level: 'error' }, { write: (line: string) => errors.push(line) })
-    if (change)
-      await carryOut(change, guardActor, {
-        catalog,
-        logger,
-        nodeName: 'test',
-        outOfReach: () => 0,
-        agreesWithPeers: () => true,
-      })
-    // No freeze or protection may reject a guard, so a failure counts as a crash.
-    return { status: errors.length > 0 ? 500 : 200, isDone: errors.length === 0, out: errors.join(), err: '' }
+    for (const context of users) await world.send('POST /evaluate', { query: scope, body: { flagKey: key, context } })
+    const outcome = await world.send('POST /track', { query: scope, body: { events } })
+    await experimentsOf(world.bed.catalog).look()
+    return outcome
   }
+
   return { step, run }
 }

@@ -2,6 +2,7 @@ import { parseArgs } from 'node:util'
 import { runApprovalChaos } from './approval-chaos.ts'
 import { runChaos } from './chaos.ts'
 import { runImportChaos } from './import-chaos.ts'
+import { runReleaseChaos } from './release-chaos.ts'
 import { runStopChaos } from './stop-chaos.ts'
 import { runSwimChaos } from './swim-chaos.ts'
 import { runTurnChaos } from './turn-chaos.ts'
@@ -10,7 +11,7 @@ import { runVersionChaos } from './version-chaos.ts'
 import { runWeeks } from './weeks.ts'
 
 const usage =
-  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports | --stops | --turns] | --weeks ROUNDS] [--runs N]'
+  'npm run sim -- --seed N [--nodes N] [--minutes M [--members | --usage | --versions | --approvals | --imports | --stops | --turns | --releases] | --weeks ROUNDS] [--runs N]'
 
 const kinds = {
   members: tellMembers,
@@ -20,12 +21,13 @@ const kinds = {
   imports: tellImports,
   stops: tellStops,
   turns: tellTurns,
+  releases: tellReleases,
 }
 
 /**
  * Runs one seed after another with all faults and prints the results. `--members` runs only the membership, `--usage`
  * the counters, `--versions` the versions of flags, `--approvals` protected changes, `--imports` imports of several
- * flags, `--stops` switch-offs, and `--turns` the order of writes.
+ * flags, `--stops` switch-offs, `--turns` the order of writes, and `--releases` waiting steps.
  */
 async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -40,6 +42,7 @@ async function main(): Promise<void> {
       approvals: { type: 'boolean', default: false },
       imports: { type: 'boolean', default: false },
       stops: { type: 'boolean', default: false },
+      releases: { type: 'boolean', default: false },
       turns: { type: 'boolean', default: false },
       runs: { type: 'string', default: '1' },
     },
@@ -95,6 +98,11 @@ async function tellApprovals(seed: number, nodes: number, durationMs: number): P
 async function tellStops(seed: number, nodes: number, durationMs: number): Promise<string> {
   const { switchOffs, contested, renames, deletions } = await runStopChaos(seed, nodes, durationMs)
   return `${switchOffs} switch-offs, ${contested} against a later write, ${renames} renames, ${deletions} deletions`
+}
+
+async function tellReleases(seed: number, nodes: number, durationMs: number): Promise<string> {
+  const { steps, interventions } = await runReleaseChaos(seed, nodes, durationMs)
+  return `${steps} steps, ${interventions} pauses and stops by people`
 }
 
 function tellTurns(seed: number, nodes: number, durationMs: number): string {

@@ -17,6 +17,8 @@ import type { TrackResponse } from './track-schemas.ts'
 
 export interface Experiments extends Feature {
   readonly releases: Pick<WaitingReleases, 'list'>
+  /** Checks all rollouts once. `start` repeats this. */
+  look(): Promise<void>
 }
 
 /** Compares the outcomes of variations: experiments report them, guards stop rollouts, and bandits move weights. */
@@ -35,6 +37,7 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
   ]
   return {
     releases,
+    look: guards.look,
     observer: tracker,
     browserRoutes: { '/track': (app, services) => trackRoute(app, services, batches) },
     routes(app, services) {

@@ -3,9 +3,9 @@ import type { NodeServices } from '../../node/feature.ts'
 import { ArrivedEvents } from './model/arrived-events.ts'
 import { ComparisonsInForce, type InForce } from './model/comparisons-in-force.ts'
 import { LeftOutSubjects } from './model/left-out-subjects.ts'
-import { originFinder } from './model/origins.ts'
 import { OutcomeTracker } from './model/outcome-tracker.ts'
 import { Samples } from './model/samples.ts'
+import { originBeforeRenames } from './origins.ts'
 
 /** Interval to remove the subjects of comparisons that have ended. */
 const lookEveryMs = 10_000
@@ -26,7 +26,7 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
   const { ruleset } = catalog
   const { sha256 } = secrets
   const samples = new Samples({ run: counting.newRun(), read: (key) => counters.get(key)?.value })
-  const originOf = originFinder(ruleset, catalog.log)
+  const originOf = originBeforeRenames(ruleset, catalog.log)
   const comparisons = new ComparisonsInForce(ruleset, sha256, originOf)
   const inForce = () => comparisons.at(catalog.root(), now().wallMs)
   const arrived = new ArrivedEvents(counting.newRun())

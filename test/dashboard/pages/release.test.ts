@@ -23,11 +23,14 @@ test('four clicks start a guarded release in production, which Rollouts follows 
   await page.text(/Now On for 5%.*On for 25%.*On for 50%.*On for everyone.*Turn off if error events increase/)
   await page.text('No application has reported the event error in production')
   await page.click('Start release')
-  await page.text(/On for 5% \(25% from /)
-  expect(await rollout()).toMatchObject({ schedule: [{}, {}, {}], guards: [{ event: 'error', against: 'off' }] })
+  await page.text(/On for 5% \(25% after 1 hour and 100 users/)
+  expect(await rollout()).toMatchObject({
+    waitingSteps: { percentages: [5, 25, 50, 100] },
+    guards: [{ event: 'error', against: 'off' }],
+  })
 
   page.open('/ui/rollouts?env=production')
-  await page.text(/pay.*5%.*25% .*error: No data yet/)
+  await page.text(/pay.*5%.*25% waits for users \(0 of 100\), and until .*error: No data yet/)
   await node.send('PATCH', '/flags/pay?environment=production&hold=true&reason=slow', { enabled: false })
   await page.text(/Stopped at 5%.*anonymous turned off pay, .*: slow/)
   // The stop and the flag arrive separately, and the node rejects a release of an outdated flag.
@@ -50,12 +53,13 @@ test('a paused release continues with its own steps and interval', async () => {
   await page.enter('Steps (%)', '2 20 100')
   await page.enter('Time between steps', '86400000')
   await page.click('Start release')
-  await page.text(/On for 2% \(20% from /)
+  await page.text(/On for 2% \(20% after 1 day/)
   page.open('/ui/rollouts?env=production')
   await page.click('Pause')
   await page.text(/Manual.*pay/)
   await page.click('Release…')
   await page.text(/Now On for 2%.*On for 20%.*On for everyone/)
+  await page.enter('Each step also waits for', '0')
   await page.click('Start release')
   await page.text(/Scheduled.*pay.*2%.*20% /)
   const [first, second] = (await rollout())?.schedule ?? []

@@ -23,7 +23,7 @@ async function startMixedMesh(release: string) {
     return output
   }
   await convergence([old, current])
-  await expect.poll(async () => (await run('members')).out).toMatch(/ old .* 0\.3\.0\n/)
+  await expect.poll(async () => (await run('members')).out).toMatch(/ old .* 0\.[34]\.0\n/)
   await run('create', 'a', '--on')
   return { old, current, run }
 }
@@ -80,3 +80,20 @@ test.each(['1b8a737', '8042f97'])(
     expect(await values('a')).toEqual([false, false])
   },
 )
+
+test.each(['8042f97', 'a274a80'])('a node of %s serves the present step of a release that waits', async (release) => {
+  const { old, current, run } = await startMixedMesh(release)
+  const atOld = async (...words: string[]) => {
+    await convergence([old, current])
+    return (await run(...words, '--url', old.url)).out
+  }
+  await run('create', 'pay')
+  await run('release', 'pay', '--min-users', '10', '--guard', 'error')
+  expect(await atOld('list')).toMatch(/^pay .* On for 5% /m)
+  await run('release', 'pay', '--next')
+  expect(await atOld('list')).toMatch(/^pay .* On for 25% /m)
+  expect(await atOld('history', 'pay')).toContain('25%')
+  await atOld('rollout', 'pay', '10')
+  await convergence([old, current])
+  expect((await run('rollouts')).out).toMatch(/^pay +default +On for 10% +none /m)
+})

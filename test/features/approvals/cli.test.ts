@@ -47,7 +47,9 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   expect((await run('proposals', 'show', id)).out).toContain('bob declined: not on Friday')
   expect((await run('proposals', 'approve', id)).out).toBe('The proposal is open, with 1 of 2 approvals.\n')
   env.FLAGS_API_KEY = session('cyd')
-  expect((await run('proposals', 'approve', id, '--comment', 'go')).out).toBe('Applied.\n')
+  expect((await run('proposals', 'approve', id, '--comment', 'go')).out).toBe(
+    'Applied.\nf in default: On for everyone\ng in default: On for everyone\n',
+  )
   expect((await run('history', 'f')).out).toContain('launch (approved by bob and cyd: "go")')
   expect((await run('audit')).out).toMatch(/cyd .* deleted +proposal .* go \(approved by bob and cyd\)$/m)
   expect((await run('off', 'f')).code).toBe(0)
@@ -56,7 +58,9 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   expect((await run('on', 'f')).code).toBe(3)
   const [, other = ''] = /^(\w{32}) +open +f +/m.exec((await run('proposals', 'list')).out) ?? []
   expect((await run('proposals', 'apply', other)).code).toBe(1)
-  expect((await run('proposals', 'apply', other, '--emergency', '--reason', 'fire')).out).toBe('Applied.\n')
+  expect((await run('proposals', 'apply', other, '--emergency', '--reason', 'fire')).out).toBe(
+    'Applied.\ndefault: On for everyone\n',
+  )
   expect((await run('history', 'f')).out).toContain('fire (emergency, not approved)')
   expect((await run('rollout', 'f', '20%')).code).toBe(3)
   const [, left = ''] = /^(\w{32}) +open +f +/m.exec((await run('proposals', 'list')).out) ?? []

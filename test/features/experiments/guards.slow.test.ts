@@ -15,8 +15,14 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
     outcomes: {
       tracker: { guards: () => [fired] },
       samples: { flushOnly: () => [] },
-      inForce: () => ({ guarded: [{ flag, environment: 'default', id: 'a' }], bandits: [], ids: new Set(['a']) }),
+      inForce: () => ({
+        guarded: [{ flag, environment: 'default', id: 'a' }],
+        bandits: [],
+        waiting: [],
+        ids: new Set(['a']),
+      }),
     },
+    releases: { judge: () => [] },
     rank: () => 0,
     outOfReach: () => 0,
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),

@@ -217,7 +217,7 @@ test('a release in a protected environment becomes a proposal', async () => {
     await run(...line.split(' '))
   expect(await run('release', 'pay', '-e', 'production')).toMatchObject({
     code: 3,
-    err: expect.stringContaining('a late approval skips'),
+    err: expect.stringContaining('The change needs'),
   })
   expect((await run('rollouts')).out).toMatch(/^No release is in progress/)
   const [{ id }] = JSON.parse((await run('proposals', '--json')).out).proposals

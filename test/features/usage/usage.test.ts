@@ -182,3 +182,20 @@ test('flags beyond the limit of counts keep the time of their last evaluation, s
   evaluate(dayMs, 'efghijklmd')
   expect((await send('GET', '/reports/stale')).json).toMatchObject({ partial: true, flags: [] })
 })
+
+test('a release that is finished in production becomes stale, whatever staging serves, also after 90 days', async () => {
+  const records = countedElsewhere([
+    { agoMs: 90 * dayMs, cell: { flag: 'pay', environment: 'production' } },
+    { agoMs: dayMs, cell: { flag: 'pay', environment: 'production' } },
+    { agoMs: dayMs, cell: { flag: 'pay', environment: 'staging', variation: 'off' } },
+  ])
+  const { send } = await createTestbed({}, { usage: createMemoryUsage(records) })
+  vi.setSystemTime(Date.now() - 100 * dayMs)
+  await send('POST', '/flags', { key: 'pay', environments: { production: { enabled: true }, staging: {} } })
+  vi.useRealTimers()
+  for (const days of [30, 90])
+    expect((await send('GET', `/reports/stale?days=${days}`)).json).toMatchObject({
+      flags: [{ key: 'pay', reasons: ['oneSided'], variation: 'on' }],
+      finished: [{ key: 'pay', removable: false }],
+    })
+})

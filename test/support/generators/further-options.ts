@@ -14,7 +14,7 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   tag: waiting,
   rollout: ['--variation on', '--algorithm launchdarkly'],
   release: [
-    ...['--every 30m', '--variation on', '--by company', '--algorithm unleash'],
+    ...['--every 30m', '--min-users 5', '--next', '--variation on', '--by company', '--algorithm unleash'],
     ...guarding.map((option) => `--guard crash ${option}`),
   ],
   'guards add': [...guarding, '--against off'],

@@ -3,6 +3,7 @@ import { nodeTime } from '../../../src/base/node-time.ts'
 import type { Catalog } from '../../../src/catalog/ports.ts'
 import { readConfig } from '../../../src/config/config.ts'
 import { KeyUses } from '../../../src/counters/key-uses.ts'
+import type { Experiments } from '../../../src/features/experiments/index.ts'
 import { createFeatures } from '../../../src/features/server.ts'
 import type { HttpSettings } from '../../../src/http/transport/limits.ts'
 import type { Feature, NodeServices } from '../../../src/node/feature.ts'
@@ -11,6 +12,11 @@ import { memoryWebhooks } from '../../features/webhooks/memory-webhooks.ts'
 import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
+
+const experiments = new WeakMap<object, Experiments>()
+
+/** The features of a testbed have no timers, so tests call `look`. */
+export const experimentsOf = (catalog: object) => experiments.get(catalog) as Experiments
 
 /** Creates the features of a node without a mesh, and the services that its API shares with them. */
 export function createMemoryFeatures(
@@ -33,6 +39,7 @@ export function createMemoryFeatures(
     agreesWithPeers: () => true,
     onEvent: () => undefined,
   })
+  experiments.set(catalog, all.experiments)
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
   // Tests create webhooks with any URL, so these must send nothing.
   all.webhooks.stop?.()

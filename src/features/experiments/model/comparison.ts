@@ -4,7 +4,8 @@ import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/
 import type { Flag, Guard, OutcomeEvent, Rollout, WaitingSteps } from '../../../evaluation/model/model.ts'
 import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
-import type { FindOrigin } from './origins.ts'
+import type { LastWrites } from '../../../evaluation/ruleset/assemble-flag.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 
 /** What an experiment, the guards of a rollout, a bandit or a waiting step counts in one environment. */
 export interface Comparison {
@@ -25,6 +26,22 @@ export interface Comparison {
 export type Compared = Omit<Comparison, 'id'>
 
 export type Sha256 = (text: string) => string
+
+/** What identifies the settings of a flag in an environment, and so the evidence about them. */
+interface SettingsOrigin extends Partial<LastWrites> {
+  readonly key: string
+  readonly createdAt: string
+}
+
+export type FindOrigin = (flag: Flag, environment: string) => SettingsOrigin
+
+export function storedOrigin(ruleset: Pick<Ruleset, 'lastWrites'>): FindOrigin {
+  return ({ namespace, key, createdAt }, environment) => ({
+    key,
+    createdAt,
+    ...ruleset.lastWrites(namespace, key, environment),
+  })
+}
 
 export interface ComparisonDeps {
   readonly originOf: FindOrigin

@@ -3,8 +3,16 @@ import { isCompared } from '../../../evaluation/model/is-compared.ts'
 import type { Flag, FlagDefinition, Serve } from '../../../evaluation/model/model.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { ComparisonDeps } from './comparison.ts'
-import { banditIn, type Comparison, experimentIn, guardedIn, judgedUntilMs, type Sha256, stepIn } from './comparison.ts'
-import { originFinder } from './origins.ts'
+import {
+  banditIn,
+  type Comparison,
+  experimentIn,
+  guardedIn,
+  judgedUntilMs,
+  type Sha256,
+  stepIn,
+  storedOrigin,
+} from './comparison.ts'
 
 /** A rollout with guards, a bandit or waiting steps in one environment. */
 export interface Compared {
@@ -46,7 +54,7 @@ export class ComparisonsInForce {
   constructor(
     ruleset: Pick<Ruleset, 'flags' | 'namespaces' | 'lastWrites' | 'others'>,
     sha256: Sha256,
-    originOf = originFinder(ruleset),
+    originOf = storedOrigin(ruleset),
   ) {
     this.#ruleset = ruleset
     this.#deps = { originOf, sha256 }

@@ -17,13 +17,13 @@ import {
   judgedUntilMs,
   type Sha256,
   stepIn,
+  storedOrigin,
 } from './comparison.ts'
 import { ComparisonSample } from './comparison-sample.ts'
 import { mayCompare } from './comparisons-in-force.ts'
 import type { ExperimentReport } from './experiment-report.ts'
 import { type GuardReport, reportGuards } from './guard-report.ts'
 import { type LeftOutCause, LeftOutSubjects } from './left-out-subjects.ts'
-import { originFinder } from './origins.ts'
 import { type Received, receivedBy } from './received.ts'
 import { reportExperiment } from './report-experiment.ts'
 import type { Samples, ServedSubject } from './samples.ts'
@@ -50,7 +50,7 @@ export class OutcomeTracker implements OutcomeObserver {
     ruleset: Ruleset,
     samples: Samples,
     sha256: Sha256,
-    { arrived = new ArrivedEvents(''), leftOut = new LeftOutSubjects(''), originOf = originFinder(ruleset) } = {},
+    { arrived = new ArrivedEvents(''), leftOut = new LeftOutSubjects(''), originOf = storedOrigin(ruleset) } = {},
   ) {
     this.#ruleset = ruleset
     this.#samples = samples

@@ -142,6 +142,7 @@ function totalsOf(flags: Map<string, FlagTotals>, { namespace, flag }: Cell, hou
     lastEvaluatedMs: 0,
     isMarked: false,
     variations: new Set<string>(),
+    productionVariations: new Set<string>(),
     clients: new Set<string>(),
   }
   const totals = { namespace, key: flag, ...none, hours: new Array<number>(hours).fill(0) }

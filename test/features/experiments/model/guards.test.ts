@@ -86,7 +86,7 @@ test('a guard that pauses keeps the weights in force, ends the schedule, and has
   happen(4_000, { on: 0.2, off: 0.05 })
   const paused = keepers[0]!.judge(watched, startMs, 0)
   expect(paused!.patch).toEqual({
-    fallthrough: { rollout: { ...rollout, weights: weights(3_000), schedule: null, curve: null } },
+    fallthrough: { rollout: { ...rollout, weights: weights(3_000), schedule: null, curve: null, waitingSteps: null } },
   })
   expect(keepers[0]!.judge(watched, startMs + 7_200_000, 0)).toBeUndefined()
 })

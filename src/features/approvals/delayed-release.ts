@@ -1,11 +1,11 @@
-import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
-import type { ResourceChange } from '../../../catalog/model/resource-change.ts'
-import { formatInstant } from '../../../evaluation/compile/time/instant.ts'
-import { defaultEnvironment, environmentsWith } from '../../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Rollout } from '../../../evaluation/model/model.ts'
-import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
-import { sameJson } from '../../../evaluation/model/values/same-json.ts'
-import { addedStepsMs } from './changed-flags.ts'
+import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
+import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, Rollout } from '../../evaluation/model/model.ts'
+import { rolloutIn, servedIn } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { addedStepsMs } from './model/changed-flags.ts'
 
 /**
  * Returns a proposed change in which the steps of new guarded releases are later by the time that it has waited. So

@@ -1,0 +1,57 @@
+import { wallMsOf } from '../../base/register.ts'
+import type { ChangeLog } from '../../catalog/audit-log/change-log.ts'
+import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import { formerKeyIn } from '../../evaluation/model/rename-reason.ts'
+import type { LastWrites } from '../../evaluation/ruleset/assemble-flag.ts'
+import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
+import { settingsPart } from '../../evaluation/ruleset/flag-version.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { FindOrigin } from './model/comparison.ts'
+import { storedOrigin } from './model/comparison.ts'
+
+type Log = Pick<ChangeLog, 'entriesOf'>
+
+/**
+ * A rename writes all registers under a new key. The returned function finds the key and the writes from before in
+ * the audit log, so that the evidence stays.
+ */
+export function originBeforeRenames(ruleset: Pick<Ruleset, 'lastWrites'>, log: Log): FindOrigin {
+  const renames = new WeakMap<Flag, readonly Rename[]>()
+  return (flag, environment) => {
+    let origin = storedOrigin(ruleset)(flag, environment)
+    for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => renamesOf(flag, log))) {
+      const before = (part: keyof LastWrites) =>
+        origin[part] === stamp
+          ? (parts[settingsPart(part, environment)] ?? parts[settingsPart(part, defaultEnvironment)])
+          : origin[part]
+      origin = { ...former, switch: before('switch'), targeting: before('targeting') }
+    }
+    return origin
+  }
+}
+
+/** The stamp of a rename, and the flag before it. */
+interface Rename extends Pick<Flag, 'key' | 'createdAt'> {
+  readonly stamp: string
+  readonly parts: PartStamps
+}
+
+/** Returns the renames that led to a key, the newest first. */
+function renamesOf(
+  { namespace, key, createdAt }: Pick<Flag, 'namespace' | 'key' | 'createdAt'>,
+  log: Log,
+): readonly Rename[] {
+  const find = (name: string, matches: (entry: LogEntry) => boolean) =>
+    Iterator.from(log.entriesOf(namespace, 'flag', name)).find(matches)
+  const birth = find(key, ({ version }) => wallMsOf(version) >= Date.parse(createdAt))
+  const formerKey = formerKeyIn(birth?.reason)
+  if (!birth || formerKey === undefined) return []
+  // An entry has the registers that its write has found.
+  const { life } = find(formerKey, ({ version }) => version === birth.version) ?? {}
+  if (!life?.parts || !life.birth || wallMsOf(life.birth) >= Date.parse(createdAt)) return []
+  const former = { key: formerKey, createdAt: formatInstant(wallMsOf(life.birth)) }
+  return [{ ...former, stamp: birth.version, parts: life.parts }, ...renamesOf({ ...former, namespace }, log)]
+}

@@ -1,0 +1,153 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { describeSettings } from '../../../src/authoring/description/settings-text.ts'
+import { bodyFor } from '../../../src/features/webhooks/chat.ts'
+import { waitingNews } from '../../../src/features/webhooks/news.ts'
+import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
+import { adminKey } from '../../http/access-keys.ts'
+import { sessionsOf, signIn, signInMeshKeyring } from '../../http/signed-in.ts'
+import { experimentsOf } from '../../support/in-memory/features.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+const release = 'release pay --steps 25 50 100 --every 10m --guard error -e production'
+
+/** Returns a node with the flag `pay`, and with a clock that only the test moves. */
+async function company(first = 'init staging production') {
+  vi.setSystemTime(Date.now())
+  const { run: runWords, env, beds } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  const [{ app, catalog }] = beds as [(typeof beds)[number]]
+  const run = (line: string) => runWords(...line.split(' '))
+  const post = async (url: string, payload: object) =>
+    (await app.inject({ method: 'POST', url, payload, headers: { 'x-api-key': adminKey } })).json()
+  let users = 0
+  await run(first)
+  await run('create pay')
+  return {
+    run,
+    post,
+    catalog,
+    signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
+    /** Lets new users evaluate until so many have had the feature. Each of these can report an event. */
+    async visit(count: number, { event = '', flagKey = 'pay', environment = 'production' } = {}) {
+      for (let served = 0; served < count; ) {
+        const context = { targetingKey: `user-${users++}` }
+        expect(users).toBeLessThan(2_000)
+        if (!(await post(`/evaluate?environment=${environment}`, { flagKey, context })).value) continue
+        served++
+        if (event) await post(`/track?environment=${environment}`, { events: [{ event, context }] })
+      }
+    },
+    /** Returns what users get after the node has checked its releases at a later time. */
+    async after(minutes: number, environment = 'production') {
+      vi.setSystemTime(Date.now() + minutes * 60_000)
+      await experimentsOf(catalog).look()
+      // This write ends after those of the check.
+      await run(`set pay description=${users++}`)
+      const flag = catalog.flags.get('default', catalog.currentKey('default', 'pay'))
+      return flag && describeSettings(flag, environment, Date.now())
+    },
+  }
+}
+
+test('a step needs its interval and its own users, and says what it waits for', async () => {
+  const { run, visit, after, catalog } = await company()
+  expect((await run(`${release} --min-users 10`)).err).toMatch(/then +On for 50%, after 10 minutes and 10 users\n/)
+  await visit(10)
+  expect(await after(9)).toBe('On for 25%')
+  expect(await after(2)).toBe('On for 50%')
+  await visit(9)
+  expect(await after(600)).toBe('On for 50%')
+  expect((await run('rollouts')).out).toContain('100% waits for users (9 of 10)')
+  const news = () => waitingNews(experimentsOf(catalog).releases.list(Date.now()), Date.now())
+  const [{ id = '', body = '' } = {}] = news()
+  expect(bodyFor('slack', body, null)).toContain('In production, the release of pay waits for:\\n• users (9 of 10)')
+  await visit(1)
+  expect([await after(0), news()], 'the events of the last user can still arrive').toMatchObject([
+    'On for 50%',
+    [{ id }],
+  ])
+  expect(await after(1)).toBe('On for everyone')
+  expect(await run('stale --fail')).toMatchObject({ code: 0, out: expect.stringMatching(/^pay .* remove its uses$/m) })
+  await after(9 * 1_440)
+  expect((await run('stale')).out).toMatch(/^pay +flags-mesh delete pay$/m)
+})
+
+test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', async (option) => {
+  const { run } = await company()
+  await run(release + option)
+  const next = () => run('release pay --next -e production')
+  expect((await next()).out).toMatch(/^Took the next step of pay\.\nproduction: On for 50% \(100% /)
+  expect((await next()).out).toBe('Took the next step of pay.\nproduction: On for everyone\n')
+  expect((await next()).code).toBe(1)
+})
+
+test.each([
+  ['error', 8, 'the guard for error, which suspects harm'],
+  ['errors', 8, 'the event error (only errors arrives)'],
+])('a step waits if its few users report %s', async (event, count, reason) => {
+  const { run, visit, after } = await company()
+  await run(`${release} --min-users 5`)
+  await visit(count, { event })
+  expect(await after(60)).toBe('On for 25%')
+  expect((await run('rollouts')).out).toContain(`waits for ${reason}`)
+})
+
+test('clear harm among a few users stops a release, whose evidence survives renames', async () => {
+  const { run, visit, after } = await company()
+  await run(`${release} --min-users 100`)
+  for (const line of ['rename pay wallet', 'rename wallet purse']) {
+    await visit(4, { event: 'error' })
+    expect(await after(1)).toBe('On for 25%')
+    expect(await run(line)).toMatchObject({ code: 0, out: expect.not.stringContaining('loses') })
+  }
+  await visit(4, { event: 'error', flagKey: 'purse' })
+  expect(await after(1)).toBe('Off')
+  await run('release purse --resume -e production')
+  expect(await after(60)).toBe('On for 25%')
+  expect((await run('rollouts')).out).toContain('50% waits for users (0 of 100)')
+})
+
+test.each(['off pay', 'off pay --hold', 'set pay enabled=false'])(
+  'after "%s", a release has its percentage',
+  async (off) => {
+    for (const option of ['', ' --min-users 1']) {
+      const { run, visit, after } = await company()
+      await run(release + option)
+      await visit(1)
+      await run(`${off} -e production`)
+      expect(await after(60)).toBe('Off')
+      await run('on pay -e production')
+      expect(await after(1)).toBe('On for 25%')
+    }
+  },
+)
+
+test.each(['', ' --min-users 1'])('the steps of "release%s" begin at one approval for all', async (option) => {
+  const { run, signIn, visit, after } = await company()
+  for (const line of ['people allow groups=staff --role write', 'protect production']) await run(line)
+  signIn('ada')
+  const [, id] = /proposals\/(\w+)/.exec((await run(release + option)).err) ?? []
+  expect(await after(200)).toBe('Off')
+  signIn('bob')
+  expect((await run(`proposals approve ${id}`)).out).toContain('Applied')
+  await visit(1)
+  expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+})
+
+test('a write that ends a release says so in its dry run and in its response', async () => {
+  const { run, post } = await company()
+  await run(release)
+  const flags = [{ key: 'pay', environments: { production: { enabled: true } } }]
+  const message = 'has a running release, which loses its remaining steps and its guards'
+  for (const query of ['?dryRun=true', ''])
+    expect((await post(`/import${query}`, { flags })).warnings).toContainEqual(expect.objectContaining({ message }))
+})
+
+test('a release in default names the environments that serve it, and takes the feature from no user', async () => {
+  const { run, visit, after } = await company('environments create production')
+  for (const line of ['environments create eu --inherit', 'on pay -e production']) await run(line)
+  const { err } = await run('release pay --steps 25 50 --min-users 3 -e default')
+  expect(err).toMatch(/^Plan for pay in default and eu:/)
+  await visit(3, { environment: 'eu' })
+  expect([await after(61, 'default'), await after(0)]).toEqual(['On for 50%', 'On for everyone'])
+})
