@@ -42,7 +42,7 @@ export function firedGuard(world: World, pick: Transition['pick']) {
     for (const context of users) await world.send('POST /evaluate', { query: scope, body: { flagKey: key, context } })
     const outcome = await world.send('POST /track', { query: scope, body: { events } })
     await experimentsOf(world.bed.catalog).look()
-    return outcome
+    return { ...outcome, isDone: outcome.status === 202 }
   }
 
   return { step, run }

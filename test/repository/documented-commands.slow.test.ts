@@ -13,7 +13,8 @@ import { startTestbed } from '../sdk/testbed.ts'
 import { ask, type MeshMember } from '../support/cluster/api.ts'
 import { whenReady } from '../support/cluster/launch.ts'
 import { spawnForTest, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
-import { startIdentityProvider } from '../support/identity-provider.ts'
+import type { IdentityProvider } from '../support/identity-provider.ts'
+import { ProviderBrowser, startIdentityProvider } from '../support/identity-provider.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -119,14 +120,14 @@ async function openShell(url: string, home: string) {
 /** Runs the steps, and describes those that fail or print something else than their page shows. */
 async function faultsOf(url: string, steps: readonly Step[], home = temporaryFolder()): Promise<string> {
   const results = await (await openShell(url, home))(steps)
-  const faults = steps.flatMap(({ page, command, shown }, index) => {
-    const { output = '', code = 1 } = results[index] ?? {}
-    const [is, expected] = [comparable(output), comparable(shown ?? '')]
-    const pattern = new RegExp(`^${expected.split('…').map(RegExp.escape).join('.*')}$`)
-    const isRight = shown === undefined ? code === 0 : pattern.test(is)
-    return isRight ? [] : [`${page}: ${command}\n${is}${shown === undefined ? '' : `\ninstead of\n${expected}`}`]
-  })
-  return faults.join('\n\n')
+  return steps.flatMap((step, index) => faultOf(step, results[index]) ?? []).join('\n\n')
+}
+
+function faultOf({ page, command, shown }: Step, { output = '', code = 1 } = {}): string | undefined {
+  const [is, expected] = [comparable(output), comparable(shown ?? '')]
+  const pattern = new RegExp(`^${expected.split('…').map(RegExp.escape).join('.*')}$`)
+  const isRight = shown === undefined ? code === 0 : pattern.test(is)
+  return isRight ? undefined : `${page}: ${command}\n${is}${shown === undefined ? '' : `\ninstead of\n${expected}`}`
 }
 
 test('the commands of the pages run in their order, with the output that the pages show', async () => {
@@ -151,11 +152,50 @@ function settingsIn(markdown: string): Record<string, string> {
   return Object.fromEntries([...blocks.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]))
 }
 
-test('three nodes with the settings and commands of "Go to production" survive the loss of a node', async () => {
+/** Signs a person in from the command line, and returns the key of the session. */
+async function sessionOf(provider: IdentityProvider, url: string, name: string): Promise<string> {
+  const [folder, { terminal, output }] = [temporaryFolder(), recordingTerminal()]
+  provider.user = name
+  const login = runCli(['login', url, '--sign-in'], { XDG_CONFIG_HOME: folder }, async () => undefined, terminal)
+  await expect.poll(() => output.err).toContain('confirm the code')
+  await new ProviderBrowser().open(/http\S+/.exec(output.err)?.[0] ?? '')
+  expect(await login, output.err).toBe(0)
+  return JSON.parse(readFileSync(join(folder, 'flags-mesh/config'), 'utf8')).profiles.default.apiKey
+}
+
+/** Follows "Release a feature" in the namespace of a team. Returns the commands that needed an approval. */
+async function releaseAsTeam(
+  url: string,
+  namespace: string,
+  keys: Readonly<Record<'admin' | 'author' | 'colleague', string>>,
+) {
+  const shell = await openShell(url, temporaryFolder())
+  async function run(key: string, command: string) {
+    const settings = `export FLAGS_API_KEY=${key} FLAGS_NAMESPACE=${namespace}`
+    const curl = 'curl() { command curl -H "x-api-key: $FLAGS_API_KEY" "$@"; }'
+    const [{ output = '', code = 1 } = {}] = await shell([{ page: '', command: [settings, curl, command].join('\n') }])
+    return { output: output.replace(` -n ${namespace}`, ''), code }
+  }
+  const proposed = []
+  for (const step of stepsOf('docs/release-a-feature.md')) {
+    const result = await run(step.command.startsWith('flags-mesh init') ? keys.admin : keys.author, step.command)
+    const [, id] = /\/proposals\/(\w+)/.exec(result.output) ?? []
+    if (id === undefined) expect(faultOf(step, result)).toBeUndefined()
+    else {
+      expect((await run(keys.colleague, `flags-mesh proposals approve ${id}`)).output).toContain('Applied.')
+      proposed.push(step.command.split(' ')[1])
+    }
+  }
+  return proposed
+}
+
+test('the mesh of "Go to production" lets two teams follow "Release a feature", and survives the loss of a node', async () => {
   const page = 'docs/go-to-production.md'
   const home = temporaryFolder()
   const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
-  const provider = await startIdentityProvider({ accounts: [] })
+  const provider = await startIdentityProvider({
+    accounts: ['ada', 'bob'].map((sub) => ({ sub, groups: ['developers'] })),
+  })
   onTestFinished(() => provider.stop())
   const places: { readonly port: number; readonly meshPort: number }[] = []
   for (let i = 0; i < 3; i++) places.push({ port: await freeTcpPort(), meshPort: await freeUdpPort() })
@@ -178,6 +218,8 @@ test('three nodes with the settings and commands of "Go to production" survive t
   // As in the systemd unit of the Debian package.
   const env = {
     ...settings,
+    FLAGS_SIGN_IN_SECRET: provider.signIn.secret,
+    FLAGS_SIGN_IN_SCOPE: provider.signIn.scope,
     FLAGS_MESH_KEY_FILE: join(home, 'mesh-key'),
     FLAGS_ADMIN_KEY_FILE: join(home, 'admin-key'),
   }
@@ -194,6 +236,13 @@ test('three nodes with the settings and commands of "Go to production" survive t
   }
   await expect.poll(states).toEqual(['alive', 'alive', 'alive'])
   expect(await faultsOf(url, steps.slice(firstRequest), home)).toBe('')
+
+  const [ada, bob] = [await sessionOf(provider, url, 'ada'), await sessionOf(provider, url, 'bob')]
+  const proposed = await Promise.all([
+    releaseAsTeam(url, 'shop', { admin: secret('admin-key'), author: ada, colleague: bob }),
+    releaseAsTeam(url, 'billing', { admin: secret('admin-key'), author: bob, colleague: ada }),
+  ])
+  for (const commands of proposed) expect(commands).toEqual(['release', 'release', 'delete'])
 
   const evaluate = async (node: { readonly url: string }) =>
     (await ask(node, 'GET', '/flags/new-checkout/evaluate?user_id=user-4', undefined, secret('orders-api.key')))?.body

@@ -66,7 +66,7 @@ test('apply and single changes create a proposal, print its URL and exit with 3,
   const [, left = ''] = /^(\w{32}) +open +f +/m.exec((await run('proposals', 'list')).out) ?? []
   expect((await run('protect', 'production', '--remove')).code).toBe(0)
   expect((await run('proposals', 'show', left)).out).toMatch(/^open, .*^needs no approval/ms)
-  expect((await run('proposals', 'apply', left)).out).toBe('Applied.\n')
+  expect((await run('proposals', 'apply', left)).out).toBe('Applied.\ndefault: On for 20%\n')
   expect((await run('audit')).out).toMatch(/deleted +proposal .* not approved, no longer protected$/m)
   expect((await run('rollout', 'f', '10%')).code).toBe(0)
 })

@@ -68,8 +68,8 @@ test('a step needs its interval and its own users, and says what it waits for', 
   ])
   expect(await after(1)).toBe('On for everyone')
   expect(await run('stale --fail')).toMatchObject({ code: 0, out: expect.stringMatching(/^pay .* remove its uses$/m) })
-  await after(9 * 1_440)
-  expect((await run('stale')).out).toMatch(/^pay +flags-mesh delete pay$/m)
+  await run('create unused --on -e production')
+  expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused$/m)
 })
 
 test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', async (option) => {
