@@ -13,7 +13,7 @@ import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/out
 import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
 import { checkRestrictions, seesEnvironment } from './checks/restrictions.ts'
 import { checkResult } from './checks/result.ts'
-import { checkSafeguards } from './checks/safeguards.ts'
+import { checkAlertsStay, checkGuardsStay, checkSdksKeepFlags } from './checks/safeguards.ts'
 import { checkStops } from './checks/stops.ts'
 import { firedGuard } from './fired-guard.ts'
 import { differencesOf, writtenBetween } from './state.ts'
@@ -38,7 +38,9 @@ const checks: readonly Check[] = [
   checkOtherWays,
   checkNamedEnvironments,
   checkStops,
-  checkSafeguards,
+  checkGuardsStay,
+  checkAlertsStay,
+  checkSdksKeepFlags,
   checkClients,
   checkRestrictions,
   checkPrintable,

@@ -82,7 +82,7 @@ class Releases {
           if (below(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
         }
         if (atMs % 1_000 === 0) await this.#features.get(node)?.look()
-        if (hasPeople && below(random, 600) === 0) void this.#intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
+        if (hasPeople && below(random, 300) === 0) void this.#intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
       }
       await advance(this.#simulation, tickMs)
     }

@@ -82,8 +82,8 @@ export function createDriver(product: Product): Driver {
       writeFileSync(join(folder, name), typeof content === 'string' ? content : JSON.stringify(content))
     const env = { FLAGS_URL: url, FLAGS_API_KEY: secretOf(caller), XDG_CONFIG_HOME: product.folder }
     const { code, out, err } = await product.runCommand(argv, env)
-    // With `--wait`, the exit code also depends on clients, and those of the checks do not poll again.
-    return { status: code, isDone: code === 0 || err.includes('The change is stored, but'), out, err }
+    // With `--wait`, the exit code also depends on the right to see clients, and on their next poll.
+    return { status: code, isDone: code === 0 || /The (change is stored|flag was changed), but/.test(err), out, err }
   }
 
   const read = async (path: string) => (await send({ caller: 'owner', method: 'GET', path }, adminKey)).json
