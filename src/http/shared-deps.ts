@@ -134,8 +134,8 @@ export function createSharedDeps(
       wallMs: () => nodeTime.wallMs(),
       yieldEvery,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
-      ofClients: (flag, view, result) => [
-        ...sdkUses.warningsOf(flag, view, result),
+      ofClients: (flag, view, result, former) => [
+        ...sdkUses.warningsOf(flag, view, result, former),
         ...anonymous.warningsOf(flag, view),
       ],
     }),

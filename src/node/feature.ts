@@ -24,8 +24,8 @@ export interface NodeServices {
   readonly rank: () => number
   /** Returns the number of dead nodes. */
   readonly outOfReach: () => number
-  /** True if all live peers have the flags of this node. */
-  readonly agreesWithPeers: () => boolean
+  /** The flags and the clocks of the live peers. */
+  readonly rules: Pick<Collection, 'peers' | 'root'>
   /** Calls `listener` with every event of the ruleset's collection. */
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
 }

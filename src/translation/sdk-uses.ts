@@ -3,6 +3,7 @@ import type { DocumentFormat } from '../base/document-formats.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
 import type { WarnOfClients } from '../catalog/warnings/change-warnings.ts'
+import { isOnIn } from '../catalog/writes/protected-effects.ts'
 import { type KeyUses, sdkUse } from '../counters/key-uses.ts'
 import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
@@ -29,7 +30,7 @@ export class SdkUses {
    * Warns that these SDKs do not receive a flag. Their programs would get their own default, without another sign of
    * the mistake.
    */
-  readonly warningsOf: WarnOfClients = (flag, view, result) => {
+  readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, namespace, environment = ''] = use.split('|')
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
@@ -40,7 +41,7 @@ export class SdkUses {
       return { ...known, environment, reasonAgainst }
     })
     const byEnvironment = Map.groupBy(connected, ({ environment }) => environment)
-    return [...byEnvironment].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks))
+    return [...byEnvironment].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks, former))
   }
 }
 
@@ -49,7 +50,12 @@ interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
 }
 
 /** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
-function warningOf(flag: FlagDefinition, environment: string, connected: readonly Sdks[]): readonly Warning[] {
+function warningOf(
+  flag: FlagDefinition,
+  environment: string,
+  connected: readonly Sdks[],
+  former: FlagDefinition,
+): readonly Warning[] {
   // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
   const isOn = changed(flag, environment, { enabled: true })
   const failing = connected.filter(({ reasonAgainst }) => reasonAgainst(isOn) !== undefined)
@@ -70,7 +76,9 @@ function warningOf(flag: FlagDefinition, environment: string, connected: readonl
       : isConflict
         ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
         : `The reason: ${first.reasonAgainst(isOn)}.`
-  const message = `Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
+  // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
+  const start = isOnIn(flag, environment) && !isOnIn(former, environment) ? 'The flag goes on. ' : ''
+  const message = `${start}Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
   return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }
 

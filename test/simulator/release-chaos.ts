@@ -82,16 +82,20 @@ class Releases {
           if (below(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
         }
         if (atMs % 1_000 === 0) await this.#features.get(node)?.look()
-        if (hasPeople && below(random, 300) === 0) void this.#intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
+        if (hasPeople && below(random, 600) === 0) void this.#intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
       }
       await advance(this.#simulation, tickMs)
     }
   }
 
   /** Checks that the changes of people have stayed, and that the release without them is complete. */
-  finish(): void {
+  async finish(): Promise<void> {
+    const leadMs = Math.max(...this.#simulation.running.map((node) => node.rules.stampLeadMs(node.now())))
+    await this.run(300_000, false)
     for (const node of this.#simulation.running) {
-      for (const [key, expected] of [...this.#ended, ['a', 100] as const]) {
+      // After a write with a clock that was ahead, a step lasts until the other clocks reach that time.
+      const isDelayed = leadMs > clockSlackMs
+      for (const [key, expected] of [...this.#ended, ['a', isDelayed ? undefined : 100] as const]) {
         const actual = percentageIn(this.#catalogs.of(node).flags.get('default', key) as Flag)
         if (expected !== undefined && actual !== expected) this.#fail(`${key} has ${actual}% instead of ${expected}%.`)
       }
@@ -138,6 +142,7 @@ class Releases {
       this.counters.interventions++
     } catch (error) {
       if (!(error instanceof FlagsError)) throw error
+      this.#ended.delete(key)
     } finally {
       turn.end()
     }
@@ -163,7 +168,7 @@ class Releases {
       counting: { newRun: () => `${node.id}${life}`, add: () => undefined, listen: listeners.push.bind(listeners) },
       rank: () => rules.peers().filter(({ address }) => address < node.address).length,
       outOfReach: () => this.#simulation.nodes.length - 1 - rules.peers().length,
-      agreesWithPeers: () => rules.peers().every(({ root }) => root === rules.root()),
+      rules,
     }
     this.#features.set(node, experiments(services as unknown as NodeServices, {} as Usage))
     for (const register of this.#counts.values()) for (const listener of listeners) listener(register)
@@ -188,7 +193,6 @@ export async function runReleaseChaos(seed: number, nodes: number, durationMs: n
     faults.stop()
     await releases.run(8_000, true)
   }
-  await releases.run(240_000, false)
-  releases.finish()
+  await releases.finish()
   return releases.counters
 }

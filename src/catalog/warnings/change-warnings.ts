@@ -18,7 +18,12 @@ import { turnOffWarnings } from './turn-off-warnings.ts'
 export type Warn<T> = (resource: T, view: Permissions, former?: T) => readonly Warning[]
 
 /** Returns warnings about a flag that depend on the clients. `result` has the flags and segments after the write. */
-export type WarnOfClients = (flag: FlagDefinition, view: Permissions, result: Existing) => readonly Warning[]
+export type WarnOfClients = (
+  flag: FlagDefinition,
+  view: Permissions,
+  result: Existing,
+  former?: FlagDefinition,
+) => readonly Warning[]
 
 /** The warnings of all writes, drafts and proposals. */
 export interface WarningCollector {
@@ -48,10 +53,16 @@ export function createWarningCollector({
   ofFeatures,
   ofClients,
 }: WarningCollectorDeps): WarningCollector {
-  const ofOne = (flag: FlagDefinition, view: Permissions, others: Others, result: Existing) => [
+  const ofOne = (
+    flag: FlagDefinition,
+    view: Permissions,
+    others: Others,
+    result: Existing,
+    former?: FlagDefinition,
+  ) => [
     ...warningsOf(flag, view.others(others)),
     ...scheduleWarnings(flag, wallMs()),
-    ...ofClients(flag, view, result),
+    ...ofClients(flag, view, result, former),
   ]
 
   const ofRollouts: Warn<FlagDefinition> = (flag, view, former) => [
@@ -89,7 +100,13 @@ export function createWarningCollector({
       const around = others.get(namespace) ?? ruleset.others(namespace)
       const warn = (definition: object) =>
         kind === 'flag'
-          ? ofOne(view.flag(definition as FlagDefinition), view, around, result)
+          ? ofOne(
+              view.flag(definition as FlagDefinition),
+              view,
+              around,
+              result,
+              (before ?? undefined) as FlagDefinition | undefined,
+            )
           : segmentWarningsOf(definition as SegmentDefinition)
       if (kind === 'flag' && before)
         found.push(...placed('flags', key, ofChange(after as FlagDefinition, before as FlagDefinition)))
@@ -106,7 +123,7 @@ export function createWarningCollector({
 
   return {
     ofFlag: (flag, view, former) => [
-      ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset),
+      ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset, former),
       ...ofRollouts(flag, view, former),
       ...ofTurnOff(flag, view, former),
     ],

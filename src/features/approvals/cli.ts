@@ -11,6 +11,7 @@ import { describeReport } from '../../cli/output/import-report.ts'
 import { formatPlan } from '../../cli/output/plan.ts'
 import { formatList } from '../../cli/output/table.ts'
 import type { Terminal } from '../../cli/output/terminal.ts'
+import { warningsOf } from '../../cli/output/warnings-of.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { addsSteps, changedFlags } from './model/changed-flags.ts'
@@ -119,7 +120,9 @@ async function decide(
   const proposal = (await api.request({ method: 'POST', path, ...request })) as Proposal
   const { state, required, opinions } = proposal
   const approvals = `${opinions.filter(({ agrees, counts }) => agrees && counts).length} of ${required} approvals`
-  await print(proposal, () => (state === 'applied' ? 'Applied.\n' : `The proposal is ${state}, with ${approvals}.\n`))
+  await print(proposal, () =>
+    state === 'applied' ? `Applied.\n${warningsOf(proposal)}` : `The proposal is ${state}, with ${approvals}.\n`,
+  )
 }
 
 function protectionsTable(protections: readonly Protection[]): string {

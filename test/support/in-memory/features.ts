@@ -36,7 +36,7 @@ export function createMemoryFeatures(
     keyUses,
     rank: () => 0,
     outOfReach: () => 0,
-    agreesWithPeers: () => true,
+    rules: { peers: () => [], root: catalog.root },
     onEvent: () => undefined,
   })
   experiments.set(catalog, all.experiments)
