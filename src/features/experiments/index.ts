@@ -26,7 +26,7 @@ export function experiments(node: NodeServices, usage: Usage): Experiments {
   const { catalog, config } = node
   const outcomes = keepOutcomes(node)
   const { tracker } = outcomes
-  const releases = new WaitingReleases({ ...outcomes, ruleset: catalog.ruleset, outOfReach: node.outOfReach })
+  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset: catalog.ruleset })
   const guards = guardRollouts({ ...node, outcomes, releases, nodeName: config.name })
   const comparisons = createComparisonData({ catalog, usage, outcomes: tracker })
   const batches = new RecentBatches<TrackResponse>()

@@ -10,11 +10,13 @@ import type { FlagChange } from '../guard-stop.ts'
 import type { OutcomeTracker } from '../outcome-tracker.ts'
 
 /** A user counts after this time, in which their events reach all nodes, and a guard can act on them. */
-export const eventDelayMs = 15_000
+const eventDelayMs = 15_000
 /** Milliseconds that each node leaves to the one before it. */
 const turnMs = 4_000
 /** Later nodes wait no longer, because all nodes before them can be of an earlier release. */
 const turnsMax = 10
+/** Clocks that differ by more would shorten a step. */
+const clockOffsetMsMax = 2_000
 
 /** A release whose next step waits for evidence. */
 export interface WaitingRelease {
@@ -37,6 +39,7 @@ export interface WaitingReleasesDeps {
   readonly inForce: () => Pick<InForce, 'waiting'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
   readonly outOfReach: () => number
+  readonly rules: { peers(): readonly { readonly clockOffsetMs: number | null }[] }
 }
 
 /** Decides when releases take their next step (decision 76). All nodes decide, and take turns to write, by rank. */
@@ -72,8 +75,16 @@ export class WaitingReleases {
     return ready.filter(({ id }) => nowMs - sinceMs(id) >= Math.min(rank, turnsMax) * turnMs).map(advanceOf)
   }
 
+  /** Returns what all releases wait for. */
+  meshObstacles(): readonly string[] {
+    const { outOfReach, rules } = this.#deps
+    if (outOfReach() > 0) return [`${counted(outOfReach(), 'unreachable node')} (see flags-mesh members)`]
+    const clocksDiffer = rules.peers().some(({ clockOffsetMs }) => Math.abs(clockOffsetMs ?? 0) > clockOffsetMsMax)
+    return clocksDiffer ? ['equal clocks of the nodes (see flags-mesh members)'] : []
+  }
+
   #stateOf(places: readonly Compared[], nowMs: number): WaitingRelease | undefined {
-    const { tracker, ruleset, outOfReach } = this.#deps
+    const { tracker, ruleset } = this.#deps
     const serving = places.filter(({ flag, environment }) => servedIn(flag, environment, nowMs).enabled)
     const [first] = serving
     const step = first && tracker.step(first.flag, first.environment, nowMs - eventDelayMs)
@@ -88,7 +99,7 @@ export class WaitingReleases {
       ...(users < minUsers ? [`users (${users.toLocaleString('en')} of ${minUsers.toLocaleString('en')})`] : []),
       ...serving.flatMap((place) => this.#objections(place, nowMs)),
       ...(isHeld ? ['the end of its stop'] : []),
-      ...(outOfReach() > 0 ? [`${counted(outOfReach(), 'unreachable node')} (see flags-mesh members)`] : []),
+      ...this.meshObstacles(),
     ])
     return { id, flag, environment: owner, dueMs: startMs + everyMs, users, lacks: [...lacks] }
   }
