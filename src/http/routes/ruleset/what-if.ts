@@ -1,11 +1,16 @@
 import { z } from 'zod'
+import { withSalt } from '../../../authoring/edits/renamed.ts'
 import { scheduleWarnings } from '../../../authoring/warnings/schedule-warnings.ts'
 import { newWarnings } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
+import { isObject } from '../../../base/is-object.ts'
 import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
+import { findNewKey } from '../../../catalog/model/former-definition.ts'
+import type { Catalog } from '../../../catalog/ports.ts'
 import { namedByDefinition, namedByPatch, removesVariation } from '../../../catalog/writes/declared-environments.ts'
 import { intentOfDefinition, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
@@ -64,11 +69,10 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
       const { namespace, environment } = request.query
       const { flag, patch } = request.body
       const key = request.body.key && followRename(reply, catalog, namespace, request.body.key)
-      const { definition, ignored } = catalog.flags.draft(
-        namespace,
-        key === undefined ? { body: flag } : { key, patch },
-        request.view,
-      )
+      const { definition, ignored } =
+        key === undefined
+          ? draftOf(catalog, namespace, flag, request.view)
+          : catalog.flags.draft(namespace, { key, patch }, request.view)
       // `environment` selects the evaluations, so the top level of a patch means `default`.
       const place = { namespace, environment: 'default', view: request.view }
       const intent =
@@ -154,4 +158,12 @@ function sameOutcome(before: Outcome | null, after: Outcome | null): boolean {
   const outcome = (response: Outcome | null) =>
     JSON.stringify([response?.value, response?.variation, response?.errorCode])
   return before !== null && outcome(before) === outcome(after)
+}
+
+/** Parses a whole definition. As with `PUT`, one for a former key defines the renamed flag. */
+function draftOf({ flags, ruleset }: Catalog, namespace: string, body: unknown, view: Permissions) {
+  const key = isObject(body) && findNewKey(ruleset, namespace, body.key, body)
+  if (!key) return flags.draft(namespace, { body }, view)
+  const { definition, ignored } = flags.draft(namespace, { body: { ...body, key } }, view)
+  return { definition: withSalt(definition, String(body.key)), ignored }
 }
