@@ -157,7 +157,18 @@ func TestEvaluationsDuringChangesAreCorrectAndCounted(t *testing.T) {
 	for _, count := range c.store.tallies.Drain {
 		total += count
 	}
-	if total != 4000 || len(c.reporter.events) != 1 {
-		t.Errorf("%d evaluations and %d exposures", total, len(c.reporter.events))
+	if total != 4000 {
+		t.Errorf("%d evaluations", total)
+	}
+}
+
+func TestASubjectIsReportedOnceForEachVersion(t *testing.T) {
+	c := usualClient(t)
+	for _, version := range []int{7, 7, 8} {
+		take(t, c, fmt.Sprintf(usualRuleset, version))
+		c.IsEnabled("flag", usualContext)
+	}
+	if len(c.reporter.events) != 2 {
+		t.Errorf("%d exposures", len(c.reporter.events))
 	}
 }

@@ -72,7 +72,7 @@ func newReporter(t *transport, tallies *engine.Tallies, node func() string) *rep
 func (r *reporter) expose(outcome *engine.Outcome, c Context) {
 	subject, _ := outcome.Exposed(c)
 	var hash uint64
-	for _, part := range [...]string{outcome.Flag, outcome.Variation, subject} {
+	for _, part := range [...]string{outcome.Flag, outcome.Version, outcome.Variation, subject} {
 		hash = hash*31 + maphash.String(r.seed, part)
 	}
 	if place := &r.exposures[hash%uint64(len(r.exposures))]; place.Load() != hash && place.Swap(hash) != hash {

@@ -2,7 +2,7 @@ import { serversOnly } from '../evaluation/model/available-to.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 
 interface AskedResult {
-  readonly flag: Pick<Evaluable, 'recordsExposure' | 'exposedSubject'> & { readonly key: string }
+  readonly flag: Pick<Evaluable, 'recordsExposure' | 'exposedSubject' | 'version'> & { readonly key: string }
   readonly evaluation: Evaluation
 }
 
@@ -33,4 +33,14 @@ export function evaluable(evaluation: Evaluation, version = '', metadata?: FlagD
     isForPages,
     evaluate: () => evaluation,
   }
+}
+
+/** Identifies a subject with a version of a flag. After a change, such as a new step, nodes can need it again. */
+export function exposureName(
+  flag: Omit<AskedResult['flag'], 'key'>,
+  context: EvaluationContext,
+  nowMs: number,
+): string {
+  const subject = flag.exposedSubject(context, nowMs)
+  return subject && `${flag.version} ${subject}`
 }

@@ -68,7 +68,7 @@ test('a step needs its interval and its own users, and says what it waits for', 
   ])
   expect(await after(1)).toBe('On for everyone')
   expect(await run('stale --fail')).toMatchObject({ code: 0, out: expect.stringMatching(/^pay .* remove its uses$/m) })
-  await run('create unused --on -e production')
+  for (const line of ['create unused', 'on unused -e production']) await run(line)
   expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused$/m)
 })
 

@@ -49,6 +49,7 @@ func Index(flags, segments []*Definition) Definitions {
 
 type flagDefinition struct {
 	Key            string
+	Version        string
 	Enabled        bool
 	SwitchSchedule []struct {
 		At      string

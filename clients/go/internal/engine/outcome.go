@@ -60,6 +60,8 @@ type Outcome struct {
 	Tally *atomic.Int64
 	// Exposed returns the subject if an experiment, a guard or a bandit compares the variations. Otherwise it is nil.
 	Exposed func(Context) (string, bool)
+	// Version is that of an exposing flag. After a change, such as a new step, nodes can need its subjects again.
+	Version string
 }
 
 // memo has the results of the flags and segments to which one evaluation has referred.

@@ -69,7 +69,7 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 			end = math.Round((end+w.Weight)*10) / 10
 			split := fc.fixed(w.Variation, "SPLIT", ruleID)
 			if split.ErrorCode == "" && (fc.Experiment != nil || r.Guards != nil || r.Bandit != nil || r.WaitingSteps != nil) {
-				split.Exposed = b.subject
+				split.Exposed, split.Version = b.subject, fc.Version
 			}
 			shares = append(shares, share{end, split, fc.fixed(w.Variation, "DEFAULT", ruleID)})
 		}

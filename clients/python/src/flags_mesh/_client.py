@@ -238,7 +238,8 @@ class FlagsClient:
 
     def _expose(self, key: str, outcome: Outcome, context: Context) -> None:
         if outcome.exposed and (session := self._session):
-            session.reporter.expose(key, outcome.evaluation.variation, outcome.exposed(context), context)
+            subject = (outcome.version, outcome.exposed(context))
+            session.reporter.expose(key, outcome.evaluation.variation, subject, context)
 
     def _unknown(self, key: str) -> Evaluation:
         if self._store.root is None:

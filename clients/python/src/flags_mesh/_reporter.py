@@ -35,13 +35,13 @@ class Reporter:
         self._name = os.urandom(8).hex()
         self._sequence = 0
         self._events: deque[str] = deque(maxlen=_WAITING_EVENTS_MAX)
-        self._exposures: set[tuple[str, str | None, str | None]] = set()
+        self._exposures: set[tuple[str, str | None, object]] = set()
         self._is_overflowing = False
         self._unconfirmed: Request | None = None
         self._sending = Lock()
         self._due, self._stopped = Event(), Event()
 
-    def expose(self, flag: str, variation: str | None, subject: str | None, context: Context) -> None:
+    def expose(self, flag: str, variation: str | None, subject: object, context: Context) -> None:
         name = (flag, variation, subject)
         if name in self._exposures:
             return

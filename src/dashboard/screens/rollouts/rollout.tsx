@@ -56,8 +56,10 @@ export function RolloutScreen() {
         {flag && <KillSwitch flag={flag} environment={environment.value} />}
       </div>
       {flag && <Stops flag={flag} environment={environment.value} hasActions />}
-      {running?.next && !running.next.at && <Waiting flag={running.flag} step={running.next} />}
-      {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} />}
+      <div class="stack">
+        {running?.next && !running.next.at && <Waiting flag={running.flag} step={running.next} />}
+        {flag && watched ? <Watched flag={flag} rollout={watched} /> : <Over name={key} />}
+      </div>
     </section>
   )
 }

@@ -227,7 +227,8 @@ class FlagCompiler(ConditionCompiler):
         self, variation: str | None, reason: Reason, rule_id: str | None = None, exposed: Subject | None = None
     ) -> Outcome:
         evaluation = Evaluation(self._definition["variations"].get(variation), variation, reason, rule_id)
-        return Outcome(evaluation, self._tallies.of(self._key, evaluation), exposed)
+        version = str(self._definition.get("version", ""))
+        return Outcome(evaluation, self._tallies.of(self._key, evaluation), exposed, version)
 
 
 @dataclass(frozen=True, slots=True)

@@ -39,6 +39,8 @@ class Outcome:
     tally: Tally
     exposed: Subject | None = None
     """Returns the subject if an experiment, a guard or a bandit compares the variations."""
+    version: str = ""
+    """The version of an exposing flag. After a change, such as a new step, nodes can need its subjects again."""
 
 
 Memo: TypeAlias = dict[tuple[str, str], Any]
