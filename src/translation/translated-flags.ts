@@ -5,7 +5,7 @@ import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
 import { scheduledInstants } from '../evaluation/compile/time/scheduled-instants.ts'
 import { settingsIn } from '../evaluation/model/effective-settings.ts'
-import { currentKey } from '../evaluation/model/former-key.ts'
+import { currentKey, renamedTo } from '../evaluation/model/former-key.ts'
 import type { Flag, Segment } from '../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
@@ -144,13 +144,18 @@ export class TranslatedFlags<Item> {
     return this.translated(key)
   }
 
-  /** A former key becomes a copy of its flag if the format cannot refer to the variations of another flag. */
+  /**
+   * A former key becomes a copy of its flag if the format cannot refer to the variations of another flag, or cannot
+   * express that flag under its new key.
+   */
   #itemOf(flag: Flag, source: TranslationSource): Item | string {
     const item = this.#format.translate(flag, this.#scope, source)
-    const current = typeof item === 'string' ? currentKey(flag.key, source.flag) : flag.key
+    const current = renamedTo(flag) === undefined ? flag.key : currentKey(flag.key, source.flag)
     const renamed = current === flag.key ? undefined : (source.flag(current) as Flag)
     if (!renamed) return item
     this.#noteSchedule(flag.key, renamed, source.nowMs)
+    if (typeof item !== 'string' && typeof this.#format.translate(renamed, this.#scope, source) !== 'string')
+      return item
     return this.#format.translate({ ...withSalt(renamed, current), key: flag.key }, this.#scope, source)
   }
 

@@ -111,6 +111,16 @@ test('the SDKs of LaunchDarkly receive the former key of a flag with three varia
   expect(await sent()).toMatchObject({ flags: { f: { on: false } } })
 })
 
+test('the SDKs of LaunchDarkly keep the percentages of a former key, and a rename warns of the new one', async () => {
+  const { run, call } = await createMesh('create f --on', 'rollout f 30 --algorithm launchdarkly')
+  const sent = async () => (await call('GET', '/ld/sdk/latest-all')).json as { flags: { f: Record<string, unknown> } }
+  const { fallthrough, salt } = (await sent()).flags.f
+  expect((await run('rename f g')).err).toContain('LaunchDarkly will not receive g')
+  expect((await sent()).flags.f).toMatchObject({ fallthrough, salt })
+  await run('rollout g 60')
+  expect(JSON.stringify((await sent()).flags.f)).toContain('60000')
+})
+
 test('a former key that an alert uses cannot be deleted', async () => {
   const { run } = await createMesh('create f --on', 'keys create pager --role alert --flag f', 'rename f g')
   expect(await run('delete f --yes')).toMatchObject(failure('An alert turns "g" off'))

@@ -69,7 +69,7 @@ test('a step needs its interval and its own users, and says what it waits for', 
   expect(await after(1)).toBe('On for everyone')
   expect(await run('stale --fail')).toMatchObject({ code: 0, out: expect.stringMatching(/^pay .* remove its uses$/m) })
   for (const line of ['create unused', 'on unused -e production']) await run(line)
-  expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused$/m)
+  expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused -n default$/m)
 })
 
 test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', async (option) => {

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { renamedResponse } from '../../../schemas/renamed.ts'
@@ -44,14 +45,18 @@ export function renameRoute(
       const written = await catalog.rename({ namespace, key, to }, { ...writeOptions(request, query), dryRun })
       const { warnings = [], approvals } = written.value
       const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
+      const moved = written.changes.filter(({ after }) => renamedTo(after as Flag | null) === undefined)
+      const lost = (await warningCollector.ofChanges(moved, request.view)).filter(
+        ({ code }) => code === 'SDK_UNSUPPORTED',
+      )
       const value = {
         key: to,
         formerKey: key,
         references: others.length,
         approvals,
-        warnings: [...warnings, ...renameWarnings(flag, to)],
+        warnings: [...warnings, ...lost, ...renameWarnings(flag, to)],
       }
-      // All flags keep what they had. The warnings of dependents would only repeat with the new key.
+      // The other warnings of these flags would only repeat with the new key.
       return sendChanges(reply, { ...written, changes: [], value }, warningCollector)
     },
   })
