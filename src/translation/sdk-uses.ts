@@ -3,10 +3,10 @@ import type { DocumentFormat } from '../base/document-formats.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
 import type { WarnOfClients } from '../catalog/warnings/change-warnings.ts'
-import { isOnIn } from '../catalog/writes/protected-effects.ts'
 import { type KeyUses, sdkUse } from '../counters/key-uses.ts'
 import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
+import { servedIn } from '../evaluation/model/served.ts'
 import type { SdkFormat } from './sdk-format.ts'
 import type { Translations } from './translations.ts'
 
@@ -77,7 +77,8 @@ function warningOf(
         ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
         : `The reason: ${first.reasonAgainst(isOn)}.`
   // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
-  const start = isOnIn(flag, environment) && !isOnIn(former, environment) ? 'The flag goes on. ' : ''
+  const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
+  const start = isOnNow(flag) && !isOnNow(former) ? 'The flag goes on. ' : ''
   const message = `${start}Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
   return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
 }
