@@ -1,7 +1,9 @@
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import type { Session } from '../../../cli/connection/session.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import type { ApiResponse } from '../../../schemas/responses.ts'
 
 /** A flag as a command has read it, and the environment that the command changes. */
 export interface RolloutPlace {
@@ -9,9 +11,14 @@ export interface RolloutPlace {
   readonly environment: string
 }
 
-/** Returns the query for a patch of a whole flag, which names each environment itself, except for `default`. */
-export function scopeOfPatch({ namespace }: Session, environment: string) {
-  return { namespace, environment: environment === defaultEnvironment ? environment : undefined }
+/**
+ * Returns the query for a patch of a whole flag, which names each environment itself, except for `default`. Only a
+ * mesh with `init` needs that name, with which the response omits the other environments.
+ */
+export async function scopeOfPatch({ api, namespace }: Session, environment: string) {
+  if (environment !== defaultEnvironment) return { namespace }
+  const known = await readAvailable<ApiResponse<'environments'>>(api, '/environments', { namespace })
+  return { namespace, environment: known?.environments.some(({ shared }) => shared) ? environment : undefined }
 }
 
 /** Writes a patch of a whole flag, unless the flag has changed since the command read it. */
@@ -21,7 +28,7 @@ export async function patchRollout(
   patch: object,
   reason?: string,
 ): Promise<Flag> {
-  const query = { ...scopeOfPatch(session, environment), reason }
+  const query = { ...(await scopeOfPatch(session, environment)), reason }
   const body = JSON.stringify(patch)
   const path = pathOf('flags', flag.key)
   return (await session.api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag

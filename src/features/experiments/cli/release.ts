@@ -164,7 +164,7 @@ async function takeNextStep(session: Session, place: RolloutPlace, { dryRun, rea
 async function describePlan(session: Session, place: RolloutPlace, patch: object, expected?: FlagDefinition) {
   const { flag, environment } = place
   const body = JSON.stringify({ [flag.key]: patch })
-  const query = { ...scopeOfPatch(session, environment), dryRun: 'true' }
+  const query = { ...(await scopeOfPatch(session, environment)), dryRun: 'true' }
   const report = (await session.api.request({ method: 'PATCH', path: '/flags', query, body }).catch((error) => {
     if (!(expected && error instanceof RejectedError && error.status !== 422)) throw error
   })) as { readonly changes?: readonly { readonly after: FlagDefinition }[] } | undefined
