@@ -107,7 +107,8 @@ test('a stale flag has its own button, and the most space for what blocks it', a
   const widths = await Promise.all((await page.locator('.stale th').all()).map(async (one) => (await boxOf(one)).width))
   expect((await boxOf(page.locator('th', { hasText: 'Blocked by' }))).width).toBe(Math.max(...widths))
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
-  await page.getByText('Not enough data').waitFor()
+  await page.getByRole('button', { name: 'Delete holiday-banner' }).waitFor({ state: 'detached' })
+  await page.getByText('Release finished').first().waitFor()
 })
 
 test('the screen of a flag has a styled confirmation, fields of one width, and JSON with colors', async () => {
