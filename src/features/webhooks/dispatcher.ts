@@ -147,7 +147,7 @@ async function offerNews({ hooks, sources, now }: WebhookDeps, deliveries: Deliv
   )
 }
 
-/** Tells the chats that follow flags or guards which releases wait. */
+/** Sends a message about each waiting release to the chats that subscribe to flags or guards. */
 function offerReleases({ hooks, sources, now }: WebhookDeps, deliveries: Deliveries, startedMs: number): void {
   const follows = (event: WebhookEvent) => event === 'flag.changed' || event === 'guard.fired'
   const chats = hooks.list().filter(({ format, events }) => format !== 'event' && events.some(follows))

@@ -27,7 +27,7 @@ async function company(first = 'init staging production') {
     post,
     catalog,
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
-    /** Lets new users evaluate until so many have had the feature. Each of these can report an event. */
+    /** Evaluates the flag for new users until `count` of them have the feature. Each can report an event. */
     async visit(count: number, { event = '', flagKey = 'pay', environment = 'production' } = {}) {
       for (let served = 0; served < count; ) {
         const context = { targetingKey: `user-${users++}` }
@@ -134,7 +134,7 @@ test.each(['', ' --min-users 1'])('the steps of "release%s" begin at one approva
   expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
 })
 
-test('a write that ends a release says so in its dry run and in its response', async () => {
+test('a write that ends a release has a warning in its dry run and in its response', async () => {
   const { run, post } = await company()
   await run(release)
   const flags = [{ key: 'pay', environments: { production: { enabled: true } } }]

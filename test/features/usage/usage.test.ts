@@ -183,7 +183,7 @@ test('flags beyond the limit of counts keep the time of their last evaluation, s
   expect((await send('GET', '/reports/stale')).json).toMatchObject({ partial: true, flags: [] })
 })
 
-test('a release that is finished in production becomes stale, whatever staging serves, also after 90 days', async () => {
+test('a release that is finished in production and off in staging is stale after 30 and 90 days', async () => {
   const records = countedElsewhere([
     { agoMs: 90 * dayMs, cell: { flag: 'pay', environment: 'production' } },
     { agoMs: dayMs, cell: { flag: 'pay', environment: 'production' } },

@@ -68,7 +68,7 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option('--every <time>', 'time between the steps, such as 30m or 1d (default: 1h)', parseInterval)
     .option(
       '--min-users <number>',
-      'each step also waits until so many users have had the feature in it (default: 0)',
+      'each step also waits until this number of users has had the feature in it (default: 0)',
       parseUsers,
     )
     .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')

@@ -16,7 +16,7 @@ export interface ReleaseRequest {
   readonly steps?: readonly number[] | undefined
   /** Default: `defaultPace`. */
   readonly everyMs?: number | undefined
-  /** Lets each step wait for so many users. With 0, the steps follow the clock. Default: `defaultPace`. */
+  /** The number of users that each step waits for. With 0, the steps follow the clock. Default: `defaultPace`. */
   readonly minUsers?: number | undefined
   /** The newest entries of the audit log of the flag, to continue its last release. */
   readonly log?: readonly LoggedFlag[] | undefined
