@@ -37,6 +37,7 @@ export class Samples implements CounterSource {
   readonly #registers = new Map<string, Set<string>>()
   /** Maps comparisons to their data. Before the first request, the data stays in the registers. */
   readonly #open = new Map<string, ComparisonSample>()
+  readonly #published = new WeakSet<ComparisonSample>()
   /** Maps comparisons to the time since which no flag on this node has them. */
   readonly #unknownSince = new Map<string, number>()
   /** The time of the last call of `retain`. */
@@ -113,10 +114,13 @@ export class Samples implements CounterSource {
     return this.flushOnly(new Set(this.#open.keys()), now)
   }
 
-  /** Continues from the registers, as after a restart. What no register contains yet is lost. */
+  /**
+   * Continues from the registers, as after a restart. A comparison that this run has published loses what came after
+   * that, because its totals would otherwise count twice. The others keep their data.
+   */
   changeRun(run: RunId): void {
     this.#run = run
-    this.#open.clear()
+    for (const [id, sample] of this.#open) if (this.#published.has(sample)) this.#open.delete(id)
   }
 
   /** Returns the registers of these comparisons that changed since the last call. */
@@ -124,6 +128,7 @@ export class Samples implements CounterSource {
     return [...this.#open].flatMap(([id, sample]) =>
       ids.has(id)
         ? sample.flush(Math.floor(wallMs / 1_000)).map(({ name, value }) => {
+            this.#published.add(sample)
             return { key: counterKey({ kind: sampleKind, run: this.#run, name: `${id}.${name}` }), value }
           })
         : [],

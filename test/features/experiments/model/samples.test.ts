@@ -195,3 +195,13 @@ test('a process that changes its run keeps all published subjects, and counts no
   for (const [key, value] of registers) reader.take(key, value)
   expect(stateOf(reader)).toEqual(stateOf(samples))
 })
+
+test('a leap of the clock keeps the subjects of a comparison that the node has not published yet', () => {
+  const samples = new Samples({ run: 'run0', read: () => undefined })
+  const served = { comparison, stratum: even, variation: 0, hash: '00000000aa', bucket: 0 }
+  samples.expose(served, 1_000)
+  samples.track(served, { place: 0, value: 1, windowSeconds: Number.POSITIVE_INFINITY }, 1_000)
+  samples.changeRun('run1')
+  expect(stateOf(samples).totals).toEqual([1])
+  expect(samples.flush({ wallMs: 1_000 })).toMatchObject([{ key: expect.stringContaining('run1') }])
+})
