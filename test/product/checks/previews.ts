@@ -81,7 +81,8 @@ export function* checkPreviews(transition: Transition): Iterable<string> {
   const { dryRun, whatIf } = previews
   if (!isRequest(step)) {
     if (dryRun && !dryRun.isDone && outcome.isDone) yield `succeeded after a failed dry run: ${dryRun.err}`
-    const isWarned = /approval|frozen/.test(`${dryRun?.out}${dryRun?.err}`)
+    const [printed, [cause = '']] = [`${dryRun?.out}${dryRun?.err}`, outcome.err.split('. ')]
+    const isWarned = /approval|frozen/.test(printed) || (cause !== '' && printed.includes(cause))
     if (dryRun?.isDone && !outcome.isDone && !isWarned) yield `failed after a dry run without a warning: ${outcome.err}`
     return
   }
@@ -125,7 +126,7 @@ function* compare(name: string, preview: Outcome, { world, step, outcome }: Tran
   if (!outcome.isDone || !preview.isDone) return
   const [real, shown] = [warningCodes(outcome), warningCodes(preview)]
   if (outcome.status !== 204 && real.join() !== shown.join())
-    yield `has other warnings than ${name}: ${real} and ${shown}`
+    yield `has other warnings than ${name}: ${real} and ${shown}: ${outcome.out.slice(0, 400)}`
   const { namespace = '' } = (step as Request).query ?? {}
   // Restricted keys see only a part of a definition.
   if (step.caller !== 'owner') return

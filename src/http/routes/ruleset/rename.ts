@@ -47,7 +47,7 @@ export function renameRoute(
       const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
       const moved = written.changes.filter(({ after }) => renamedTo(after as Flag | null) === undefined)
       const lost = (await warningCollector.ofChanges(moved, request.view)).filter(
-        ({ code }) => code === 'SDK_UNSUPPORTED',
+        ({ code, path }) => code === 'SDK_UNSUPPORTED' && path.startsWith(`flags.${to}.`),
       )
       const value = {
         key: to,
