@@ -21,7 +21,7 @@ run() (
   trap stop_node EXIT
   cd "$work"
   venv/bin/schemathesis --config-file "$OLDPWD/$here/schemathesis.toml" run "$url/openapi.json" --max-time "$seconds" \
-    --exclude-path-regex '/stream$' --seed "${FLAGS_SCHEMATHESIS_SEED:-1}" --request-timeout 10 --no-color --output-truncate false "$@"
+    --exclude-path-regex stream --seed "${FLAGS_SCHEMATHESIS_SEED:-1}" --request-timeout 10 --no-color --output-truncate false "$@"
 )
 
 FLAGS_ADMIN_KEY="$admin_key" run --header "X-API-Key: $admin_key" >"$work/with-keys.log" 2>&1 &

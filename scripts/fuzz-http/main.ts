@@ -63,7 +63,7 @@ async function check(api: OpenApi, fuzzed: FuzzedRequest): Promise<void> {
   const { operation, url, headers, body } = fuzzed
   const response = await send(node, fuzzed).catch((error: Error) => ({ status: 0, type: '', body: error.message }))
   statuses.set(response.status, (statuses.get(response.status) ?? 0) + 1)
-  const streams = operation.path.endsWith('/stream') && response.status === 200
+  const streams = operation.path.includes('stream') && response.status === 200
   const fault = streams ? '' : api.faultOf(operation, response.status, response.type, response.body)
   if (fault === '' && response.status < 500) return
   faults.push(

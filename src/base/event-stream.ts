@@ -9,9 +9,15 @@ const lineBreak = /\r\n|\n|\r/
 export class EventParser {
   /** The text of the event that has not ended yet. */
   pending = ''
+  #lastCharacter = ''
 
   feed(text: string): EventFields[] {
-    const events = (this.pending + text).split(blankLine)
+    // A large event arrives in hundreds of chunks, and a search through all of them would take quadratic time.
+    const canEnd = lineBreak.test(this.#lastCharacter + text)
+    this.#lastCharacter = text.at(-1) ?? this.#lastCharacter
+    this.pending += text
+    if (!canEnd) return []
+    const events = this.pending.split(blankLine)
     this.pending = events.pop() ?? ''
     return events.map(fieldsOf)
   }

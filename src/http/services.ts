@@ -21,6 +21,7 @@ import type { Authenticator, Caller } from './access/authenticator.ts'
 import type { Callers } from './access/callers.ts'
 import type { Freshness } from './evaluation/freshness.ts'
 import type { Claim, ReportedSequences } from './evaluation/repeated-reports.ts'
+import type { Updates } from './follow/updates.ts'
 import type { NodeHeaders } from './neighbours.ts'
 import type { CollectedRoute } from './openapi/route-collector.ts'
 import type { EventSink, NodeView } from './ports.ts'
@@ -148,6 +149,7 @@ export interface RouteServices extends NodeApi {
   readonly changes: ChangeRounds
   readonly peerProgress: PeerProgress
   readonly frames: Frames
+  readonly updates: Updates
   readonly streams: EventStreams
   /** The clients that keep flags in memory. */
   readonly clients: ConnectedClients

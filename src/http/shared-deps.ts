@@ -20,6 +20,7 @@ import { createLogins } from './access/logins.ts'
 import { createFreshness } from './evaluation/freshness.ts'
 import { ReportedSequences } from './evaluation/repeated-reports.ts'
 import type { TraceFastRequest } from './fast-path/fast-router.ts'
+import { Updates } from './follow/updates.ts'
 import { createRegistry } from './metrics.ts'
 import { neighbours } from './neighbours.ts'
 import { liveNodes } from './other-nodes.ts'
@@ -85,6 +86,7 @@ export function createSharedDeps(
   const registry = createRegistry({ ...deps, ...counted, streams, budgets, cuts })
   for (const feature of features) feature.metrics?.(registry)
   const recent = recentChanges(catalog)
+  const freshness = createFreshness({ catalog, recent, requestSync })
   const flagTimes = new FlagTimes(catalog)
   const peerProgress = new PeerProgress({ catalog, node, onProgress: () => changes.notify() })
   // Its readers use the three listeners above, so these must receive each change first.
@@ -116,7 +118,8 @@ export function createSharedDeps(
     reachHere: (question) => receiptHere(question, reachParts),
     documents: createResponseCache(budgets.documents, limits.documents),
     frames: createFrames(catalog, recent),
-    freshness: createFreshness({ catalog, recent, requestSync }),
+    freshness,
+    updates: new Updates({ catalog, node, recent, freshness }),
     logError,
     nodes: neighbours(node),
     peerHeaders: () => peerAgreement(node),

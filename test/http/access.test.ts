@@ -35,7 +35,7 @@ function requestOf({ method, path, access }: Row): { url: string; body: unknown;
   return { url, body: method === 'GET' || method === 'DELETE' ? undefined : [], headers: {} }
 }
 
-const isStream = ({ path }: Row) => path.endsWith('/stream')
+const isStream = ({ path }: Row) => path.includes('stream')
 
 test('only the listed routes are open, and only evaluations and their reports accept a POST from keys without write access', () => {
   const named = (isMeant: (row: Row) => boolean) => rows.filter(isMeant).map(({ name }) => name)
@@ -70,6 +70,7 @@ test('only the listed routes are open, and only evaluations and their reports ac
   const writes = named(({ method, access }) => method !== 'GET' && ['evaluate', 'read'].includes(access.role))
   // The tools of `/mcp` check the key of the caller again.
   expect(writes.filter((name) => !name.includes('/evaluate'))).toEqual([
+    'POST /stream/results',
     'POST /stream',
     'POST /usage',
     'POST /track',

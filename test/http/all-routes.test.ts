@@ -63,6 +63,7 @@ test('every route that changes stored data takes turns, except for alerts', asyn
       "POST /sign-in/finish",
       "POST /sign-in/renew",
       "POST /stream",
+      "POST /stream/results",
       "POST /track",
       "POST /usage",
       "POST /whatif",

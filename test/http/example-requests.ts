@@ -25,6 +25,7 @@ export const fixed: Readonly<Record<string, Sent>> = {
   'POST /edge/validate': { body: { tokens: [] } },
   'POST /evaluate': { body: { flagKey: 'vip', context } },
   'POST /evaluate/batch': { body: { requests: [{ flagKey: 'vip', context }] } },
+  'POST /stream/results': evaluating,
   'POST /flags': { body: { key: 'new' } },
   'POST /flags/:key/rename': { query: 'dryRun=true', body: { to: 'renamed' } },
   'POST /flags/:key/rollout': { body: { percentage: 10, environment: 'qa' } },

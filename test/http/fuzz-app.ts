@@ -26,7 +26,7 @@ export async function fuzzApp(
   const seen = new Map<number, number>()
   for (let i = 0; i < fuzz.requests; i++) {
     const { operation, url, headers: made, body } = requests.next().value
-    if (operation.path.endsWith('/stream')) continue
+    if (operation.path.includes('stream')) continue
     const headers = { ...made, ...fuzz.headers }
     const response = await app.inject({ method: operation.method, url, headers, payload: body })
     const { statusCode: status } = response

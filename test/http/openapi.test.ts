@@ -196,7 +196,7 @@ const calls: readonly (readonly [operation: string, ...calls: Call[]])[] = [
   ['GET /docs/{asset}', { key: 'swagger-ui-bundle.js' }, { key: 'none', status: 404 }],
 ]
 
-const streams = ['GET /stream', 'GET /ofrep/v1/stream']
+const streams = ['GET /stream', 'POST /stream/results', 'GET /flag-stream', 'GET /ofrep/v1/stream']
 
 function exampleCall({ name, requestBody }: DocumentedOperation): (typeof calls)[number] {
   return [name, { body: requestBody?.content['application/json']?.example }]

@@ -20,6 +20,8 @@ interface About {
 export class LogIndex {
   /** Counted as for the limits of the log. */
   readonly size = { entries: 0, bytes: 0 }
+  /** The order of stamps is that of the writes, also if the clocks of their nodes differ. */
+  newestStamp = ''
   readonly #resources = new Map<string, About>()
   /** By resource. */
   readonly #environments = new Map<string, { readonly namespace: string; readonly key: string }>()
@@ -73,6 +75,7 @@ export class LogIndex {
     this.size.entries++
     this.size.bytes += bytes
     if (stamp > about.newest) about.newest = stamp
+    if (stamp > this.newestStamp) this.newestStamp = stamp
     const place = { atMs: writtenAtMs(record), stamp, id, registerKey }
     this.#timeline.add(place)
     if (!this.#newest || byTime(this.#newest.place, place) < 0) this.#newest = { place, record }

@@ -89,7 +89,7 @@ export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamT
 }
 
 /** What they can use in the main thread. */
-export type ClientServices = Pick<RouteServices, keyof ClientDeps | 'freshness'>
+export type ClientServices = Pick<RouteServices, keyof ClientDeps | 'freshness' | 'recent' | 'updates'>
 
 /** Adds those of the routes to Fastify that are below the prefix of `app`. */
 export function addClientRoutes(app: App, routes: readonly ClientRoute[], services: ClientServices): void {

@@ -43,8 +43,7 @@ export function compressForApps(
   response: ClientResponse,
 ): ClientResponse {
   const { json, headers, onSent } = response
-  const isApp = request.caller?.browser || request.headers.origin !== undefined
-  if (!isApp || !json || json.length < charactersMin || json.length > charactersMax) return response
+  if (!isApp(request) || !json || json.length < charactersMin || json.length > charactersMax) return response
   const encoding = negotiator.negotiate(String(request.headers['accept-encoding'] ?? ''))
   if (!encoding || encoding === 'identity') return response
   const { buffer, engine } = encoders[encoding as Encoding](json) as unknown as Encoded
@@ -54,4 +53,9 @@ export function compressForApps(
   headers['content-encoding'] = encoding
   headers.vary = 'accept-encoding'
   return { json: buffer, headers, onSent }
+}
+
+/** True for browsers and phones. */
+export function isApp({ caller, headers }: Pick<ClientRequest, 'caller' | 'headers'>): boolean {
+  return caller?.browser === true || headers.origin !== undefined
 }

@@ -44,6 +44,8 @@ export interface ResponseCache {
   send(request: FastifyRequest, reply: FastifyReply, wanted: Wanted): Promise<FastifyReply>
   /** Returns the document that `send` would send. */
   pack(request: Pick<FastifyRequest, 'caller' | 'headers' | 'ip'>, wanted: Wanted): Promise<Packed>
+  /** Returns other bytes that many clients need, within the same limits. */
+  share(request: FastifyRequest, name: string, version: string, make: () => Promise<Buffer>): Promise<Buffer>
 }
 
 export interface Wanted {
@@ -117,6 +119,7 @@ export function createResponseCache(budget: SharedQuota, keptBytesMax = document
 
   return {
     pack,
+    share: (request, name, version, make) => shared(holderOf(request), name, version, make),
     async send(request, reply, wanted) {
       const { encoding, bytes } = await pack(request, wanted)
       return sendJson(reply, encoding, bytes)

@@ -69,9 +69,13 @@ export interface PollResult {
   readonly startedMs: number
 }
 
-/** Returns undefined for programs that evaluate for many users. They send no entity tag, and keep no responses. */
+/**
+ * Returns undefined for programs that ask again before each use: serverless functions, and those that evaluate for many
+ * users. The latter send no entity tag.
+ */
 export function pollOf(contact: Contact, { kind, isEvaluated, isUnchanged, startedMs }: PollResult): Poll | undefined {
-  if (isEvaluated && contact.headers['if-none-match'] === undefined) return undefined
+  const { accept, 'if-none-match': etag, 'last-event-id': position } = contact.headers
+  if ((isEvaluated && (etag ?? position) === undefined) || accept?.includes(';transient=true')) return undefined
   const program = programOf(contact)
   const poller = pollerOf(contact, program)
   return {

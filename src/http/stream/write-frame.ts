@@ -7,14 +7,15 @@ export const sliceBytes = 16 * 1024
 type Sink = Writable & { readonly socket?: Writable | null }
 
 /**
- * Writes a shared frame and a text of this stream. Calls `onFlushed` when each of them has left. Without the cork, a
- * response postpones its system call to the next tick, where the time does not count towards the turn of the caller.
+ * Writes a shared frame and the bytes of this stream, which `text` has in Latin-1. Calls `onFlushed` when each of them
+ * has left. Without the cork, a response postpones its system call to the next tick, where the time does not count
+ * towards the turn of the caller.
  */
 export function writeFrame(sink: Sink, frame: Buffer, text: string, onFlushed: () => void): void {
   const { socket } = sink
   socket?.cork()
   if (frame.length > 0) sink.write(frame, onFlushed)
-  if (text !== '') sink.write(text, onFlushed)
+  if (text !== '') sink.write(text, 'latin1', onFlushed)
   socket?.uncork()
 }
 
@@ -32,7 +33,7 @@ export function writeInSlices(sink: Writable, frame: Buffer, text: string, onSli
     const end = start + sliceBytes
     const isLast = end >= frame.length
     const slice = frame.subarray(start, end)
-    sink.write(isLast ? Buffer.concat([slice, Buffer.from(text)]) : slice, (error) => {
+    sink.write(isLast ? Buffer.concat([slice, Buffer.from(text, 'latin1')]) : slice, (error) => {
       if (error || sink.writableEnded || sink.destroyed) return
       if (!isLast) writeFrom(end)
       onSlice(isLast ? 0 : frame.length - end)

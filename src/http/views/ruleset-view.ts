@@ -1,9 +1,10 @@
+import type { FastifyRequest } from 'fastify'
 import type { Scope } from '../../base/scope.ts'
 import { type InEnvironment, inEnvironment } from '../../evaluation/model/environment-view.ts'
 import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
-import { readableFlag } from './older-clients.ts'
+import { readableFlag, schemaIn } from './older-clients.ts'
 import {
   hiddenCondition,
   hiddenRules,
@@ -12,7 +13,7 @@ import {
   privateFlag,
   privateSegment,
 } from './private-definitions.ts'
-import { type Parts, type Selection, selects, withReferences } from './selection.ts'
+import { type Parts, type Selection, selectionOf, selects, withReferences } from './selection.ts'
 
 /** The requested scope, and whether to omit personal data. */
 export interface ViewedScope extends Scope {
@@ -29,7 +30,7 @@ export interface ViewedScope extends Scope {
 
 /** The part of a ruleset that clients need for local evaluation. */
 export interface RulesetView {
-  readonly flags: Iterable<InEnvironment<Flag> | PrivateFlag>
+  readonly flags: Iterable<Flag | InEnvironment<Flag> | PrivateFlag>
   readonly segments: Iterable<Segment | PrivateSegment>
 }
 
@@ -40,6 +41,22 @@ export interface RulesetChangeView extends RulesetView {
 
 /** The current format. Clients that support only an older one keep their ruleset. */
 export const rulesetFormat = 1
+
+/** Returns what the sender of a request receives. */
+export function viewedBy(
+  { view, caller, headers }: Pick<FastifyRequest, 'caller' | 'headers' | 'view'>,
+  query: Scope & Selection & { readonly private: boolean },
+): ViewedScope {
+  return {
+    namespace: query.namespace,
+    environment: query.environment,
+    private: query.private || !view.userIds,
+    authors: view.authors,
+    forPage: caller?.browser === true,
+    schema: schemaIn(headers),
+    selection: selectionOf(query),
+  }
+}
 
 export function viewRuleset(ruleset: Ruleset, scope: ViewedScope): RulesetView {
   // These lists do not change while their items are written.

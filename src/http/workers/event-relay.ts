@@ -1,10 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connectionsTurnMs } from '../../base/limits.ts'
-import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { isShared } from '../stream/backlog.ts'
 import { isEncrypted, writeFrame, writeInSlices } from '../stream/write-frame.ts'
 import { onClose } from '../transport/on-close.ts'
-import { Queue } from '../transport/request-scheduler.ts'
+import { StepQueue } from '../transport/step-queue.ts'
 import type { EventBatch } from './relayed-streams.ts'
 
 /** The connection of a stream. */
@@ -25,8 +24,7 @@ export class EventRelay {
   readonly #onReady: (id: number) => void
   readonly #readers = new Map<number, Reader>()
   readonly #frames = new Map<number, Buffer>()
-  readonly #work = new Queue<() => void>()
-  #isWorking = false
+  readonly #work = new StepQueue(connectionsTurnMs)
 
   /** `onReady` receives the id of a stream that is new, or whose client has read what the main thread waits for. */
   constructor(onReady: (id: number) => void) {
@@ -72,14 +70,6 @@ export class EventRelay {
       const reader = this.#readers.get(id)
       if (reader) act(reader)
     })
-    if (!this.#isWorking) void this.#workOff()
-  }
-
-  async #workOff(): Promise<void> {
-    this.#isWorking = true
-    do await forEachYielding(this.#work.drain(), (act) => act(), connectionsTurnMs)
-    while (this.#work.length > 0)
-    this.#isWorking = false
   }
 }
 

@@ -12,7 +12,7 @@ export const streamIdHeader = 'flags-relayed-stream'
 export interface EventBatch {
   /** The frames that the worker does not have yet, by number. */
   readonly frames: Map<number, Uint8Array>
-  /** Per write: the id of its stream, the number of its frame, and a text in ASCII that follows. */
+  /** Per write: the id of its stream, the number of its frame, and a text in Latin-1 that follows. */
   readonly writes: { readonly ids: number[]; readonly frames: number[]; readonly texts: string[] }
   /** The streams that wait until their clients have read everything. */
   readonly waiting: number[]

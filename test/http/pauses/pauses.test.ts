@@ -77,6 +77,9 @@ const reads: readonly Request[] = [
 const streams: readonly Request[] = [
   ['GET', '/stream', undefined, eventStream],
   ['GET', '/stream', undefined, { ...eventStream, ...missingVersion }],
+  ['GET', '/stream', undefined, { accept: 'text/event-stream;schema=3;protocol=2' }],
+  ['GET', '/flag-stream'],
+  ['POST', '/stream/results', { context: { targetingKey: 'user-1' } }],
   ['GET', '/api/client/streaming'],
   ['GET', '/ld/all'],
   ['GET', `/ld/meval/${Buffer.from('{"key":"user-1"}').toString('base64url')}`],

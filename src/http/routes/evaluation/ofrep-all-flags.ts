@@ -1,32 +1,23 @@
 import type { z } from 'zod'
-import { parseJson } from '../../../base/json/parse-json.ts'
-import type { CompiledFlag } from '../../../evaluation/compile/compiled-flag.ts'
-import type { Evaluation, EvaluationContext } from '../../../evaluation/model/model.ts'
+import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluatingOfrep } from '../../access/access.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type { Bulk } from '../../evaluation/all-flags.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../../evaluation/all-flags.ts'
-import type { BulkFormat } from '../../evaluation/bulk-evaluation.ts'
 import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
 import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../../evaluation/client-route.ts'
 import { evaluationHeaders } from '../../evaluation/client-route.ts'
 import { compressForApps } from '../../evaluation/compress-for-apps.ts'
 import type { Envelope } from '../../evaluation/item-texts.ts'
+import { isKotlin, ofrepFormat } from '../../evaluation/ofrep-format.ts'
 import { selectionWarning } from '../../evaluation/warnings.ts'
+import { keepsPosition } from '../../follow/position.ts'
+import { pollResults } from '../../follow/results.ts'
 import { matchesIfNoneMatch } from '../../server/etag.ts'
-import { toFlagsError } from '../../server/problem.ts'
 import { questionIn } from '../../stream/frames.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
-import {
-  ofrepContext,
-  ofrepFailure,
-  ofrepOperation,
-  ofrepQuery,
-  ofrepSuccess,
-  ofrepWarnings,
-  staleReason,
-} from './ofrep.ts'
+import { ofrepContext, ofrepOperation, ofrepQuery, ofrepWarnings, staleReason } from './ofrep.ts'
 
 const bulkQuery = ofrepQuery.extend(selectionFields)
 type BulkQuery = z.infer<typeof bulkQuery>
@@ -60,6 +51,7 @@ export const ofrepAllFlagsRoutes: readonly ClientRoute<BulkQuery>[] = [
 ]
 
 function evaluateAllFlags(request: ClientRequest<BulkQuery>, deps: ClientDeps): ClientResponse | Later {
+  if (keepsPosition(request.headers)) return pollResults(request)
   const { catalog } = deps
   const context = ofrepContext(request.body)
   const [root, question] = eventIn(request.query.flagConfigEtag)
@@ -98,7 +90,7 @@ function evaluateNow(
     const empty = selected?.flags.length === 0 ? selectionWarning(ruleset, scope.namespace, selection) : undefined
     const headers = evaluationHeaders(bulk.root, joinWarnings(ofrepWarnings(request, deps, context), empty))
     headers.etag = etag
-    // `RemoteFlagsClient` asks for the peers in this way.
+    // A released `RemoteFlagsClient` asks for the peers in this way.
     if (query.flagConfigEtag === '') Object.assign(headers, deps.peerHeaders())
     return compressForApps(request, { json, headers, onSent })
   }
@@ -106,7 +98,7 @@ function evaluateNow(
   if (isUnchanged) return respond(null)
   const flags = selected ?? bulkEvaluation(ruleset, scope)
   const envelope = envelopeOf(bulk, flags.recordsExposure)
-  return evaluateFlags(flags, { request: bulk, format: formatOf(bulk), envelope, meter }, respond)
+  return evaluateFlags(flags, { request: bulk, format: ofrepFormat(bulk), envelope, meter }, respond)
 }
 
 /**
@@ -135,51 +127,4 @@ function envelopeOf(bulk: Bulk, recordsExposure: boolean): Envelope {
   // The URL for tracking events. OFREP does not define one yet; this is the proposal in open-feature/protocol#71.
   const tracking = recordsExposure ? `,"tracking":{"endpoint":{"requestUri":"${prefix}/track?${asked}"}}` : ''
   return ['{"flags":[', `],"metadata":${metadata},"eventStreams":${eventStreams}${tracking}}`]
-}
-
-/** A format that omits no flag. */
-interface OfrepFormat extends BulkFormat {
-  textOf(flag: CompiledFlag, evaluation: Evaluation): string
-}
-
-function formatOf(bulk: Bulk): OfrepFormat {
-  const { stale } = bulk
-  if (!isKotlin(bulk))
-    return {
-      name: stale ? 'stale ofrep' : 'ofrep',
-      errorOf,
-      textOf: (flag, evaluation) => textOf(flag, evaluation, stale),
-    }
-  return {
-    name: stale ? 'stale kotlin' : 'kotlin',
-    errorOf,
-    textOf: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
-  }
-}
-
-/**
- * True for the OFREP provider for Kotlin (0.1.0), which rejects members other than `flags`, and fractions in the
- * metadata of a flag. It is indistinguishable from other programs with the same HTTP client.
- */
-function isKotlin({ userAgent }: Bulk): boolean {
-  return userAgent?.startsWith('ktor-client') ?? false
-}
-
-function withoutFractions(item: string): string {
-  const flag = parseJson(item) as { readonly metadata?: object }
-  const known = Object.entries(flag.metadata ?? {}).filter(
-    ([, value]) => typeof value !== 'number' || Number.isInteger(value),
-  )
-  return JSON.stringify({ ...flag, ...(flag.metadata && { metadata: Object.fromEntries(known) }) })
-}
-
-/** An item beyond the budget contains an error, and the status stays 200, as the protocol requires. */
-function errorOf({ key }: CompiledFlag, error: unknown): string {
-  return JSON.stringify({ key, errorCode: 'GENERAL', errorDetails: toFlagsError(error).message })
-}
-
-/** Returns the JSON of one flag. */
-function textOf(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
-  const failure = ofrepFailure(flag, evaluation)
-  return failure ? JSON.stringify(failure) : ofrepSuccess(flag, evaluation, stale)
 }

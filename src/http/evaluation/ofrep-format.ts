@@ -1,0 +1,54 @@
+import { parseJson } from '../../base/json/parse-json.ts'
+import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
+import type { Evaluation } from '../../evaluation/model/model.ts'
+import { ofrepFailure, ofrepSuccess } from '../routes/evaluation/ofrep.ts'
+import { toFlagsError } from '../server/problem.ts'
+import type { Bulk } from './all-flags.ts'
+import type { BulkFormat } from './bulk-evaluation.ts'
+
+/** A format that omits no flag. */
+interface OfrepFormat extends BulkFormat {
+  textOf(flag: CompiledFlag, evaluation: Evaluation): string
+}
+
+export function ofrepFormat(bulk: Bulk): OfrepFormat {
+  const { stale } = bulk
+  if (!isKotlin(bulk))
+    return {
+      name: stale ? 'stale ofrep' : 'ofrep',
+      errorOf,
+      textOf: (flag, evaluation) => textOf(flag, evaluation, stale),
+    }
+  return {
+    name: stale ? 'stale kotlin' : 'kotlin',
+    errorOf,
+    textOf: (flag, evaluation) => withoutFractions(textOf(flag, evaluation, stale)),
+  }
+}
+
+/**
+ * True for the OFREP provider for Kotlin (0.1.0), which rejects members other than `flags`, and fractions in the
+ * metadata of a flag. It is indistinguishable from other programs with the same HTTP client.
+ */
+export function isKotlin({ userAgent }: Bulk): boolean {
+  return userAgent?.startsWith('ktor-client') ?? false
+}
+
+function withoutFractions(item: string): string {
+  const flag = parseJson(item) as { readonly metadata?: object }
+  const known = Object.entries(flag.metadata ?? {}).filter(
+    ([, value]) => typeof value !== 'number' || Number.isInteger(value),
+  )
+  return JSON.stringify({ ...flag, ...(flag.metadata && { metadata: Object.fromEntries(known) }) })
+}
+
+/** An item beyond the budget contains an error, and the status stays 200, as the protocol requires. */
+function errorOf({ key }: CompiledFlag, error: unknown): string {
+  return JSON.stringify({ key, errorCode: 'GENERAL', errorDetails: toFlagsError(error).message })
+}
+
+/** Returns the JSON of one flag. */
+function textOf(flag: CompiledFlag, evaluation: Evaluation, stale: boolean): string {
+  const failure = ofrepFailure(flag, evaluation)
+  return failure ? JSON.stringify(failure) : ofrepSuccess(flag, evaluation, stale)
+}

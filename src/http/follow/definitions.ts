@@ -1,0 +1,127 @@
+import type { FastifyRequest } from 'fastify'
+import { streamBacklogBytesMax } from '../../base/limits.ts'
+import type { Scope } from '../../base/scope.ts'
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
+import { rulesetFor } from '../access/ruleset-for.ts'
+import { joinWarnings } from '../add-warning.ts'
+import { scopeWarning, selectionWarning } from '../evaluation/warnings.ts'
+import type { Wanted } from '../server/response-cache.ts'
+import { bytesOf, jsonParts } from '../server/response-cache.ts'
+import type { RouteServices } from '../services.ts'
+import { sharedBlocks } from '../stream/gzip-frames.ts'
+import type { RulesetChangeView, RulesetView, ViewedScope } from '../views/ruleset-view.ts'
+import { rulesetFormat, viewChange, viewRuleset } from '../views/ruleset-view.ts'
+import type { Frame, StreamedContent } from './content-stream.ts'
+import { flagsEvent } from './content-stream.ts'
+import { digestOf } from './position.ts'
+import type { Content, Update } from './updates.ts'
+
+export type DefinitionsDeps = Pick<RouteServices, 'catalog' | 'documents' | 'recent' | 'updates'>
+
+/** The flags of one kind of client. */
+export interface DefinitionsView extends Required<Content>, Pick<StreamedContent, 'warning'> {
+  /** Properties of each document. */
+  readonly scope: Partial<Scope>
+  whole(): RulesetView
+  changed(changes: ChangedVersions): RulesetChangeView
+}
+
+/** Changed flags and segments up to which an event waits for no other work, such as a switch-off. */
+const urgentMax = 16
+const nothing = { flags: [], segments: [] }
+const urgentFrames = new WeakMap<Update, Buffer | undefined>()
+
+/** Returns the flags of a client that evaluates them in process. */
+export function clientView(
+  viewed: ViewedScope,
+  { catalog, meter, recent }: Pick<RouteServices, 'catalog' | 'meter' | 'recent'>,
+): DefinitionsView {
+  const { namespace, environment, forPage, selection } = viewed
+  const scope = { namespace, environment }
+  const ruleset = rulesetFor(catalog.ruleset, { browser: forPage })
+  return {
+    scope,
+    view: digestOf(viewed),
+    version: () => digestOf(catalog.ruleset.version(namespace, environment)),
+    changesSince: (root) => recent.since(root, namespace, forPage),
+    whole: () => viewRuleset(ruleset, viewed),
+    changed: (changes) => viewChange(ruleset, viewed, changes),
+    warning: () => joinWarnings(scopeWarning(meter, scope, ruleset), selectionWarning(ruleset, namespace, selection)),
+  }
+}
+
+/** Returns the flags of a namespace with all environments, as in `GET /flags`. */
+export function namespaceView(
+  namespace: string,
+  permissions: Permissions,
+  { catalog, recent }: DefinitionsDeps,
+): DefinitionsView {
+  const find = (key: string) => catalog.ruleset.flag(namespace, key)
+  const shown = (flags: readonly Flag[]) => ({
+    flags: flags.values().map((flag) => permissions.flag(flag)),
+    segments: [],
+  })
+  return {
+    scope: { namespace },
+    view: digestOf([namespace, permissions]),
+    version: () => digestOf(recent.current()),
+    changesSince: (root) => recent.since(root, namespace),
+    whole: () => shown(catalog.ruleset.flags(namespace)),
+    changed: ({ flags }) => ({
+      removed: { flags: [...flags.keys()].filter((key) => !find(key)), segments: [] },
+      ...shown([...flags.keys()].flatMap((key) => find(key) ?? [])),
+    }),
+    warning: () => undefined,
+  }
+}
+
+/** Describes the JSON of an update, which polls receive. */
+export function updateDocument(
+  content: DefinitionsView,
+  { changes, ahead }: Update,
+  { catalog, recent, updates }: DefinitionsDeps,
+): Omit<Wanted, 'parts'> & { readonly parts: () => Iterable<string> } {
+  /** This can run after a pause, so it reads the position and the content together. */
+  function parts(): Iterable<string> {
+    const head = { format: rulesetFormat, root: catalog.root(), ...content.scope, ...updates.headOf(content, ahead) }
+    const latest = changes && content.changesSince(changes.since)
+    const { removed, flags, segments } = latest
+      ? content.changed(latest)
+      : { removed: ahead.length > 0 ? nothing : undefined, ...content.whole() }
+    return jsonParts({ ...head, removed }, { flags, segments })
+  }
+  return { name: `update ${content.view} ${changes?.since} ${ahead}`, version: recent.current(), parts }
+}
+
+/** Adds the events of a stream, which all clients with the same position share. */
+export function streamedDefinitions(
+  request: FastifyRequest,
+  content: DefinitionsView,
+  deps: DefinitionsDeps,
+): StreamedContent {
+  function urgentFrame(update: Update): Buffer | undefined {
+    const { changes } = update
+    if (!changes || changes.flags.size + changes.segments.size > urgentMax) return undefined
+    let text = ''
+    for (const part of flagsEvent(updateDocument(content, update, deps).parts())) {
+      text += part
+      if (text.length > streamBacklogBytesMax) return undefined
+    }
+    return Buffer.from(text)
+  }
+
+  async function largeFrame(update: Update): Promise<Frame> {
+    const { name, version, parts } = updateDocument(content, update, deps)
+    const share = (form: string, make: () => Promise<Buffer>) =>
+      deps.documents.share(request, `${form} ${name}`, version, make)
+    const bytes = await share('event', () => bytesOf(flagsEvent(parts())))
+    return { bytes, compress: () => share('blocks', () => sharedBlocks(bytes)) }
+  }
+
+  return {
+    ...content,
+    frameOf: (update) => urgentFrames.getOrInsertComputed(update, urgentFrame) ?? largeFrame(update),
+  }
+}

@@ -1,0 +1,44 @@
+import { hash } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+
+/** What a client has received. It stores the text, and sends it to its next node. */
+export interface Position {
+  /** See `Content`. */
+  readonly view: string
+  readonly version: string
+  /** The state of the node that has sent the content. */
+  readonly root: string
+  /** The stamp of the newest write of that node, or ''. */
+  readonly newest: string
+  /** The newest writes of earlier nodes, if that node lacked them. The client then has a mix of their content. */
+  readonly ahead: readonly string[]
+}
+
+/** Sides of a partition that a position remembers. */
+export const aheadMax = 4
+const stampPattern = /^[0-9a-f]{32}$/
+
+export function formatPosition({ view, version, root, newest, ahead }: Position): string {
+  return [view, version, root, newest, ...ahead].join('~')
+}
+
+/** Accepts any text. One that is no position has a view that no content has. */
+export function parsePosition(text: string): Position {
+  const [view = '', version = '', root = '', newest = '', ...ahead] = text.split('~', 4 + aheadMax)
+  const isStamp = (stamp: string) => stampPattern.test(stamp)
+  return { view, version, root, newest: isStamp(newest) ? newest : '', ahead: ahead.filter(isStamp) }
+}
+
+/** Returns a part of a position. It is long enough to separate the cached content of different keys. */
+export function digestOf(value: unknown): string {
+  return hash('sha256', JSON.stringify(value), 'base64url').slice(0, 16)
+}
+
+/** True for a client that keeps a position. Released clients send a root in the same header. */
+export function keepsPosition({ accept }: IncomingHttpHeaders): boolean {
+  return accept?.includes(';protocol=2') === true
+}
+
+export function positionIn(headers: IncomingHttpHeaders): string {
+  return String(headers['last-event-id'] ?? '')
+}

@@ -1,0 +1,113 @@
+import type { FastifyRequest } from 'fastify'
+import { yieldEvery } from '../../base/pauses/yield-every.ts'
+import type { EvaluationContext } from '../../evaluation/model/model.ts'
+import { rulesetFor } from '../access/ruleset-for.ts'
+import { joinWarnings } from '../add-warning.ts'
+import { notePoll, openBulk } from '../evaluation/all-flags.ts'
+import { bulkEvaluation } from '../evaluation/bulk-evaluation.ts'
+import type { ClientRequest, ClientServices, Later } from '../evaluation/client-route.ts'
+import { evaluationHeaders, toClientRequest } from '../evaluation/client-route.ts'
+import { compressForApps, isApp } from '../evaluation/compress-for-apps.ts'
+import { ofrepFormat } from '../evaluation/ofrep-format.ts'
+import { selectionWarning } from '../evaluation/warnings.ts'
+import { WorkBudget } from '../evaluation/work-budget.ts'
+import { ofrepContext, ofrepWarnings } from '../routes/evaluation/ofrep.ts'
+import { ownBlocks } from '../stream/gzip-frames.ts'
+import { returnBuffer } from '../transport/body-buffers.ts'
+import type { Selection } from '../views/selection.ts'
+import { selectionOf } from '../views/selection.ts'
+import type { StreamedContent } from './content-stream.ts'
+import { flagsEvent } from './content-stream.ts'
+import { digestOf, positionIn } from './position.ts'
+import type { Content, Update } from './updates.ts'
+
+/** The results of all selected flags for the user of a `RemoteFlagsClient`. */
+class Results implements Content {
+  readonly view: string
+  readonly #request: ClientRequest<Selection>
+  readonly #deps: ClientServices
+  readonly #context: EvaluationContext
+  readonly #selection: Selection | undefined
+  /** The version at the start of the request or at the last change. */
+  #known: { readonly root: string; readonly version: string } | undefined
+
+  /** Throws INVALID. */
+  constructor(request: ClientRequest<Selection>, deps: ClientServices) {
+    this.#request = request
+    this.#deps = deps
+    this.#context = ofrepContext(request.body)
+    this.#selection = selectionOf(request.query)
+    this.view = digestOf([request.scope, this.#selection, request.caller?.browser])
+  }
+
+  /** Stays the same between changes, although results that depend on the clock can differ at any time. */
+  version(): string {
+    const root = this.#deps.recent.current()
+    if (this.#known?.root !== root) this.#known = { root, version: digestOf(this.#open().etag) }
+    return this.#known.version
+  }
+
+  warning(): string | undefined {
+    const { scope, caller } = this.#request
+    const ruleset = rulesetFor(this.#deps.catalog.ruleset, caller)
+    const ofSelection = selectionWarning(ruleset, scope.namespace, this.#selection)
+    return joinWarnings(ofrepWarnings(this.#request, this.#deps, this.#context), ofSelection)
+  }
+
+  /** Evaluates and counts the flags. Resolves with their JSON in a borrowed buffer. */
+  async evaluate({ ahead }: Update, work: WorkBudget): Promise<Buffer> {
+    const { catalog, meter, updates } = this.#deps
+    const { scope, caller } = this.#request
+    const { bulk } = this.#open()
+    const head = JSON.stringify({ ...updates.headOf(this, ahead), metadata: { version: bulk.root } })
+    const envelope = [`${head.slice(0, -1)},"flags":[`, ']}'] as const
+    const job = { request: bulk, format: ofrepFormat(bulk), envelope, meter }
+    const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, this.#selection)
+    return flags.evaluateAtOnce(job) ?? work.run(flags.evaluateInSteps(job, work))
+  }
+
+  #open(): ReturnType<typeof openBulk> {
+    const asked = { context: this.#context, selection: this.#selection, stale: false }
+    return openBulk(this.#request, this.#deps.catalog, asked)
+  }
+}
+
+/** The first request for thousands of flags compiles them with pauses. */
+async function resultsFor(request: ClientRequest<Selection>, deps: ClientServices): Promise<Results> {
+  const results = new Results(request, deps)
+  const compilation = deps.catalog.ruleset.compileIn(request.scope.namespace, request.scope.environment)
+  if (compilation) await yieldEvery(compilation)
+  return results
+}
+
+/** Responds to a poll. It needs the main thread, which knows the peers and the log. */
+export function pollResults(request: ClientRequest<Selection>): Later {
+  return async (work, deps) => {
+    const results = await resultsFor(request, deps)
+    const position = positionIn(request.headers)
+    await deps.updates.catchUp(results, position)
+    const startedMs = performance.now()
+    const update = deps.updates.after(results, position)
+    const headers = evaluationHeaders(deps.catalog.root(), results.warning())
+    if (update.ahead.length > 0) headers['flags-stale'] = 'true'
+    const json = update.isDue ? await results.evaluate(update, work) : null
+    const poll = { kind: 'OpenFeature', isEvaluated: true, isUnchanged: json === null, startedMs } as const
+    return compressForApps(request, { json, headers, onSent: () => notePoll(request, deps, poll) })
+  }
+}
+
+export async function streamedResults(request: FastifyRequest, deps: ClientServices): Promise<StreamedContent> {
+  const results = await resultsFor(toClientRequest(request) as ClientRequest<Selection>, deps)
+  return {
+    view: results.view,
+    isBulky: isApp(request),
+    version: () => results.version(),
+    warning: () => results.warning(),
+    async frameOf(update) {
+      const json = await results.evaluate(update, new WorkBudget(request))
+      const bytes = Buffer.from([...flagsEvent([json.toString()])].join(''))
+      returnBuffer(json)
+      return { bytes, compress: () => ownBlocks(bytes) }
+    },
+  }
+}

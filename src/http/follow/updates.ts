@@ -1,0 +1,117 @@
+import { BoundedCache } from '../../base/cache/bounded-cache.ts'
+import { missedFramesMax } from '../../base/limits.ts'
+import { nodeTime } from '../../base/node-time.ts'
+import { wallMsOf } from '../../base/register.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { ChangedVersions } from '../../evaluation/ruleset/versions.ts'
+import type { Freshness } from '../evaluation/freshness.ts'
+import { liveNodes, otherNodes } from '../other-nodes.ts'
+import type { MeshMember, NodeView } from '../ports.ts'
+import type { RecentChanges } from '../stream/recent-changes.ts'
+import type { Position } from './position.ts'
+import { aheadMax, formatPosition, parsePosition } from './position.ts'
+
+/** What a client follows: definitions, or the results for one user. */
+export interface Content {
+  /** A digest of the scope, the selection and the permissions. A position is valid only for its view. */
+  readonly view: string
+  /** Returns a digest of the current content, which is equal on all nodes. */
+  version(): string
+  /** Returns the changes after a root, or undefined if they are unknown. Without it, clients receive everything. */
+  changesSince?(root: string): ChangedVersions | undefined
+}
+
+/** What a client lacks. Clients with the same position share this object until the next change. */
+export interface Update {
+  /** False if the client has the current content. */
+  readonly isDue: boolean
+  /** Undefined if the client needs everything. */
+  readonly changes: (ChangedVersions & { readonly since: string }) | undefined
+  /** The writes that the client has, and this node may lack. The client is stale, and keeps its newer flags. */
+  readonly ahead: readonly string[]
+  /** The position of the client afterwards. */
+  readonly position: string
+}
+
+interface UpdatesDeps {
+  readonly catalog: Pick<Catalog, 'activation' | 'log'>
+  readonly node: Pick<NodeView, 'id' | 'lacksSeeds' | 'members'>
+  readonly recent: RecentChanges
+  readonly freshness: Pick<Freshness, 'awaitRoot'>
+}
+
+/** Time after a write from which the messages of its node certainly reflect it, despite slow links and clocks. */
+const announcedMs = 10_000
+
+/**
+ * Decides what a client needs (docs/decisions/061). Invariant: a client receives an older state than its own only if no
+ * member of the mesh has the newer one, as after a restored backup.
+ */
+export class Updates {
+  readonly #deps: UpdatesDeps
+  /** By view and position. */
+  readonly #shared = new BoundedCache<string, Update>(missedFramesMax)
+  #sharedRoot = ''
+
+  constructor(deps: UpdatesDeps) {
+    this.#deps = deps
+  }
+
+  /** Waits a moment if the client comes from a node whose last write is still on its way. */
+  async catchUp(content: Content, position: string): Promise<void> {
+    if (this.after(content, position).ahead.length > 0)
+      await this.#deps.freshness.awaitRoot(parsePosition(position).root)
+  }
+
+  after(content: Content, position: string): Update {
+    const root = this.#deps.recent.current()
+    if (root !== this.#sharedRoot) this.#shared.clear()
+    this.#sharedRoot = root
+    const name = `${content.view} ${position}`
+    const known = this.#shared.get(name)
+    if (known) return known
+    const update = this.#decide(content, parsePosition(position))
+    // Results depend on the user, and the time ends the wait for a write.
+    if (content.changesSince && update.ahead.length === 0) this.#shared.set(name, update)
+    return update
+  }
+
+  /** Returns the properties with which a document of the current content begins. */
+  headOf(content: Content, ahead: readonly string[]): { readonly position: string; readonly ahead?: string } {
+    const { catalog, recent } = this.#deps
+    const state = { version: content.version(), root: recent.current(), newest: catalog.log.newestWrite() }
+    return { position: formatPosition({ view: content.view, ...state, ahead }), ahead: ahead.at(-1) }
+  }
+
+  #decide(content: Content, from: Position): Update {
+    const isOwn = from.view === content.view
+    const isSame = from.version === content.version()
+    const stamps = isSame || this.#deps.recent.knows(from.root) ? from.ahead : [...from.ahead, from.newest]
+    const awaited = isOwn ? stamps.filter((stamp) => stamp !== '' && !this.#has(stamp) && !this.#isLost(stamp)) : []
+    const ahead = [...new Set(awaited)].sort().slice(-aheadMax)
+    const { position } = this.headOf(content, ahead)
+    const endsMix = from.ahead.length > 0 && ahead.length === 0
+    if (!isOwn || endsMix) return { isDue: true, changes: undefined, ahead, position }
+    const changes = content.changesSince?.(from.root)
+    const isDue = changes ? changes.flags.size + changes.segments.size > 0 : !isSame
+    return { isDue, changes: changes && { ...changes, since: from.root }, ahead, position }
+  }
+
+  /** True if this node serves the write and those before it, which can arrive later. */
+  #has(stamp: string): boolean {
+    const { catalog, node, recent } = this.#deps
+    if (wallMsOf(stamp) < catalog.log.completeSinceMs()) return true
+    const peers = liveNodes(node).filter(({ root }) => root !== '')
+    const [lastHeard] = peers.sort((a, b) => (a.lastSeenMs ?? 0) - (b.lastSeenMs ?? 0))
+    return catalog.log.hasWrite(stamp) && !catalog.activation() && (!lastHeard || recent.knows(lastHeard.root))
+  }
+
+  /** True if this node has everything that each member had after the write. */
+  #isLost(stamp: string): boolean {
+    const { catalog, node, recent } = this.#deps
+    const sinceMs = nodeTime.wallMs() - wallMsOf(stamp) - announcedMs
+    const isKnown = ({ state, root, lastSeenMs }: MeshMember) =>
+      state === 'alive' && lastSeenMs !== null && lastSeenMs < sinceMs && recent.knows(root)
+    return !node.lacksSeeds() && !catalog.activation() && otherNodes(node).every(isKnown)
+  }
+}
