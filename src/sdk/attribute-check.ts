@@ -1,5 +1,6 @@
 import { settingsIn } from '../evaluation/model/effective-settings.ts'
 import { isInSeconds } from '../evaluation/model/relative-time.ts'
+import { withoutCollection } from '../evaluation/model/values/without-collection.ts'
 import { conditionsOf } from '../evaluation/model/walk-conditions.ts'
 import type { ResultSource } from './result-source.ts'
 
@@ -42,7 +43,8 @@ export function createAttributeCheck(source: ResultSource, report: (text: string
         const place = attribute === '' ? 'the context' : `the attribute ${attribute}`
         report(`Rules cannot read the ${value[Symbol.toStringTag]} in ${place}. Use an array or a plain object.`)
       }
-      for (const [name, inner] of entries) check(inner, attribute === '' ? name : `${attribute}.${name}`)
+      for (const [name, inner] of entries)
+        check(withoutCollection(inner), attribute === '' ? name : `${attribute}.${name}`)
     }
   }
 

@@ -19,6 +19,7 @@ const known: Readonly<Record<keyof ClientOptions, 1>> = {
   reportMs: 1,
   discover: 1,
   instance: 1,
+  serverless: 1,
   fetch: 1,
 }
 const knownOfOnly: Readonly<Record<keyof FlagSelection, 1>> = { keys: 1, prefix: 1, tag: 1 }

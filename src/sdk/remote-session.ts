@@ -1,14 +1,16 @@
 import { isObject } from '../base/is-object.ts'
+import { assignedAttribute } from '../evaluation/model/existing-users.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
 import { Connection } from './connection/connection.ts'
-import { type NodeApi, rejection, textOf } from './connection/node-api.ts'
+import type { NodeRequest } from './connection/node-api.ts'
 import { objectIn } from './connection/response-body.ts'
 import { FlagsClientError } from './errors.ts'
 import { type Evaluable, evaluable } from './evaluable.ts'
 import type { Settings } from './options.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
+import type { RulesetDocument } from './ruleset/ruleset-document.ts'
 import { type Snapshot, snapshotFormat } from './snapshot-source.ts'
 
 /** The result for one flag in OFREP. A failed evaluation has an `errorCode` and no reason. */
@@ -18,7 +20,7 @@ interface RemoteResult extends Omit<Partial<Evaluation>, 'variation'> {
   readonly metadata?: NonNullable<FlagDefinition['metadata']> & { readonly version?: string; readonly ruleId?: string }
 }
 
-interface RemoteResults {
+interface RemoteResults extends Pick<RulesetDocument, 'position' | 'ahead'> {
   readonly flags: readonly RemoteResult[]
   readonly metadata: { readonly version?: string | undefined }
 }
@@ -41,13 +43,13 @@ export class RemoteSession extends Connection implements ResultSource {
   readonly environment: string
   hasRuleset = false
   protected root: string | undefined
-  /** Without definitions, events name only the changed flags. */
-  protected readonly streamed: Readonly<Record<string, string>>
+  readonly #selection: Readonly<Record<string, string>>
   context: EvaluationContext
-  #etag: string | null | undefined
+  /** Counts the changes of the context. */
+  #contexts = 0
   #results: ReadonlyMap<string, RemoteResult> = new Map()
-  /** The user of `#results`. */
-  #resultsOf: EvaluationContext | undefined
+  /** The value of `#contexts` for `#results`. */
+  #resultsOf = 0
   readonly #bootstrap: KnownResults | undefined
   /** The last results from a node, also for another user. */
   #saved: SavedContent | undefined
@@ -58,7 +60,7 @@ export class RemoteSession extends Connection implements ResultSource {
     this.#bootstrap = bootstrap && resultsIn(bootstrap)
     this.namespace = settings.namespace
     this.environment = settings.environment
-    this.streamed = settings.selection
+    this.#selection = settings.selection
     this.context = context
   }
 
@@ -94,62 +96,57 @@ export class RemoteSession extends Connection implements ResultSource {
 
   /** Returns FNV-1a of the context and the scope. A shared device must not show the values of the user before. */
   #identity(): number {
-    const text = JSON.stringify([this.context, this.namespace, this.environment, this.streamed], digitsOf)
+    const text = JSON.stringify([this.context, this.namespace, this.environment, this.#selection], digitsOf)
     return [...text].reduce((hash, one) => Math.imul(hash ^ one.charCodeAt(0), 0x01000193), 0x811c9dc5)
   }
 
-  protected versionOf(key: string): string | undefined {
-    return this.#results.get(key)?.metadata?.version
+  setContext(context: EvaluationContext): void {
+    this.context = context
+    this.#contexts++
   }
 
-  protected load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers> {
-    const { context, assignments } = this
-    const sent = assignments?.addTo(context) ?? context
-    const request = {
-      path: '/ofrep/v1/evaluate/flags',
-      // With this parameter, the response has the header `Flags-Peers`.
-      query: { ...this.streamed, ...(isWhole && { flagConfigEtag: '' }) },
-      headers: { ...(this.#etag && !isWhole && { 'if-none-match': this.#etag }) },
-      body: { context: sent },
+  get subject(): string {
+    return `${this.#contexts} ${this.assignments?.addTo(this.context)[assignedAttribute]}`
+  }
+
+  request(kind: 'poll' | 'stream'): NodeRequest {
+    const query = this.#selection
+    // Nodes of earlier releases send no position, and their streams only announce changes.
+    if (kind === 'stream' && !this.position) return { path: '/stream', query }
+    const body = { context: this.assignments?.addTo(this.context) ?? this.context }
+    return { path: kind === 'poll' ? '/ofrep/v1/evaluate/flags' : '/stream/results', query, body }
+  }
+
+  async prepare(text: string): Promise<() => void> {
+    const sent = parseResults(text)
+    return () => {
+      const { context, assignments } = this
+      const results = sent.ahead ? { ...sent, flags: this.#withNewer(sent.flags, sent.ahead) } : sent
+      const asked = assignments?.addTo(context) ?? context
+      if (asked !== context) assignments?.store(asked, results.flags)
+      this.#saved = { ...results, of: this.#identity(), at: Date.now() }
+      this.#take(results)
+      this.cache?.changed()
     }
-    return api.ask(node, request, async (response, idleTimeout) => {
-      if (response.status !== 304) {
-        if (!response.ok) throw await rejection(node, response)
-        const received = parseResults(await textOf(response, idleTimeout), node)
-        // The user may have changed in the meantime.
-        if (context === this.context) {
-          const results = { ...received, flags: this.#withNewer(received.flags, response.headers, isWhole) }
-          this.#take(results, response.headers.get('etag'))
-          if (sent !== context) assignments?.store(sent, results.flags)
-          this.#saved = { ...results, of: this.#identity(), at: Date.now() }
-          this.cache?.changed()
-        }
-      }
-      return response.headers
-    })
   }
 
-  /** Returns the results of a node, with those that the client has of newer versions. */
-  #withNewer(sent: readonly RemoteResult[], headers: Headers, isWhole?: boolean): readonly RemoteResult[] {
-    const { newer } = this
-    const knownHeaders = isWhole || headers.has('flags-stale') ? headers : undefined
-    if (newer.accepts(knownHeaders)) return sent
-    const isOff = (result?: RemoteResult) => result?.reason === 'DISABLED'
+  /** Takes only newer flags and switch-offs from a node that lacks a write, which can also concern a segment. */
+  #withNewer(sent: readonly RemoteResult[], ahead: string): readonly RemoteResult[] {
+    const isOff = (result: RemoteResult) => result.reason === 'DISABLED'
+    const versionOf = (result: RemoteResult | undefined) => (result ? `${result.metadata?.version ?? ''}` : ahead)
     // Only the result of a flag that is off applies to the next user too.
-    const held = [...this.#results.values()].filter((result) => this.#resultsOf === this.context || isOff(result))
-    return newer
-      .merge(held, sent, ({ metadata }) => metadata?.version, knownHeaders)
-      .map((result) => {
-        const before = this.#results.get(result.key)
-        // The version of a flag does not change with that of its prerequisite, which the node may lack.
-        const isKept = newer.isAhead && isOff(before) && before?.metadata?.version === result.metadata?.version
-        return (isKept && before) || result
-      })
+    const merged = new Map([...this.#results].filter(([, held]) => this.#resultsOf === this.#contexts || isOff(held)))
+    for (const result of sent) {
+      const held = this.#results.get(result.key)
+      const isNewer = isOff(result) ? versionOf(result) >= versionOf(held) : versionOf(result) > versionOf(held)
+      if (isNewer || (held && !merged.has(result.key))) merged.set(result.key, result)
+    }
+    return [...merged.values()]
   }
 
-  #take({ flags, metadata }: RemoteResults, etag?: string | null): void {
-    this.#etag = etag
-    this.#resultsOf = this.context
+  #take({ flags, metadata, position }: RemoteResults): void {
+    this.position = position
+    this.#resultsOf = this.#contexts
     const before = this.#results
     this.#results = new Map(flags.map((result) => [result.key, result]))
     this.root = metadata.version
@@ -194,8 +191,8 @@ function flagOf({
 }
 
 /** Throws FlagsClientError for other content, such as a login page. */
-function parseResults(text: string, node: string): RemoteResults {
+function parseResults(text: string): RemoteResults {
   const results = objectIn(text)
   if (Array.isArray(results.flags) && isObject(results.metadata)) return results as unknown as RemoteResults
-  throw new FlagsClientError('MALFORMED', `${node} does not return evaluations.`)
+  throw new FlagsClientError('MALFORMED', 'The node does not return evaluations.')
 }

@@ -60,7 +60,7 @@ export class RemoteFlagsClient<Flags extends FlagTypes<Flags> = AnyFlags> extend
    * with FlagsClientError if no node responds. The former values then apply until the next call or change.
    */
   setContext(context: EvaluationContext): Promise<void> {
-    this.#session.context = context
+    this.#session.setContext(context)
     return this.refresh()
   }
 

@@ -1,7 +1,7 @@
 import { compileSubject } from '../evaluation/compile/conditions/attribute.ts'
 import { flagReferences } from '../evaluation/model/references.ts'
 import { Connection } from './connection/connection.ts'
-import type { NodeApi, Scope } from './connection/node-api.ts'
+import type { NodeRequest, Scope } from './connection/node-api.ts'
 import { released } from './connection/release-process.ts'
 import { toClientError } from './errors.ts'
 import type { Evaluable } from './evaluable.ts'
@@ -10,10 +10,9 @@ import { UsageTally } from './reports/usage-tally.ts'
 import type { ResultSource } from './result-source.ts'
 import type { SavedContent } from './ruleset/cache-keeper.ts'
 import { loadLibraries, missingLibraries } from './ruleset/load-libraries.ts'
-import { loadRuleset } from './ruleset/load-ruleset.ts'
 import { LocalRuleset } from './ruleset/local-ruleset.ts'
 import { allowedOverrides, forced } from './ruleset/overrides.ts'
-import { checkRuleset, isChange, type RulesetDocument } from './ruleset/ruleset-document.ts'
+import { checkRuleset, parseRuleset, type RulesetDocument } from './ruleset/ruleset-document.ts'
 
 /** Milliseconds until the next attempt to load a library. */
 const libraryRetryMs = 30_000
@@ -24,7 +23,7 @@ export class Session extends Connection implements ResultSource {
   environment = ''
   hasRuleset = false
   protected root: string | undefined
-  protected readonly streamed: Readonly<Record<string, string>>
+  readonly subject = ''
   readonly #settings: Settings
   readonly #ruleset: LocalRuleset
   #scheduleTimer: ReturnType<typeof setTimeout> | undefined
@@ -34,7 +33,6 @@ export class Session extends Connection implements ResultSource {
     super(settings, new UsageTally())
     this.#settings = settings
     this.#ruleset = new LocalRuleset(settings.environment, () => this.nowMs())
-    this.streamed = { ...settings.selection, definitions: 'true' }
     this.#setScope(settings)
   }
 
@@ -78,11 +76,11 @@ export class Session extends Connection implements ResultSource {
   }
 
   protected content(): SavedContent | undefined {
-    const { namespace, environment, freshAtMs, root } = this
+    const { namespace, environment, freshAtMs, root, position } = this
     const { only, namespace: requested, environment: asked } = this.#settings
     if (freshAtMs === undefined) return undefined
     const scopes = { namespace: requested, environment: asked, served: { namespace, environment } }
-    return { ...scopes, only, savedAt: freshAtMs, ...this.#ruleset.definitions(), root }
+    return { ...scopes, only, savedAt: freshAtMs, ...this.#ruleset.definitions(), root, position }
   }
 
   async #startFromWhatIsThere(): Promise<void> {
@@ -108,54 +106,30 @@ export class Session extends Connection implements ResultSource {
     else if (issue) this.fail(issue)
   }
 
-  protected async load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers> {
-    const since = isWhole ? undefined : this.root
-    const { ruleset, headers } = await loadRuleset(api, node, since, this.#settings.selection)
-    if (ruleset) await this.#takeNew(ruleset, headers)
-    return headers
+  request(kind: 'poll' | 'stream'): NodeRequest {
+    return { path: kind === 'poll' ? '/ruleset' : '/stream', query: this.#settings.selection }
   }
 
-  protected versionOf(key: string): string | undefined {
-    return this.#ruleset.versionOf(key)
+  async prepare(text: string): Promise<() => void> {
+    const document = parseRuleset(text)
+    await this.#loadLibraries(document)
+    return () => {
+      this.#apply(document)
+      this.cache?.changed()
+    }
   }
 
-  /** Returns a whole ruleset of a node with the flags and segments of which the client has newer versions. */
-  #withNewer(document: RulesetDocument, headers: Headers): RulesetDocument {
-    const { newer } = this
-    const { namespace = this.namespace, environment = this.environment } = document
-    // The flags of `bootstrap` and those of another scope are not from this mesh.
-    const isComparable = this.freshAtMs && namespace === this.namespace && environment === this.environment
-    if (newer.accepts(headers) || !isComparable) return document
-    const held = this.#ruleset.definitions()
-    const versionOf = ({ version }: { readonly version?: string }) => version
-    const flags = newer.merge(held.flags, document.flags, versionOf, headers)
-    const segments = newer.merge(held.segments ?? [], document.segments ?? [], versionOf, headers, new Map())
-    if (!newer.isAhead) return document
-    // What the client keeps can refer to segments that the node does not send.
-    const all = new Map([...(held.segments ?? []), ...segments].map((segment) => [segment.key, segment]))
-    return { ...document, flags, segments: [...all.values()] }
+  async #take(document: RulesetDocument): Promise<void> {
+    await this.#loadLibraries(document)
+    this.#apply(document)
   }
 
-  protected override async apply({ ruleset }: Readonly<Record<string, unknown>>): Promise<boolean> {
-    // Only a response shows whether the warning still applies.
-    if (!ruleset || this.warning) return false
-    await this.#takeNew(checkRuleset(ruleset))
-    return true
-  }
-
-  async #takeNew(document: RulesetDocument, headers?: Headers): Promise<void> {
-    await this.#take(document, headers)
-    this.cache?.changed()
-  }
-
-  /** `headers` are those of the response that contains the document. */
-  async #take(sent: RulesetDocument, headers?: Headers): Promise<void> {
-    await this.#loadLibraries(sent)
-    const document = headers && !isChange(sent) ? this.#withNewer(sent, headers) : sent
+  #apply(document: RulesetDocument): void {
     const { namespace = this.namespace, environment = this.environment } = document
     this.#setScope({ namespace, environment, ...this.#settings.requestedScope })
     const changed = this.#ruleset.take(document)
     this.root = document.root
+    this.position = document.position
     this.hasRuleset = true
     if (changed.length > 0) this.listeners.emit('change', changed)
     this.#awaitSchedule()

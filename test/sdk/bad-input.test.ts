@@ -43,10 +43,10 @@ test.each([
   expect(client.status).toMatchObject({ state: 'ready', error: undefined })
 })
 
-test('a stream with an event of 10 MB is given up, and the node is asked now and then instead', async () => {
+test('a stream with an event of 70 MB is given up, and the node is asked now and then instead', async () => {
   const { fetch, asked } = scriptedNode({
     ruleset: [rulesetOf('a', 'old'), rulesetOf('b', 'new')],
-    stream: [streamOf(greeting, `event: change\ndata: ${'x'.repeat(10_000_000)}`)],
+    stream: [streamOf(greeting, `event: change\ndata: ${'x'.repeat(70_000_000)}`)],
   })
   const client = await connect({ urls, fetch })
   const errors = errorsOf(client)

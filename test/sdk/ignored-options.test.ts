@@ -76,18 +76,18 @@ test('a client names each call without the intended effect once', async () => {
 })
 
 const misread = [
-  'Rules cannot read the Set in the attribute roles. Use an array or a plain object.',
-  'Rules cannot read the Map in the attribute device.labels. Use an array or a plain object.',
+  'Rules cannot read the Promise in the attribute roles. Use an array or a plain object.',
+  'Rules cannot read the WeakMap in the attribute device.labels. Use an array or a plain object.',
   'The attribute createdAt looks like seconds, but before and after read milliseconds. Use a Date, or multiply it by 1000.',
 ]
 const unusual = {
   targetingKey: '1750000000',
-  roles: new Set(['admin']),
-  device: { labels: new Map([['os', 'ios']]), seenAt: new Date(), empty: {} },
+  roles: Promise.resolve(['admin']),
+  device: { labels: new WeakMap(), seenAt: new Date(), empty: {} },
   createdAt: 1_750_000_000,
 }
 
-test('a client names a Set, a Map and seconds that a rule reads as milliseconds, also after many calls', async () => {
+test('a client names objects without JSON, and seconds that a rule reads as milliseconds, also after many calls', async () => {
   const rule = (attribute: string, op: 'after' | 'gt') => ({
     if: { attribute, op, values: [1_700_000_000_000] },
     serve: { variation: 'on' },

@@ -33,9 +33,9 @@ test('a client takes another content under the same version, as earlier nodes se
   expect(ruleset.take({ flags: [flag(newer, 'on')] })).toEqual([])
 })
 
-test('a client ignores a change that the whole ruleset has overtaken', () => {
+test('a client that is ahead of its node ignores an older version', () => {
   const ruleset = new LocalRuleset('default')
   ruleset.take({ flags: [flag(newer, 'on')] })
-  expect(ruleset.take(change(flag(older, 'off')))).toEqual([])
+  expect(ruleset.take({ ...change(flag(older, 'off')), ahead: newer })).toEqual([])
   expect(ruleset.take({ flags: [flag(older, 'off')] })).toEqual(['f'])
 })

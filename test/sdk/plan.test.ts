@@ -8,7 +8,7 @@ function play(
   behaviour: (node: string, what: string, nowMs: number) => Outcome,
   forMs: number,
 ) {
-  const plan = new Plan({ nodes, pollMs: 30_000, hasRuleset: false, random: () => 0.5 })
+  const plan = new Plan({ nodes, pollMs: 30_000, random: () => 0.5 })
   const asked: { atMs: number; what: string; node: string }[] = []
   let nowMs = 0
   for (let step = plan.start(nowMs); nowMs < forMs; ) {
@@ -96,7 +96,7 @@ test('clients of a mesh whose nodes are restarted one after the other are soon f
 
 test('a client continues at a near node, and in another region if its own is lost', () => {
   for (const drawn of [0, 0.3, 0.6, 0.9]) {
-    const plan = new Plan({ nodes: ['eu-1'], pollMs: 30_000, hasRuleset: true, random: () => drawn })
+    const plan = new Plan({ nodes: ['eu-1'], pollMs: 30_000, random: () => drawn })
     const regionOf = (step: ReturnType<Plan['next']>) => (step.do === 'wait' ? 'none' : step.node.slice(0, 2))
     plan.start(0)
     plan.learn(['eu-2', 'eu-3', 'eu-4', 'eu-5', 'us-1', 'us-2'], ['us-1', 'us-2'])

@@ -132,6 +132,16 @@ test('the OpenFeature provider passes a Set as a list and a Map as an object', a
   await provider.onClose()
 })
 
+test('a Set and a Map match the same rules in the process and at a node', async () => {
+  const { url, send } = await startTestbed()
+  const all = ['roles', 'team.role'].map((attribute) => ({ attribute, op: 'in', values: ['admin'] }))
+  const rules = [{ if: { all }, serve: { variation: 'on' } }]
+  await send('PUT', '/flags/menu', { enabled: true, rules, fallthrough: { variation: 'off' } })
+  const admin = { roles: new Set(['admin']), team: new Map([['role', 'admin']]) }
+  const clients = [await connect({ urls: [url] }), await connectRemote({ urls: [url], context: admin })]
+  expect(clients.map((client) => client.isEnabled('menu', admin))).toEqual([true, true])
+})
+
 test('a remote client with a bigint in its context follows changes', async () => {
   const { url, send } = await startNode()
   const client = await connectRemote({ urls: [url], context: { ...context, account: 9_007_199_254_740_993n } })
@@ -195,7 +205,8 @@ test('a remote client changes its user, and ignores late results for the former 
   /** Delays the results for French users until the test releases them. */
   const holding: typeof fetch = async (...asked) => {
     const response = await fetch(...asked)
-    if (String(asked[1]?.body).includes('FR')) await new Promise<void>((resolve) => held.push(resolve))
+    if (String(asked[0]).includes('/ofrep') && String(asked[1]?.body).includes('FR'))
+      await new Promise<void>((resolve) => held.push(resolve))
     return response
   }
   const client = await connectRemote({ urls: [url], fetch: holding })
@@ -214,7 +225,8 @@ test('a remote client changes its user, and ignores late results for the former 
 })
 
 test('a remote client reports the events of its user, and the node records the variations', async () => {
-  const { url, send } = await startTestbed()
+  // A new API, because the streams of earlier tests can still be closing.
+  const { url, send } = await startTestbed({}, {})
   const experiment = { control: 'off', events: [{ name: 'purchase', kind: 'conversion', better: 'up' }] }
   await send('POST', '/flags', { key: 'compared', rolloutPercentage: 50, experiment })
   const client = await connectRemote({ urls: [url] })
@@ -225,6 +237,20 @@ test('a remote client reports the events of its user, and the node records the v
   const { subjects, events } = json as { subjects: number; events: { variations: { outcomes: number }[] }[] }
   expect(subjects).toBe(1)
   expect(events[0]!.variations.reduce((sum, { outcomes }) => sum + outcomes, 0)).toBe(1)
+})
+
+test('the node stops evaluating for the former user of a remote client', async () => {
+  const { url } = await startNode()
+  const streams: RequestInit[] = []
+  const noting: typeof fetch = (address, request = {}) => {
+    if (String(address).includes('/stream/results')) streams.push(request)
+    return fetch(address, request)
+  }
+  const client = await connectRemote({ urls: [url], fetch: noting })
+  await until(() => streams.length === 1)
+  await client.setContext({ targetingKey: 'user-2' })
+  const open = () => streams.filter(({ signal }) => !signal?.aborted).map(({ body }) => body)
+  await expect.poll(open).toEqual(['{"context":{"targetingKey":"user-2"}}'])
 })
 
 test('a login page instead of the results is an error, and the fallbacks apply', async () => {

@@ -1,3 +1,4 @@
+import { EventParser } from '../../base/event-stream.ts'
 import { isHidden } from '../../base/hidden-tab.ts'
 import { send } from './client.ts'
 
@@ -7,37 +8,24 @@ import { send } from './client.ts'
  */
 const silentMsMax = 40_000
 
-/** A server-sent event. */
-export interface StreamEvent {
-  readonly type: string
-  readonly data: unknown
-}
-
 export interface StreamOptions {
   readonly namespace: string
-  readonly onOpen: () => void
-  readonly onEvent: (event: StreamEvent) => void
+  /** That of the last event, or ''. */
+  readonly position: string
   readonly signal: AbortSignal
-  /** The last received root. The stream starts with later changes. */
-  readonly lastEventId?: string
+  readonly onOpen: () => void
+  /** Receives the data of each event `flags`. The next one waits for it. */
+  readonly onFlags: (data: string) => Promise<void>
 }
 
 /**
- * Reads `GET /stream` until it ends, or the user hides the tab. Uses `fetch`, because EventSource cannot send the
- * header with the API key. Resolves to the id of the last event, to resume the stream.
+ * Reads the flags of a namespace until their stream ends, or the user hides the tab. Uses `fetch`, because EventSource
+ * cannot send the header with the API key.
  */
-export async function readStream({
-  namespace,
-  onOpen,
-  onEvent,
-  signal,
-  lastEventId,
-}: StreamOptions): Promise<string | undefined> {
-  const headers: Record<string, string> = lastEventId === undefined ? {} : { 'last-event-id': lastEventId }
-  const response = await send('/stream', { query: { namespace }, headers, signal })
+export async function readStream({ namespace, position, signal, onOpen, onFlags }: StreamOptions): Promise<void> {
+  const response = await send('/flag-stream', { query: { namespace }, headers: { 'last-event-id': position }, signal })
   onOpen()
-  let id = lastEventId
-  let rest = ''
+  const parser = new EventParser()
   const reader = (response.body as ReadableStream<BufferSource>).pipeThrough(new TextDecoderStream()).getReader()
   let silence: ReturnType<typeof setTimeout> | undefined
   const read = () => {
@@ -47,16 +35,7 @@ export async function readStream({
   }
   try {
     for (let part = await read(); !part.done; part = await read()) {
-      const frames = (rest + part.value).split('\n\n')
-      rest = frames.pop() ?? ''
-      for (const frame of frames) {
-        const fields = new Map(
-          frame.split('\n').map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 2)]),
-        )
-        const data = fields.get('data')
-        id = fields.get('id') ?? id
-        if (data !== undefined) onEvent({ type: fields.get('event') ?? 'message', data: JSON.parse(data) })
-      }
+      for (const { event, data = '' } of parser.feed(part.value)) if (event === 'flags') await onFlags(data)
       // At the latest with the next comment of the node.
       if (isHidden()) void reader.cancel()
     }
@@ -65,5 +44,4 @@ export async function readStream({
   } finally {
     clearTimeout(silence)
   }
-  return id
 }

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals'
 import { isHidden, onVisibility } from '../../base/hidden-tab.ts'
-import { apiKey, ask, isLockedOut, nodeUrl, Problem, responses } from '../api/client.ts'
+import { apiKey, ask, isLockedOut, nodeUrl, noteLoad, Problem, responses } from '../api/client.ts'
 import { readStream } from '../api/stream.ts'
 import type { Self } from '../api/types.ts'
-import { forgetFlags, onChange, readAll } from './flags.ts'
+import { type FlagsEvent, forgetFlags, onFlags } from './flags.ts'
 import { mesh, refreshMesh } from './mesh.ts'
 import { namespace, self } from './scope.ts'
 
@@ -28,26 +28,26 @@ export async function follow(): Promise<void> {
   following = new AbortController()
   const { signal } = following
   forgetFlags()
-  let lastEventId: string | undefined
+  let position = ''
   let retryMs = retryMsMin
   while (!signal.aborted) {
     try {
       await identify(signal)
       if (isLockedOut.peek()) return
-      lastEventId = await readStream({
+      await readStream({
         namespace: namespace.peek(),
         signal,
-        lastEventId,
+        position,
         onOpen() {
-          // The stream is already open, so it reports changes that happen while the page reads the list.
-          if (lastEventId === undefined) readAll(signal)
+          noteLoad('flags')
           lostSince.value = undefined
           retryMs = retryMsMin
           refreshMesh()
         },
-        onEvent({ type, data }) {
-          if (type === 'resync') readAll(signal)
-          else onChange(data as Parameters<typeof onChange>[0], signal)
+        async onFlags(data) {
+          const event: FlagsEvent = JSON.parse(data)
+          await onFlags(event, signal)
+          position = event.position
           refreshMesh()
         },
       })
@@ -57,6 +57,7 @@ export async function follow(): Promise<void> {
       }
     } catch (error) {
       if (error instanceof Problem && error.status === 401) return
+      noteLoad('flags', error)
       if (error instanceof Problem) retryMs = Math.max(retryMs, error.retryAfterMs)
     }
     if (signal.aborted) return

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 import { isOlder } from '../../evaluation/model/version-order.ts'
-import { get, noteLoad } from '../api/client.ts'
+import { get } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { loadDeclared } from './declared.ts'
 import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
@@ -9,52 +9,30 @@ import { flags, namespace, unused } from './scope.ts'
 /** True after the whole list was loaded. */
 export const isLoaded = signal(false)
 
-const pageSize = 1_000
-/** Flags per request, as many keys as fit into a URL. */
-const askedMax = 50
-/** With more changed flags than this, the page reloads the whole list. */
-const waitingMax = 500
-/** Milliseconds between requests for changed flags. Combines several changes of a flag. */
-const pauseMs = 100
-const pauseMsMax = 2_000
-/** Milliseconds for which the page asks again for a version that the stream has announced. */
-const lagMsMax = 60_000
-
-interface Page {
+/** The content of the event `flags`. See docs/protocol.md. */
+export interface FlagsEvent {
+  readonly position: string
+  readonly ahead?: string
   readonly flags: readonly Flag[]
-  readonly nextCursor?: string
+  readonly removed?: { readonly flags: readonly string[] }
 }
 
 export function forgetFlags(): void {
   isLoaded.value = false
   flags.value = new Map()
-  waiting.clear()
-  announced.clear()
-  isListOld = false
 }
 
-/** Loads the whole list page by page. Shows the first page immediately. */
-async function loadFlags(signal: AbortSignal): Promise<void> {
-  const read = new Map<string, Flag>()
-  let cursor: string | undefined
-  void loadDeclared()
-  const loadingUse = isLoaded.peek() ? undefined : loadUnused()
-  do {
-    const page: Page = await get('/flags', { namespace: namespace.peek(), limit: pageSize, cursor })
-    const names = await loadingUse
-    if (signal.aborted) return
-    if (names) unused.value = names
-    for (const flag of page.flags) read.set(flag.key, flag)
-    cursor = page.nextCursor
-    if (cursor !== undefined && !isLoaded.peek()) flags.value = new Map(read)
-  } while (cursor !== undefined)
-  // These changed during the request, and are read again.
-  for (const key of waiting) {
-    const held = flags.peek().get(key)
-    if (held) read.set(key, held)
-    else if (isLoaded.peek()) read.delete(key)
+export async function onFlags({ flags: sent, removed, ahead = '' }: FlagsEvent, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return
+  if (removed) {
+    const changed = sent.filter(({ key, version }) => flags.peek().has(key) || !isOlder(version, ahead))
+    return take(changed, removed.flags)
   }
-  flags.value = read
+  void loadDeclared()
+  const names = isLoaded.peek() ? unused.peek() : await loadUnused()
+  if (signal.aborted) return
+  unused.value = names
+  flags.value = new Map(sent.map((flag) => [flag.key, flag]))
   isLoaded.value = true
 }
 
@@ -71,85 +49,6 @@ function loadUnused(): Promise<readonly string[]> {
       () => resolve([]),
     )
   })
-}
-
-/** Keys of changed flags that are not loaded yet. */
-const waiting = new Set<string>()
-/** The versions of these flags in the stream. A load balancer can pass a request to a node that lacks them. */
-const announced = new Map<string, { readonly version: string; readonly atMs: number }>()
-/** True if the stream could not report all changes. */
-let isListOld = false
-/** Aborts with the current connection. */
-let reading: AbortSignal | undefined
-
-/** Takes changes from the stream: versions by flag key, or null for deleted flags. */
-export function onChange(
-  change: { readonly flags: Readonly<Record<string, string | null>> },
-  signal: AbortSignal,
-): void {
-  const gone: string[] = []
-  for (const [key, version] of Object.entries(change.flags)) {
-    if (version === null) gone.push(key)
-    // The response to a request in progress can be older than this change.
-    if (reading === signal || (version !== null && flags.peek().get(key)?.version !== version)) waiting.add(key)
-    if (waiting.has(key)) announced.set(key, { version: version ?? '', atMs: Date.now() })
-  }
-  if (gone.length > 0) take([], gone)
-  if (waiting.size > 0) void readChanges(signal)
-}
-
-/** Reloads the whole list. Called at the start, and when the stream cannot report all changes. */
-export function readAll(signal: AbortSignal): void {
-  isListOld = true
-  void readChanges(signal)
-}
-
-async function readChanges(signal: AbortSignal): Promise<void> {
-  if (reading === signal) return
-  reading = signal
-  let wait = pauseMs
-  while ((isListOld || waiting.size > 0) && !signal.aborted) {
-    const isMuch = isListOld || waiting.size > waitingMax
-    const keys = [...waiting].slice(0, isMuch ? undefined : askedMax)
-    for (const key of keys) waiting.delete(key)
-    isListOld = false
-    try {
-      await (isMuch ? loadFlags(signal) : readFlags(keys, signal))
-      noteLoad('flags')
-      repeatLagging(keys)
-    } catch (error) {
-      noteLoad('flags', error)
-      // The request failed, so the flags are still to load.
-      isListOld = isMuch
-      for (const key of keys) waiting.add(key)
-      wait = pauseMsMax
-    }
-    await new Promise((resolve) => setTimeout(resolve, wait))
-    // Increases the interval during many changes, to limit the load on the node.
-    wait = Math.min(pauseMsMax, wait * 1.5)
-  }
-  if (reading === signal) reading = undefined
-}
-
-/** Notes the flags for another request if their response was older than the stream. */
-function repeatLagging(keys: readonly string[]): void {
-  for (const key of keys) {
-    const { version = '', atMs = 0 } = announced.get(key) ?? {}
-    if (isOlder(flags.peek().get(key)?.version ?? '', version) && Date.now() - atMs < lagMsMax) waiting.add(key)
-    if (!waiting.has(key)) announced.delete(key)
-  }
-}
-
-async function readFlags(keys: readonly string[], signal: AbortSignal): Promise<void> {
-  const page: Page = await get('/flags', { namespace: namespace.peek(), keys: keys.join(',') })
-  if (signal.aborted) return
-  const found = new Map(page.flags.map((flag) => [flag.key, flag]))
-  // Others changed during the request, and are read again.
-  const current = keys.filter((key) => !waiting.has(key))
-  take(
-    current.flatMap((key) => found.get(key) ?? []),
-    current.filter((key) => !found.has(key)),
-  )
 }
 
 /**

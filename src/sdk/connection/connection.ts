@@ -1,5 +1,5 @@
 import type { Assignments } from '../assignments.ts'
-import { FlagsClientError } from '../errors.ts'
+import { FlagsClientError, toClientError } from '../errors.ts'
 import { Listeners } from '../listeners.ts'
 import type { Settings } from '../options.ts'
 import type { remembering } from '../remembering.ts'
@@ -7,8 +7,7 @@ import type { ClientEvents, ClientStatus } from '../reports/client-events.ts'
 import { Reporter } from '../reports/reporter.ts'
 import type { UsageTally } from '../reports/usage-tally.ts'
 import type { CacheKeeper, SavedContent } from '../ruleset/cache-keeper.ts'
-import { Follower } from './follower.ts'
-import { NewerVersions } from './newer-versions.ts'
+import { type Content, Follower, type NodeState } from './follower.ts'
 import { NodeApi, type NodeRequest } from './node-api.ts'
 import { NodeClock } from './node-clock.ts'
 import { Plan } from './plan.ts'
@@ -18,13 +17,13 @@ import { openClients, released } from './release-process.ts'
 const heardEveryMs = 40_000
 
 /** Keeps the content of a client in sync with the nodes and reports its status. Subclasses hold the content. */
-export abstract class Connection {
+export abstract class Connection implements Content {
+  position: string | undefined
   readonly listeners = new Listeners<ClientEvents>()
   /** Sends evaluations and events to the nodes. undefined if disabled. */
   readonly reporter: Reporter | undefined
   /** Milliseconds since 1970 at which the content was last known to be current. */
   protected freshAtMs: number | undefined
-  protected readonly newer = new NewerVersions()
   protected readonly closing = new AbortController()
   /** Separate, so that the last report can be sent while the client closes. */
   readonly #reporting = new AbortController()
@@ -40,7 +39,8 @@ export abstract class Connection {
   protected remembering: typeof remembering | undefined
   #failures = 0
   #staleTimer: ReturnType<typeof setTimeout> | undefined
-  #follower: Follower | undefined
+  readonly #plan: Plan
+  readonly #follower: Follower
   #closed: Promise<void> | undefined
   #settle: () => void = () => undefined
   protected cache: CacheKeeper | undefined
@@ -48,7 +48,17 @@ export abstract class Connection {
   /** `usage` counts evaluations. Without it, the reports contain only events. */
   constructor(settings: Settings, usage?: UsageTally) {
     this.#settings = settings
-    const { urls, reportMs } = settings
+    const { urls, pollMs, reportMs } = settings
+    const { signal } = this.closing
+    this.#plan = new Plan({ nodes: urls, pollMs, random: Math.random })
+    this.#follower = new Follower({
+      api: this.#apiUntil(signal),
+      plan: this.#plan,
+      signal,
+      content: this,
+      onAlive: (node, state) => this.#alive(node, state),
+      onLost: (failure) => this.#lost(failure),
+    })
     if (urls.length === 0 || reportMs <= 0) return
     const api = this.#apiUntil(this.#reporting.signal)
     this.reporter = new Reporter({
@@ -56,6 +66,7 @@ export abstract class Connection {
       usage,
       everyMs: reportMs,
       node: () => this.#node,
+      atAnyNode: (send) => this.#atAnyNode(send),
       onFailure: (failure) => this.fail(failure),
       onAttempt: () => this.cache?.reported(),
     })
@@ -67,12 +78,9 @@ export abstract class Connection {
   protected abstract readonly root: string | undefined
   /** True if there is content. */
   abstract readonly hasRuleset: boolean
-  /** Selects the content of the events in the stream. */
-  protected abstract readonly streamed: NodeRequest['query']
-  /** Loads changes from a node, or with `isWhole` all of its content. Returns the headers of the response. */
-  protected abstract load(api: NodeApi, node: string, isWhole?: boolean): Promise<Headers>
-  /** Returns the version of a flag, if the client knows it. */
-  protected abstract versionOf(key: string): string | undefined
+  abstract readonly subject: string
+  abstract request(kind: 'poll' | 'stream'): NodeRequest
+  abstract prepare(text: string): Promise<() => void>
 
   /** Returns the content for the cache. undefined if no node has sent any. */
   protected abstract content(): SavedContent | undefined
@@ -85,16 +93,11 @@ export abstract class Connection {
     try {
       const { openStorages } = await import('../storages.ts')
       const content = () => this.content()
-      const deps = { reporter: this.reporter, newer: this.newer, content, onFailure, use }
+      const deps = { reporter: this.reporter, content, onFailure, use }
       Object.assign(this, await openStorages(this.#settings, this, deps))
     } catch (error) {
       onFailure(`options: ${error}`)
     }
-  }
-
-  /** Applies the changes that an event contains. Returns false if it does not contain them. */
-  protected async apply(_change: Readonly<Record<string, unknown>>): Promise<boolean> {
-    return false
   }
 
   get status(): ClientStatus {
@@ -127,7 +130,8 @@ export abstract class Connection {
         resolve()
       }
     })
-    void this.#follow()
+    if (this.#settings.serverless) void this.refresh().then(this.#settle)
+    else void this.#follower.run()
     openClients.add(this)
     await settled
     if (this.#state === 'starting' && this.hasRuleset) this.#becomeStale()
@@ -135,12 +139,41 @@ export abstract class Connection {
     if (this.reporter?.isWaiting) void this.flush().catch(() => undefined)
   }
 
-  refresh(): Promise<void> {
-    return this.#follower?.refresh(this.#node, this.#apiOfRequest()) ?? Promise.resolve()
+  async refresh(): Promise<void> {
+    const { serverless } = this.#settings
+    try {
+      await this.#atAnyNode(async (node) => {
+        const { state } = await this.#follower.poll(node, this.#apiOfRequest())
+        if (serverless && state !== 'ready') this.#plan.rest(node, Date.now())
+      })
+    } catch (error) {
+      if (!serverless) throw error
+      this.fail(error as FlagsClientError)
+      this.#becomeStale()
+    }
   }
 
   async flush(): Promise<void> {
-    await this.reporter?.flush(this.#apiOfRequest())
+    const failure = await this.reporter?.flush(this.#apiOfRequest())
+    if (failure && !this.#settings.serverless) throw failure
+    if (failure) this.fail(failure)
+  }
+
+  /** Tries one node after the other. Rejects with the FlagsClientError of the last one. */
+  async #atAnyNode(send: (node: string) => Promise<void>): Promise<void> {
+    const nodes = this.#plan.inOrder(this.#node, Date.now())
+    let failure: FlagsClientError | undefined
+    // The caller of a function waits. A single URL gets several attempts, because it can be that of a load balancer.
+    for (const node of this.#settings.serverless ? [...nodes, ...nodes, ...nodes].slice(0, 3) : nodes) {
+      try {
+        return await send(node)
+      } catch (error) {
+        failure = toClientError(error, `Cannot use ${node}`)
+        if (failure.code === 'REFUSED') break
+        this.#plan.rest(node, Date.now())
+      }
+    }
+    if (failure) throw failure
   }
 
   close(): Promise<void> {
@@ -168,44 +201,15 @@ export abstract class Connection {
     return new NodeApi({ ...this.#settings, clock: this.#clock, signal })
   }
 
-  #follow(): Promise<void> {
-    const { urls, pollMs } = this.#settings
-    const { signal } = this.closing
-    this.#follower = new Follower({
-      api: this.#apiUntil(signal),
-      plan: new Plan({ nodes: urls, pollMs, hasRuleset: this.root !== undefined, random: Math.random }),
-      signal,
-      root: () => this.root,
-      streamed: this.streamed,
-      load: (api, node) => this.#load(api, node),
-      isAhead: () => this.newer.isAhead,
-      onChange: (change) => {
-        for (const [key, version] of Object.entries(change.flags ?? {}))
-          if (version === null) this.newer.noteDeleted(key, this.versionOf(key))
-      },
-      apply: (change) => this.apply(change),
-      onAlive: (node, isIsolated) => this.#alive(node, isIsolated),
-      onLost: (failure) => this.#lost(failure),
-    })
-    return this.#follower.run()
-  }
-
-  async #load(api: NodeApi, node: string): Promise<Headers> {
-    let headers = await this.load(api, node)
-    if (this.newer.isAhead && this.newer.isComplete(headers)) headers = await this.load(api, node, true)
-    const warning = headers.get('flags-warning')
+  #alive(node: string, { state, warning }: NodeState): void {
     this.warn(warning ? new FlagsClientError('WARNING', `The node warns: ${warning}.`) : undefined)
-    return headers
-  }
-
-  #alive(node: string, isIsolated: boolean): void {
     this.#node = node
     this.freshAtMs = Date.now()
     this.#failures = 0
     this.#error = undefined
     clearTimeout(this.#staleTimer)
     this.#staleTimer = undefined
-    if (isIsolated) {
+    if (state !== 'ready') {
       this.#becomeStale()
       this.#settle()
     } else if (this.#state !== 'ready') this.#becomeReady()

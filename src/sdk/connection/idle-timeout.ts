@@ -3,7 +3,7 @@ import { released } from './release-process.ts'
 
 /**
  * If a timer fires this many milliseconds late, the process was suspended. Data that has arrived in the meantime must
- * be read first.
+ * be read first. This applies once, because each timer of a frozen function is late.
  */
 const heldUpMs = 500
 
@@ -29,11 +29,11 @@ export class IdleTimeout {
   }
 
   /** Restarts the timeout. */
-  wait(ms: number): void {
+  wait(ms: number, isExtension = false): void {
     clearTimeout(this.#timer)
     const dueMs = performance.now() + ms
     const expire = () => {
-      if (performance.now() - dueMs > heldUpMs) return this.wait(heldUpMs)
+      if (!isExtension && performance.now() - dueMs > heldUpMs) return this.wait(heldUpMs, true)
       this.expired = true
       this.#abort()
     }

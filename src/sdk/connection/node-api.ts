@@ -9,11 +9,13 @@ import { releaseProcess } from './release-process.ts'
 import { chunksOf, objectIn } from './response-body.ts'
 
 /** Nodes replace flags with a newer schema by errors. */
-export const schemaRead = `schema=${schemaVersion}`
+const accepted = `schema=${schemaVersion};protocol=2`
 /** Maximum characters of a request that continues after the user has left the page. Browsers allow 64 KB in total. */
 const keptCharactersMax = 20_000
 /** Maximum milliseconds until a response starts, and between its chunks. */
 const responseMs = 10_000
+/** The same for a serverless function, whose caller waits. */
+const serverlessResponseMs = 2_000
 /** Maximum milliseconds until a stream delivers its greeting. A proxy that buffers streams never delivers it. */
 const greetingMs = 5_000
 /** Milliseconds without data after which a stream counts as dead. Nodes send a comment every 15 s. */
@@ -22,8 +24,6 @@ const silenceMs = 40_000
 const busyMsMax = 3_600_000
 /** Maximum bytes of a ruleset, equal to the limit of an import. */
 const rulesetBytesMax = 64 * 1024 * 1024
-/** Maximum characters of an event. Nodes send at most 4 KiB. */
-const eventCharactersMax = 1024 * 1024
 
 export interface Scope {
   readonly namespace: string
@@ -34,6 +34,7 @@ export interface NodeApiOptions {
   readonly requestedScope: Partial<Scope>
   readonly apiKey?: string | undefined
   readonly instance?: string | undefined
+  readonly serverless?: boolean | undefined
   readonly fetch: typeof fetch
   /** True if the client also uses nodes that other nodes name. */
   readonly discover: boolean
@@ -57,16 +58,8 @@ export interface NodeRequest {
   readonly body?: object | string
 }
 
-/** Signals of a stream in addition to its events. */
-export interface StreamSigns {
-  /** Called for any data, including comments. */
-  readonly onAlive: () => void
-  /** Called with the milliseconds that the node asks clients to wait before they reconnect. */
-  readonly onRetry: (ms: number) => void
-}
-
 export interface OpenStream {
-  /** Ends with the stream. Throws FlagsClientError if it exceeds a limit. */
+  /** Includes comments, as events without fields. Throws FlagsClientError if it exceeds a limit. */
   readonly events: AsyncIterable<EventFields>
   readonly headers: Headers
   /** Ends the stream. */
@@ -88,7 +81,7 @@ export class NodeApi {
     read: (response: Response, idleTimeout: IdleTimeout) => Promise<ReceivedResponse>,
   ): Promise<ReceivedResponse> {
     const idleTimeout = new IdleTimeout(this.#options.signal)
-    idleTimeout.wait(responseMs)
+    idleTimeout.wait(this.#options.serverless ? serverlessResponseMs : responseMs)
     try {
       return await read(await this.#fetch(node, request, idleTimeout), idleTimeout)
     } catch (error) {
@@ -98,20 +91,41 @@ export class NodeApi {
     }
   }
 
-  /** Opens the stream of changes after the root `since`. `query` selects the content of its events. */
-  async follow(node: string, since: string, query: NodeRequest['query'], hear: StreamSigns): Promise<OpenStream> {
+  /** Requests what a client with this position lacks. `text` is undefined if that is nothing. */
+  poll(node: string, request: NodeRequest, position: string | undefined): Promise<{ headers: Headers; text?: string }> {
+    const accept = `application/json;${accepted}${this.#options.serverless ? ';transient=true' : ''}`
+    const sent = { accept, ...(position && { 'last-event-id': position }) }
+    return this.ask(node, { ...request, headers: sent }, async (response, idleTimeout) => {
+      const { headers, status, ok } = response
+      if (status === 304) return { headers }
+      if (!ok) throw await rejection(node, response)
+      return { headers, text: await textOf(response, idleTimeout) }
+    })
+  }
+
+  /** Answers the question of a stream. An empty answer is the smallest request that every client may send. */
+  confirm(node: string, body = '{"confirm":""}'): Promise<Headers> {
+    return this.ask(node, { path: '/stream', body }, async (response) => {
+      if (!response.ok) throw await rejection(node, response)
+      await response.text()
+      return response.headers
+    })
+  }
+
+  /** Opens a stream. Nodes of earlier releases send their first event only for an id. */
+  async follow(node: string, request: NodeRequest, position = 'none'): Promise<OpenStream> {
     const idleTimeout = new IdleTimeout(this.#options.signal)
     idleTimeout.wait(greetingMs)
     try {
-      const headers = { 'last-event-id': since, accept: `text/event-stream;${schemaRead}` }
-      const response = await this.#fetch(node, { path: '/stream', query, headers }, idleTimeout)
+      const headers = { 'last-event-id': position, accept: `text/event-stream;${accepted}` }
+      const response = await this.#fetch(node, { ...request, headers }, idleTimeout)
       if (!response.ok) throw await rejection(node, response)
       if (!response.headers.get('content-type')?.startsWith('text/event-stream'))
         throw new FlagsClientError('MALFORMED', `${node} does not return a stream.`)
       const chunks = chunksOf(response)
       if (!chunks) throw new FlagsClientError('MALFORMED', 'This `fetch` does not support streams.')
       return {
-        events: eventsOf(chunks, idleTimeout, hear, node),
+        events: eventsOf(chunks, idleTimeout, node),
         headers: response.headers,
         end: () => idleTimeout.end(),
       }
@@ -130,16 +144,18 @@ export class NodeApi {
   }
 
   async #fetch(node: string, { path, query, headers, body }: NodeRequest, { signal }: IdleTimeout): Promise<Response> {
-    const { requestedScope, apiKey, instance, fetch, clock } = this.#options
+    const { requestedScope, apiKey, instance, serverless, fetch, clock } = this.#options
     const url = `${node}${path}?${new URLSearchParams({ ...requestedScope, ...query })}`
     const sentAtMs = Date.now()
     const text = typeof body === 'object' ? JSON.stringify(body, digitsOf) : body
-    const hasBegun = path === '/stream' ? releaseProcess(url) : undefined
+    const hasBegun = path.startsWith('/stream') ? releaseProcess(url) : undefined
     try {
       const response = await fetchSafely(fetch, url, {
         ...(text && { method: 'POST', body: text, keepalive: isHidden() && text.length < keptCharactersMax }),
         headers: {
           ...headers,
+          // A gateway can forget an idle connection while the function is frozen.
+          ...(serverless && { connection: 'close' }),
           ...(body && { 'content-type': 'application/json' }),
           ...(apiKey !== undefined && { 'x-api-key': apiKey }),
           ...(instance && { 'flags-instance': encodeURI(instance) }),
@@ -198,7 +214,7 @@ function explained(error: unknown, node: string, { expired }: IdleTimeout): Flag
   return toClientError(error, `Cannot reach ${node}`)
 }
 
-export async function textOf(response: Response, idleTimeout: IdleTimeout): Promise<string> {
+async function textOf(response: Response, idleTimeout: IdleTimeout): Promise<string> {
   const chunks = chunksOf(response)
   if (!chunks) return response.text()
   const decoder = new TextDecoder()
@@ -217,7 +233,6 @@ export async function textOf(response: Response, idleTimeout: IdleTimeout): Prom
 async function* eventsOf(
   chunks: AsyncIterable<Uint8Array>,
   idleTimeout: IdleTimeout,
-  { onRetry, onAlive }: StreamSigns,
   node: string,
 ): AsyncGenerator<EventFields> {
   const decoder = new TextDecoder()
@@ -225,13 +240,9 @@ async function* eventsOf(
   try {
     for await (const chunk of chunks) {
       idleTimeout.wait(silenceMs)
-      onAlive()
-      for (const event of parser.feed(decoder.decode(chunk, { stream: true }))) {
-        if (/^\d+$/.test(event.retry ?? '')) onRetry(Number(event.retry))
-        yield event
-      }
-      if (parser.pending.length > eventCharactersMax)
-        throw new FlagsClientError('TOO_LARGE', `${node} sends an event of more than ${eventCharactersMax} characters.`)
+      yield* parser.feed(decoder.decode(chunk, { stream: true }))
+      if (parser.pending.length > rulesetBytesMax)
+        throw new FlagsClientError('TOO_LARGE', `${node} sends an event of more than ${rulesetBytesMax} characters.`)
       // At the latest with the next comment of the node.
       if (isHidden()) return
     }

@@ -62,8 +62,6 @@ export interface PlanOptions {
   readonly nodes: readonly string[]
   /** Milliseconds between requests if streams do not work. */
   readonly pollMs: number
-  /** True if the client already has a ruleset. */
-  readonly hasRuleset: boolean
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number
 }
@@ -77,7 +75,8 @@ export class Plan {
   readonly #nodes = new Map<string, NodeNotes>()
   readonly #pollMs: number
   readonly #random: () => number
-  #hasRuleset: boolean
+  /** The first request is a poll, which no proxy holds back. */
+  #hasRuleset = false
   #current = ''
   #preferred: string | undefined
   #failures = 0
@@ -85,10 +84,9 @@ export class Plan {
   #rejections = 0
   #spreadMs = 1_000
 
-  constructor({ nodes, pollMs, hasRuleset, random }: PlanOptions) {
+  constructor({ nodes, pollMs, random }: PlanOptions) {
     this.#pollMs = pollMs
     this.#random = random
-    this.#hasRuleset = hasRuleset
     for (const node of nodes) this.#nodes.set(node, notesOf(true))
   }
 
@@ -116,6 +114,19 @@ export class Plan {
   /** Sets the milliseconds over which clients spread after losing their stream. */
   setSpread(ms: number): void {
     this.#spreadMs = Math.min(ms, backoffMs.last)
+  }
+
+  /** Returns the nodes for a request outside the steps: `first`, near ones, distant ones, and those that rest. */
+  inOrder(first: string | undefined, nowMs: number): string[] {
+    const rankOf = ([node, { restsUntilMs, isDistant }]: [string, NodeNotes]) =>
+      restsUntilMs > nowMs ? restsUntilMs : node === first ? 0 : isDistant ? 2 : 1
+    return [...this.#nodes].sort((one, other) => rankOf(one) - rankOf(other)).map(([node]) => node)
+  }
+
+  /** Makes other nodes come first for a while, unless they already do. */
+  rest(node: string, nowMs: number): void {
+    const notes = this.#nodes.get(node)
+    if (notes && notes.restsUntilMs <= nowMs) notes.restsUntilMs = nowMs + restMs
   }
 
   /** Makes the next request go to this node. */

@@ -12,7 +12,9 @@ interface NodeProcess {
   once?(event: 'beforeExit', act: () => void): void
 }
 
-const { process } = globalThis as { readonly process?: NodeProcess }
+const { process: named } = globalThis as { readonly process?: NodeProcess }
+/** The edge runtime of Next.js has a `process` whose functions throw. */
+const process = 'EdgeRuntime' in globalThis ? undefined : named
 const sendHeaders = 'undici:client:sendHeaders'
 
 /**

@@ -86,6 +86,8 @@ export class ClientSource {
     this.#isClosed = true
     for (const stop of this.#stops.splice(0)) stop()
     if (this.#client !== this.#given) await this.#client?.close()
+    // The client keeps the reports that no node accepts.
+    else await this.#client.flush().catch(() => undefined)
   }
 
   /** Returns an evaluation as in OFREP: a missing value is not an error, and the fallback of the caller applies. */
@@ -143,16 +145,10 @@ export class ClientSource {
 function carry(context: EvaluationContext): EvaluationContext | undefined {
   if (!Object.values(context).some((value) => typeof value === 'object' && value !== null)) return context
   try {
-    return JSON.parse(JSON.stringify(context, asJson))
+    return JSON.parse(JSON.stringify(context, digitsOf))
   } catch {
     return undefined
   }
-}
-
-/** JSON would contain a Set or a Map as an empty object, before the client can warn of it. */
-function asJson(name: string, value: unknown): unknown {
-  if (value instanceof Set) return [...value]
-  return value instanceof Map ? Object.fromEntries(value) : digitsOf(name, value)
 }
 
 function failed<Value>(

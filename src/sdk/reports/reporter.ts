@@ -22,6 +22,8 @@ export interface ReporterDeps {
   readonly everyMs: number
   /** Returns the node that responded last, or undefined. */
   readonly node: () => string | undefined
+  /** Calls `send` for one node after the other, until it succeeds. Rejects with FlagsClientError. */
+  readonly atAnyNode: (send: (node: string) => Promise<void>) => Promise<void>
   /** Receives failures that lose data. */
   readonly onFailure: (failure: FlagsClientError) => void
   /** Called after each attempt to send reports. */
@@ -71,13 +73,9 @@ export class Reporter {
     this.#wait()
   }
 
-  /**
-   * Resolves once a node has received all reports. Rejects with FlagsClientError if none accepts them; they are then
-   * sent later.
-   */
-  async flush(api: NodeApi): Promise<void> {
-    const failure = await this.#send(api)
-    if (failure) throw failure
+  /** Resolves once a node has received all reports, or with the failure. They are then sent later. */
+  flush(api: NodeApi): Promise<FlagsClientError | undefined> {
+    return this.#send(api)
   }
 
   /** True if a node has not confirmed a report. */
@@ -110,7 +108,7 @@ export class Reporter {
   async close(savedMax: number): Promise<void> {
     clearTimeout(this.#timer)
     this.#forget()
-    const sent = this.#send()
+    const sent = this.#send(this.#deps.api)
     let confirmed: number
     do confirmed = this.#confirmed
     while (!(await Promise.race([sent.then(() => true), pause(lastReportMs)])) && confirmed < this.#confirmed)
@@ -135,22 +133,27 @@ export class Reporter {
     this.#timer = released(setTimeout(send, everyMs * (0.5 + Math.random() / 2)))
   }
 
-  /** Sends reports in sequence. With an `urgent` API, it ignores delays after failures. Resolves with the failure. */
+  /** Sends reports in sequence. With an `urgent` API, it tries all nodes without delay. Resolves with the failure. */
   #send(urgent?: NodeApi): Promise<FlagsClientError | undefined> {
-    const sent = this.#sending.then(async () => {
-      const { api, everyMs, node } = this.#deps
-      const to = node()
+    const { api, everyMs, node, atAnyNode, onFailure } = this.#deps
+    const sendTo = async (to: string | undefined) => {
       if (to === undefined) {
         for (const outbox of this.outboxes) outbox.fill(1)
-        return this.isWaiting ? new FlagsClientError('UNREACHABLE', 'No node has responded yet.') : undefined
+        return
       }
-      const failures = await Promise.all(
-        this.outboxes.map((outbox) => outbox.send(urgent ?? api, to, { everyMs, isUrgent: urgent !== undefined })),
+      const options = { everyMs, isUrgent: urgent !== undefined }
+      const failures = await Promise.all(this.outboxes.map((outbox) => outbox.send(urgent ?? api, to, options)))
+      for (const failure of failures) if (failure) throw failure
+    }
+    const sent = this.#sending
+      .then(() => (urgent ? atAnyNode(sendTo) : sendTo(node())))
+      .then(
+        () => undefined,
+        (failure: FlagsClientError) => {
+          if (failure.code === 'REFUSED') onFailure(failure)
+          return failure
+        },
       )
-      const failure = failures.find(Boolean)
-      if (failure?.code === 'REFUSED') this.#deps.onFailure(failure)
-      return failure
-    })
     this.#sending = sent
     void sent.then(this.#deps.onAttempt)
     return sent

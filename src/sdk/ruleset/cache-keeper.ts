@@ -1,4 +1,3 @@
-import type { NewerVersions } from '../connection/newer-versions.ts'
 import type { RulesetCache } from '../options.ts'
 import type { Reporter } from '../reports/reporter.ts'
 
@@ -14,7 +13,6 @@ export interface CacheDeps {
   readonly cache: RulesetCache
   /** undefined if reports are disabled. */
   readonly reporter: Reporter | undefined
-  readonly newer: Pick<NewerVersions, 'deleted' | 'isAhead'>
   /** Returns the content to save, or undefined if no node has sent any. */
   readonly content: () => SavedContent | undefined
   readonly onFailure: (issue: string) => void
@@ -37,17 +35,15 @@ export class CacheKeeper {
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, reporter, newer } = this.#deps
+    const { cache, reporter } = this.#deps
     try {
-      const { reports, deleted, isAhead, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      const { reports, ...content } = JSON.parse((await cache.load()) ?? '{}')
       // Nodes know the reports by name, and count each once.
       for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
         outbox.reports.unshift(...(reports?.[index] ?? []))
       this.#hasSavedReports = reports !== undefined
       if (Object.keys(content).length === 0) return
       await use(content)
-      newer.deleted = new Map(deleted)
-      newer.isAhead = isAhead === true
     } catch (error) {
       this.#fail(error)
     }
@@ -79,11 +75,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, reporter, newer, content } = this.#deps
+    const { cache, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const deleted = newer.deleted.size > 0 ? [...newer.deleted] : undefined
-    const text = JSON.stringify({ ...content(), reports, deleted, isAhead: newer.isAhead || undefined })
+    const text = JSON.stringify({ ...content(), reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 

@@ -67,10 +67,6 @@ export class LocalRuleset {
     return sourceOf(servingOnly(flag.definition, this.#overrides.get(key) ?? ''))
   }
 
-  versionOf(key: string): string | undefined {
-    return this.#flags.get(key)?.version
-  }
-
   /** Sorted. */
   keys(): string[] {
     return [...this.#flags.keys()].sort()
@@ -81,18 +77,18 @@ export class LocalRuleset {
    * refer to a changed one if they have been evaluated.
    */
   take(document: RulesetDocument): string[] {
-    const partial = isChange(document)
-    const removed = partial ? document.removed : this.#absentFrom(document)
+    const removed = isChange(document) ? document.removed : this.#absentFrom(document)
     const changed = new Set<string>()
     for (const key of removed.flags) if (this.#flags.delete(key)) this.#flagChanged(key, changed)
     for (const flag of document.flags) {
-      if (isKnown(this.#flags.get(flag.key)?.definition, flag, partial)) continue
+      const held = this.#flags.get(flag.key)?.definition ?? { version: document.ahead }
+      if (isKnown(held, flag, document.ahead !== undefined)) continue
       this.#flags.set(flag.key, sourceOf(flag))
       this.#flagChanged(flag.key, changed)
     }
     for (const key of removed.segments) if (this.#segments.delete(key)) this.#segmentChanged(key, changed)
     for (const segment of document.segments ?? []) {
-      if (isKnown(this.#segments.get(segment.key), segment, partial)) continue
+      if (isKnown(this.#segments.get(segment.key), segment, document.ahead !== undefined)) continue
       this.#segments.set(segment.key, segment)
       this.#segmentChanged(segment.key, changed)
     }
@@ -161,11 +157,11 @@ interface Versioned {
 
 /**
  * True if a definition changes nothing. Compares the content, because nodes of version 0.1.0 can send different content
- * with the same version. A change can also be older than the whole ruleset if it arrives later.
+ * with the same version. A client that is ahead of its node keeps its newer versions.
  */
-function isKnown(held: Versioned | undefined, sent: Versioned, partial: boolean): boolean {
+function isKnown(held: Versioned | undefined, sent: Versioned, isAhead: boolean): boolean {
   if (held === undefined) return false
-  return (partial && isOlder(sent.version ?? '', held.version ?? '')) || sameJson(held, sent)
+  return (isAhead && isOlder(sent.version ?? '', held.version ?? '')) || sameJson(held, sent)
 }
 
 interface SentFlag extends FlagSource {

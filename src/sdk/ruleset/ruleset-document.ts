@@ -13,6 +13,10 @@ export interface RulesetDocument {
   readonly format?: number
   /** The version of the ruleset; missing in files without one. */
   readonly root?: string
+  /** What the client sends with its next request. */
+  readonly position?: string
+  /** The stamp of a write that the client has and its node lacks. It can have deleted any earlier flag. */
+  readonly ahead?: string
   readonly namespace?: string
   readonly environment?: string
   readonly flags: readonly VersionedFlag[]

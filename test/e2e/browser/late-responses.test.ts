@@ -40,28 +40,16 @@ async function holdNext(page: Tab, url: string | RegExp): Promise<Held> {
   }
 }
 
-test('a flag that others delete while the page reads it stays deleted', async () => {
+test('the list receives changes and deletions without a further request, which could reach another node', async () => {
   for (const key of ['kept', 'gone']) await mesh.call(0, 'POST', '/flags', { key })
   const page = await mesh.open(0)
   const gone = page.getByRole('link', { name: 'gone', exact: true })
   await gone.waitFor()
-  const read = await holdNext(page, /\/flags\?.*keys=/)
-  await mesh.call(0, 'PATCH', '/flags', { kept: { owner: 'web' }, gone: { owner: 'web' } })
-  await read.answered
+  await page.route(/\/flags\?/, (route) => route.abort())
   await mesh.call(0, 'DELETE', '/flags/gone')
-  await gone.waitFor({ state: 'detached' })
-  await read.release()
+  await mesh.call(0, 'PATCH', '/flags/kept', { owner: 'web' })
   await page.getByRole('row', { name: /kept.* web/ }).waitFor()
   expect(await gone.count()).toBe(0)
-})
-
-test('a change appears although the first node that the page asks does not have it yet', async () => {
-  const before = await mesh.call(0, 'POST', '/flags', { key: 'lagging' })
-  const page = await mesh.open(0)
-  await page.getByRole('link', { name: 'lagging', exact: true }).waitFor()
-  await page.route(/\/flags\?.*keys=/, (route) => route.fulfill({ json: { flags: [before] } }), { times: 1 })
-  await mesh.call(0, 'PATCH', '/flags/lagging', { owner: 'web' })
-  await expect.poll(() => page.getByRole('row', { name: /lagging.* web/ }).count()).toBe(1)
 })
 
 test('Ctrl S saves a correction that the node has not validated yet', async () => {

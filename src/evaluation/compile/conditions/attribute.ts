@@ -1,5 +1,6 @@
 import { isObject } from '../../../base/is-object.ts'
 import type { EvaluationContext } from '../../model/model.ts'
+import { withoutCollection } from '../../model/values/without-collection.ts'
 
 /** Reads an attribute of a context. Returns undefined if it is missing. */
 export type Read = (context: EvaluationContext) => unknown
@@ -12,15 +13,15 @@ export function compileAttribute(name: string): Read {
   if (name === 'targetingKey') return readTargetingKey
   if (name in Object.prototype) return (context) => (Object.hasOwn(context, name) ? context[name] : undefined)
   // A plain property read is several times faster, and safe for names that are not inherited.
-  if (!name.includes('.')) return (context) => context[name]
+  if (!name.includes('.')) return (context) => withoutCollection(context[name])
   const steps = name.split('.')
   return (context) => {
     const direct = context[name]
-    if (direct !== undefined) return direct
+    if (direct !== undefined) return withoutCollection(direct)
     let value: unknown = context
     for (const step of steps) {
       if (!isObject(value) || !Object.hasOwn(value, step)) return undefined
-      value = value[step]
+      value = withoutCollection(value[step])
     }
     return value
   }

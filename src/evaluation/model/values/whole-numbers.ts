@@ -3,6 +3,7 @@ import { likelyJsonCause } from '../../../base/json/likely-cause.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { repeatedNameWarning } from '../../../base/json/repeated-names.ts'
 import { joinPath } from './well-formed.ts'
+import { withoutCollection } from './without-collection.ts'
 
 /**
  * JSON.parse rounds integers above 2^53: a rule for account 9007199254740993 would also match …992. These functions
@@ -69,7 +70,7 @@ export function findLongNumber(value: unknown, path = ''): InputIssue | undefine
   return undefined
 }
 
-/** Replacer for `JSON.stringify` that writes a `bigint` as the text of its digits. */
+/** Replacer for `JSON.stringify` that writes a `bigint` as the text of its digits, and the content of collections. */
 export function digitsOf(_name: string, value: unknown): unknown {
-  return typeof value === 'bigint' ? String(value) : value
+  return typeof value === 'bigint' ? String(value) : withoutCollection(value)
 }
