@@ -9,8 +9,7 @@ import (
 
 type cacheFile struct {
 	document
-	Requested string     `json:"requested"`
-	Deleted   []deletion `json:"deleted"`
+	Requested string `json:"requested"`
 }
 
 // restore reads the cache of an earlier process. The argument requested identifies the scope of the client.
@@ -19,21 +18,20 @@ func (s *store) restore(path, requested string) error {
 	if err != nil {
 		return err
 	}
-	var saved cacheFile
+	var saved struct{ Requested string }
 	if err := json.Unmarshal(content, &saved); err != nil {
 		return err
 	}
 	if saved.Requested != requested {
 		return errors.New("the file belongs to another namespace or environment")
 	}
-	s.deleted = saved.Deleted
-	return s.take(&saved.document, nil)
+	return s.take(content)
 }
 
 // save replaces the cache in one step, so that several processes can share it.
 func (s *store) save(path, requested string) error {
 	held := s.current.Load()
-	whole := document{Format: rulesetFormat, Root: held.root, Namespace: held.namespace, Environment: held.environment}
+	whole := document{Format: rulesetFormat, origin: held.origin}
 	for name, definition := range held.Definitions {
 		if name.IsSegment {
 			whole.Segments = append(whole.Segments, definition)
@@ -51,7 +49,7 @@ func (s *store) save(path, requested string) error {
 	defer os.Remove(file.Name())
 	encoder := json.NewEncoder(file)
 	encoder.SetEscapeHTML(false)
-	if err := errors.Join(encoder.Encode(cacheFile{whole, requested, s.deleted}), file.Close()); err != nil {
+	if err := errors.Join(encoder.Encode(cacheFile{whole, requested}), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), path)

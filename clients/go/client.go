@@ -33,7 +33,7 @@ const (
 type Context = map[string]any
 
 // Evaluation is the result of a flag, with the fields Value, Variation, Reason, RuleID, ErrorCode and ErrorDetails.
-// Value is nil if the default of the caller applies. Evaluations share maps and slices, so do not modify them.
+// Value is nil if the default of the caller applies.
 type Evaluation = engine.Evaluation
 
 var (
@@ -54,6 +54,7 @@ type Client struct {
 	isClosed         atomic.Bool
 	stop             context.CancelFunc
 	running          sync.WaitGroup
+	refreshing       chan struct{} // A lock for the follower of a serverless client.
 }
 
 // Connect returns a client when a node has sent the flags, at the latest when ctx ends, and without a deadline after
@@ -70,10 +71,14 @@ func Connect(ctx context.Context, options Options) (*Client, error) {
 		}
 	}
 	f := newFollower(options, s, t)
-	c := &Client{store: s, follower: f, reporter: newReporter(t, &s.tallies, f.currentNode)}
-	c.remote = &remoteEvaluator{transport: t, tallies: &s.tallies, node: f.currentNode, results: map[string]remoteResult{}}
+	c := &Client{store: s, follower: f, reporter: newReporter(t, &s.tallies, f.nodes), refreshing: make(chan struct{}, 1)}
+	c.remote = &remoteEvaluator{transport: t, tallies: &s.tallies, node: f.nodes.current, results: map[string]remoteResult{}}
 	var background context.Context
 	background, c.stop = context.WithCancel(context.Background())
+	if options.Serverless {
+		c.Refresh(ctx)
+		return c, nil
+	}
 	c.running.Add(2)
 	go func() { defer c.running.Done(); f.run(background) }()
 	go func() { defer c.running.Done(); c.reporter.run(background, options.ReportInterval) }()
@@ -99,9 +104,9 @@ func Fixed(values map[string]any) *Client {
 		served := object{"variation": "fixed"}
 		flags = append(flags, object{"key": key, "enabled": true, "variations": object{"fixed": value}, "fallthrough": served})
 	}
-	c, ruleset := &Client{store: newStore()}, document{Root: "fixed"}
-	encoded, err := json.Marshal(flags)
-	if err = cmp.Or(err, json.Unmarshal(encoded, &ruleset.Flags), c.store.take(&ruleset, nil)); err != nil {
+	c := &Client{store: newStore()}
+	encoded, err := json.Marshal(object{"root": "fixed", "flags": flags})
+	if err = cmp.Or(err, c.store.take(encoded)); err != nil {
 		panic(fmt.Errorf("flagsmesh: invalid fixed value: %w", err))
 	}
 	return c
@@ -154,14 +159,35 @@ func valueOr[T any](c *Client, key string, attributes Context, fallback T) T {
 
 // Evaluate returns the value with its variation and reason. Only Status.RemoteFlags use ctx.
 func (c *Client) Evaluate(ctx context.Context, key string, attributes Context) Evaluation {
-	return *c.evaluate(ctx, key, attributes)
+	evaluation := *c.evaluate(ctx, key, attributes)
+	evaluation.Value = copyOf(evaluation.Value)
+	return evaluation
+}
+
+// copyOf keeps a caller that changes a value from changing it for other users.
+func copyOf(value any) any {
+	switch typed := value.(type) {
+	case map[string]any:
+		copied := make(map[string]any, len(typed))
+		for name, item := range typed {
+			copied[name] = copyOf(item)
+		}
+		return copied
+	case []any:
+		copied := make([]any, len(typed))
+		for index, item := range typed {
+			copied[index] = copyOf(item)
+		}
+		return copied
+	}
+	return value
 }
 
 func (c *Client) evaluate(ctx context.Context, key string, attributes Context) (result *Evaluation) {
 	held := c.store.current.Load()
 	flag := held.Flags[key]
 	if flag == nil {
-		if held.root == "" {
+		if held.Root == "" {
 			return &notReady
 		}
 		c.countUnknown(key)
@@ -256,7 +282,7 @@ type Status struct {
 // Status returns the current status.
 func (c *Client) Status() Status {
 	held := c.store.current.Load()
-	status := Status{State: Ready, Root: held.root}
+	status := Status{State: c.State(), Root: held.Root}
 	for key, flag := range held.Flags {
 		if flag.NeedsNode {
 			status.RemoteFlags = append(status.RemoteFlags, key)
@@ -265,17 +291,38 @@ func (c *Client) Status() Status {
 	slices.Sort(status.RemoteFlags)
 	if c.follower != nil {
 		last := c.follower.published.Load()
-		status.Node, status.Warning, status.Err = last.node, last.warning, cmp.Or(last.err, c.remote.lastError())
-		if last.isIsolated || time.Now().After(last.freshUntil) {
-			status.State = Stale
-		}
-	}
-	if c.isClosed.Load() {
-		status.State = Closed
-	} else if held.root == "" {
-		status.State = Starting
+		status.Node, status.Warning, status.Err = c.follower.nodes.current(), last.Warning, cmp.Or(last.err, c.remote.lastError())
 	}
 	return status
+}
+
+// State returns the state of Status, without reading all flags.
+func (c *Client) State() State {
+	switch {
+	case c.isClosed.Load():
+		return Closed
+	case c.store.current.Load().Root == "":
+		return Starting
+	case c.follower == nil:
+		return Ready
+	}
+	if last := c.follower.published.Load(); last.State == Ready && time.Now().Before(last.freshUntil) {
+		return Ready
+	}
+	return Stale
+}
+
+// Refresh makes a client with Options.Serverless ask a node for changes. Status and the log report a failure.
+func (c *Client) Refresh(ctx context.Context) {
+	if c.follower == nil || !c.follower.options.Serverless {
+		return
+	}
+	select {
+	case c.refreshing <- struct{}{}:
+		defer func() { <-c.refreshing }()
+		c.follower.refresh(ctx)
+	case <-ctx.Done():
+	}
 }
 
 // Flush sends usage and events now. After a failure, the client sends them later.

@@ -13,11 +13,7 @@ import (
 
 func take(t *testing.T, c *Client, flags string) {
 	t.Helper()
-	ruleset := document{Root: "root"}
-	if err := json.Unmarshal([]byte(flags), &ruleset); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.store.take(&ruleset, nil); err != nil {
+	if err := c.store.take([]byte(`{"root": "test", ` + flags[1:])); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -7,10 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"math/rand/v2"
-	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -19,7 +16,7 @@ import (
 )
 
 const (
-	schema = "schema=3"
+	accepted = "schema=3;protocol=2"
 	// firstPatience is the timeout for the start of a stream. It doubles with each round in which all nodes fail.
 	firstPatience = 500 * time.Millisecond
 	patienceMax   = 10 * time.Second
@@ -29,50 +26,39 @@ const (
 	// shortLived is the time before which the end of a stream counts as a failure.
 	shortLived = 2 * time.Second
 	delayMax   = 5 * time.Second
-	// recheckInterval applies while the node is isolated, or the client is ahead of it or behind it.
-	recheckInterval = 5 * time.Second
-	staleAfter      = 5 * time.Second
-	// roundMin is the number of attempts in a round with one URL. A load balancer selects another node for each.
-	roundMin      = 3
-	eventBytesMax = 1 << 20
-	// failuresPerSide is the number of consecutive failures after which the client changes between near and distant nodes.
-	failuresPerSide = 2
-	// rest is the time for which a node that has failed comes last, even if it is near.
-	rest = 10 * time.Second
+	// searchInterval is the time after which a stale client looks for a better node again.
+	searchInterval = 5 * time.Second
+	staleAfter     = 5 * time.Second
+	eventBytesMax  = 256 << 20
 )
 
-// contact is the state of a follower that other goroutines can read.
+// contact is the condition of a client. The exported fields are those of the event "state".
 type contact struct {
-	node, warning string
-	err           error
-	isIsolated    bool
-	freshUntil    time.Time
+	State      State // Empty until a node has responded.
+	Warning    string
+	err        error
+	freshUntil time.Time
 }
 
-// follower keeps the store current. It follows the stream of one node, and moves to another one when it fails.
+// follower keeps the store current. One goroutine at a time uses it, and all can read published.
 type follower struct {
 	contact
 	published atomic.Pointer[contact]
 	// settled is closed when the client has flags of a node, or when waiting for them is useless.
-	settled           chan struct{}
-	settle            func()
-	options           Options
-	store             *store
-	transport         *transport
-	failedAt          map[string]time.Time // Has all known nodes.
-	distant           []string             // The nodes in other regions.
-	failures          int
-	hasLoaded         bool
-	position          position
-	saved             *snapshot
-	saveAt, recheckAt time.Time
+	settled          chan struct{}
+	settle           func()
+	options          Options
+	store            *store
+	transport        *transport
+	nodes            *nodes
+	failures         int
+	saved            *snapshot
+	saveAt, searchAt time.Time
 }
 
 func newFollower(options Options, s *store, t *transport) *follower {
-	f := &follower{options: options, store: s, transport: t, settled: make(chan struct{}), saved: s.current.Load()}
-	f.settle = sync.OnceFunc(func() { close(f.settled) })
-	f.know(options.URLs)
-	f.node = f.candidates()[0]
+	f := &follower{options: options, store: s, transport: t, nodes: newNodes(options), settled: make(chan struct{})}
+	f.settle, f.saved = sync.OnceFunc(func() { close(f.settled) }), s.current.Load()
 	f.publish()
 	return f
 }
@@ -82,66 +68,52 @@ func (f *follower) publish() {
 	f.published.Store(&copied)
 }
 
-func (f *follower) currentNode() string { return f.published.Load().node }
-
 func (f *follower) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		var err error
-		// The load after a failed round is also the poll for proxies that block streams.
-		if f.hasLoaded && f.rounds() == 0 {
-			err = f.follow(ctx, f.patience())
-		} else if err = f.load(ctx, false); err == nil {
-			err = f.follow(ctx, f.loadTimeout())
+		// A proxy can hold streams back.
+		node := f.nodes.current()
+		if f.State != "" && f.rounds() == 0 {
+			err = f.follow(ctx, node, f.patience(1))
+		} else if err = f.poll(ctx, node); err == nil {
+			err = f.follow(ctx, node, f.patience(4))
 		}
 		if f.save(); err != nil && ctx.Err() == nil {
-			pause(ctx, f.failOver(err))
+			pause(ctx, f.failOver(node, err))
 		}
 	}
 }
 
-func (f *follower) rounds() int { return min(f.failures/max(roundMin, len(f.failedAt)), 10) }
-
-func (f *follower) patience() time.Duration { return min(firstPatience<<f.rounds(), patienceMax) }
-
-func (f *follower) loadTimeout() time.Duration { return min(4*f.patience(), patienceMax) }
-
-// candidates returns the nodes in random order, but near ones first, and those that have failed last.
-func (f *follower) candidates() []string {
-	nodes := slices.Collect(maps.Keys(f.failedAt))
-	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	wantsNear := (f.failures-1)%(2*failuresPerSide) < failuresPerSide
-	rank := func(node string) (rank int) {
-		if time.Since(f.failedAt[node]) < rest {
-			rank += 2
-		}
-		if slices.Contains(f.distant, node) == wantsNear {
-			rank++
-		}
-		return rank
+// refresh replaces run in a serverless client.
+func (f *follower) refresh(ctx context.Context) {
+	if err := f.nodes.atAny(ctx, func(node string) error { return f.poll(ctx, node) }); err != nil {
+		f.freshUntil = time.Time{}
+		f.report(err)
+		f.publish()
+	} else if f.State != Ready {
+		f.nodes.leave(f.nodes.current(), 1)
 	}
-	slices.SortStableFunc(nodes, func(a, b string) int {
-		return cmp.Or(rank(a)-rank(b), f.failedAt[a].Compare(f.failedAt[b]))
-	})
-	return nodes
+}
+
+func (f *follower) rounds() int { return min(f.failures/max(roundMin, len(f.nodes.shuffled())), 10) }
+
+func (f *follower) patience(factor time.Duration) time.Duration {
+	return min(factor*firstPatience<<f.rounds(), patienceMax)
 }
 
 // failOver selects the next node, and returns the delay before the next attempt.
-func (f *follower) failOver(err error) time.Duration {
+func (f *follower) failOver(node string, err error) time.Duration {
 	f.failures++
-	f.failedAt[f.node] = time.Now()
 	if limit := time.Now().Add(staleAfter); limit.Before(f.freshUntil) {
 		f.freshUntil = limit
 	}
 	// The end of one stream is normal.
-	if isRefusedKey(err) || f.rounds() > 0 || !f.hasLoaded {
-		if f.err == nil || isRefusedKey(f.err) != isRefusedKey(err) {
-			f.options.Logger.Warn("cannot follow the changes of flags", "error", err)
-		}
-		f.err = err
+	if isRefusedKey(err) || f.rounds() > 0 || f.State == "" {
+		f.report(err)
 	}
-	f.node = f.candidates()[0]
+	f.nodes.leave(node, f.failures)
 	f.publish()
-	if isRefusedKey(err) || (f.store.current.Load().root != "" && f.failures >= len(f.failedAt)) {
+	if isRefusedKey(err) || (f.store.current.Load().Root != "" && f.failures >= len(f.nodes.shuffled())) {
 		f.settle()
 	}
 	delay := min(150*time.Millisecond<<f.rounds(), delayMax)
@@ -154,175 +126,114 @@ func (f *follower) failOver(err error) time.Duration {
 	return delay
 }
 
-func (f *follower) load(ctx context.Context, isWhole bool) error {
-	r := request{path: "/ruleset", timeout: f.loadTimeout(), headers: map[string]string{"Accept": "application/json;" + schema}}
-	// The cache can contain versions that the mesh has lost, so the first request is for all flags.
-	if isWhole = isWhole || !f.hasLoaded; !isWhole {
-		root := f.store.current.Load().root
-		r.query, r.headers["If-None-Match"] = map[string]string{"since": root}, strconv.Quote(root)
+func (f *follower) report(err error) {
+	if f.err == nil || isRefusedKey(f.err) != isRefusedKey(err) {
+		f.options.Logger.Warn("cannot follow the changes of flags", "error", err)
 	}
-	var received *document
-	header, err := f.transport.send(ctx, f.node, r, &received)
-	if err == nil && (received != nil || isWhole) {
-		err = f.store.take(cmp.Or(received, new(document)), header)
+	f.err = err
+}
+
+func (f *follower) request(path, mediaType string, timeout time.Duration) request {
+	return request{path: path, timeout: timeout, headers: map[string]string{
+		"Accept":          fmt.Sprintf("%s;%s;transient=%t", mediaType, accepted, f.options.Serverless),
+		"Last-Event-ID":   cmp.Or(f.store.current.Load().Position, "none"),
+		"Flags-Heartbeat": "true",
+	}}
+}
+
+func (f *follower) poll(ctx context.Context, node string) error {
+	var received json.RawMessage
+	header, err := f.transport.send(ctx, node, f.request("/ruleset", "application/json", f.patience(4)), &received)
+	if err == nil && received != nil {
+		err = f.store.take(received)
 	}
 	if err != nil {
 		return err
 	}
-	if !isWhole && f.store.isAhead && f.store.isComplete(header) {
-		return f.load(ctx, true)
+	state := contact{State: Ready, Warning: header.Get("Flags-Warning")}
+	if header.Get("Flags-Stale") != "" {
+		state.State = Stale
 	}
-	wasBehind := f.position.isBehind
-	if f.position.loaded(f.store.current.Load().root, header); f.position.isBehind && !wasBehind {
-		f.recheckAt = time.Now().Add(recheckInterval / 10)
-	}
-	warning := header.Get("Flags-Warning")
-	if warning != "" && warning != f.warning {
-		f.options.Logger.Warn("the node warns of a probable mistake", "warning", warning)
-	}
-	f.warning, f.hasLoaded = warning, true
-	f.learn(header)
-	f.noteContact(staleAfter)
+	f.nodes.learn(node, header)
+	f.noteState(state, silence)
 	return nil
 }
 
 // follow returns nil if the client has found a better node.
-func (f *follower) follow(ctx context.Context, timeout time.Duration) error {
-	stream, err := f.transport.open(ctx, f.node, request{
-		path:    "/stream",
-		timeout: timeout,
-		query:   map[string]string{"definitions": "true"},
-		headers: map[string]string{
-			"Accept":          "text/event-stream;" + schema,
-			"Last-Event-ID":   f.store.current.Load().root,
-			"Flags-Heartbeat": "true",
-		},
-	})
+func (f *follower) follow(ctx context.Context, node string, timeout time.Duration) error {
+	stream, err := f.transport.open(ctx, node, f.request("/stream", "text/event-stream", timeout))
 	if err != nil {
 		return err
 	}
 	defer stream.Close()
-	f.learn(stream.Header)
-	f.position = position{root: f.store.current.Load().root, announcedAt: time.Now()}
+	f.nodes.learn(node, stream.Header)
 	stream.timeout = silence
 	if ms, err := strconv.Atoi(stream.Header.Get("Flags-Heartbeat")); err == nil {
-		stream.timeout = max(missedHeartbeats*time.Duration(ms)*time.Millisecond, f.patience())
+		stream.timeout = max(missedHeartbeats*time.Duration(ms)*time.Millisecond, f.patience(1))
 	}
-	isIsolated, started, fields, lines := f.isIsolated, time.Now(), map[string]string{}, bufio.NewScanner(stream)
+	state, started, fields, lines := contact{}, time.Now(), map[string]string{}, bufio.NewScanner(stream)
 	lines.Buffer(nil, eventBytesMax)
 	for lines.Scan() {
 		if name, value, ok := strings.Cut(lines.Text(), ":"); ok {
 			fields[name] = strings.TrimSpace(value)
 			continue
 		}
-		if err := f.handle(ctx, fields["event"], []byte(fields["data"])); err != nil {
+		if err := f.handle(ctx, node, fields["event"], []byte(fields["data"]), &state); err != nil {
 			return err
 		}
-		// Behind a load balancer, other responses can come from other nodes than the stream.
-		isIsolated = isIsolated || fields["event"] == "isolated"
-		f.isIsolated = isIsolated
-		clear(fields)
-		f.noteContact(stream.timeout + staleAfter)
-		if time.Since(started) > shortLived {
+		if clear(fields); time.Since(started) > shortLived {
 			f.failures = 0
 		}
-		if f.recheck(ctx) {
+		if state.State != "" {
+			f.noteState(state, stream.timeout)
+		}
+		if state.State == Stale && f.findsBetterNode(ctx) {
 			return nil
 		}
 	}
-	return fmt.Errorf("the stream of %s has ended: %w", f.node, cmp.Or(lines.Err(), io.EOF))
+	return fmt.Errorf("the stream of %s has ended: %w", node, cmp.Or(lines.Err(), io.EOF))
 }
 
-func (f *follower) handle(ctx context.Context, event string, data []byte) error {
-	if event == "confirm" {
+func (f *follower) handle(ctx context.Context, node, event string, data []byte, state *contact) (err error) {
+	switch event {
+	case "flags":
+		err = f.store.take(data)
+	case "state":
+		*state = contact{}
+		err = json.Unmarshal(data, state)
+	case "confirm":
 		// The node repeats its question if the answer is lost.
-		_, _ = f.transport.send(ctx, f.node, request{path: "/stream", timeout: f.patience(), body: data}, nil)
+		_, _ = f.transport.send(ctx, node, request{path: "/stream", timeout: f.patience(1), body: data}, nil)
+	case "change", "resync", "isolated":
+		// The events of earlier releases have no content.
+		err = f.poll(ctx, node)
+		*state = f.contact
 	}
-	if event != "change" && event != "resync" {
-		return nil
-	}
-	var change struct {
-		Root    string
-		Flags   map[string]*string
-		Ruleset *document
-	}
-	if err := json.Unmarshal(data, &change); err != nil {
-		return err
-	}
-	for key, version := range change.Flags {
-		if version == nil {
-			f.store.noteDeleted(key)
-		}
-	}
-	f.position.announce(change.Root)
-	// Only a response shows whether a warning still applies.
-	if change.Ruleset == nil || f.warning != "" || f.position.isBehind {
-		return f.load(ctx, false)
-	}
-	return f.store.take(change.Ruleset, nil)
+	return err
 }
 
-// recheck reports whether the client leaves an isolated node. It stays if all others have failed.
-func (f *follower) recheck(ctx context.Context) bool {
-	if !(f.isIsolated || f.store.isAhead || f.position.isBehind) || time.Now().Before(f.recheckAt) {
+func (f *follower) findsBetterNode(ctx context.Context) bool {
+	if time.Now().Before(f.searchAt) {
 		return false
 	}
-	f.recheckAt = time.Now().Add(recheckInterval/2 + rand.N(recheckInterval))
-	if !f.isIsolated {
-		// The next check repeats a failed load.
-		_ = f.load(ctx, false)
-		return false
-	}
+	f.searchAt = time.Now().Add(searchInterval/2 + rand.N(searchInterval))
 	// An empty confirmation is the smallest request that every client may send.
-	probe := request{path: "/stream", timeout: f.patience(), body: []byte(`{"confirm":""}`)}
-	for _, node := range f.candidates()[:min(roundMin, len(f.failedAt))] {
-		if header, err := f.transport.send(ctx, node, probe, nil); err == nil && !isIsolated(header) {
-			f.node = node
+	probe, known := request{path: "/stream", timeout: f.patience(1), body: []byte(`{"confirm":""}`)}, f.nodes.shuffled()
+	for _, node := range known[:min(roundMin, len(known))] {
+		if header, err := f.transport.send(ctx, node, probe, nil); err == nil && header.Get("Flags-Stale") == "" {
+			f.nodes.moveTo(node)
 			return true
 		}
-		f.failedAt[node] = time.Now()
 	}
 	return false
 }
 
-func (f *follower) learn(header http.Header) {
-	f.isIsolated = isIsolated(header)
-	if f.options.DisableDiscovery || header.Values("Flags-Nodes") == nil {
-		return
+func (f *follower) noteState(state contact, timeout time.Duration) {
+	if state.Warning != "" && state.Warning != f.Warning {
+		f.options.Logger.Warn("the node warns of a probable mistake", "warning", state.Warning)
 	}
-	isSecure := func(node string) bool { return strings.HasPrefix(node, "https:") }
-	nodes := append([]string{f.node}, f.options.URLs...)
-	for _, node := range strings.Split(header.Get("Flags-Nodes"), ",") {
-		// A client with HTTPS never sends its key unencrypted.
-		if node = strings.TrimSpace(node); isNodeURL(node) && (isSecure(node) || !slices.ContainsFunc(f.options.URLs, isSecure)) {
-			nodes = append(nodes, node)
-		}
-	}
-	if slices.Contains(f.distant, f.node) {
-		// A distant node does not know what is near the client.
-		isNear := func(node string) bool {
-			_, isKnown := f.failedAt[node]
-			return isKnown && !slices.Contains(f.distant, node)
-		}
-		f.distant = slices.DeleteFunc(slices.Clone(nodes), isNear)
-	} else {
-		f.distant = strings.Fields(strings.ReplaceAll(header.Get("Flags-Distant-Nodes"), ",", " "))
-	}
-	f.know(nodes)
-}
-
-func (f *follower) know(nodes []string) {
-	failedAt := make(map[string]time.Time, len(nodes))
-	for _, node := range nodes {
-		failedAt[node] = f.failedAt[node]
-	}
-	f.failedAt = failedAt
-}
-
-func (f *follower) noteContact(freshFor time.Duration) {
-	f.err, f.freshUntil = nil, time.Now().Add(freshFor)
-	f.publish()
-	if time.Now().After(f.saveAt) {
+	f.contact = contact{State: state.State, Warning: state.Warning, freshUntil: time.Now().Add(timeout + staleAfter)}
+	if f.publish(); time.Now().After(f.saveAt) {
 		f.save()
 	}
 	f.settle()

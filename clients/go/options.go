@@ -33,6 +33,9 @@ type Options struct {
 	RemoteTimeout time.Duration
 	// ReportInterval is the maximum time between reports of usage and events. The default is one minute.
 	ReportInterval time.Duration
+	// Serverless is for functions, which run only during a request. The client has no goroutines and no stream.
+	// Call Refresh before each request, and Flush after it.
+	Serverless bool
 	// Transport sends the requests, for example with a private certificate authority.
 	Transport http.RoundTripper
 	// Logger receives warnings. The default is slog.Default().

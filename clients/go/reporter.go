@@ -42,7 +42,7 @@ type exposure struct {
 type reporter struct {
 	transport *transport
 	tallies   *engine.Tallies
-	node      func() string
+	nodes     *nodes
 	log       *slog.Logger
 	name      string
 	due       chan struct{}
@@ -61,9 +61,9 @@ type reporter struct {
 	unconfirmed []request
 }
 
-func newReporter(t *transport, tallies *engine.Tallies, node func() string) *reporter {
+func newReporter(t *transport, tallies *engine.Tallies, n *nodes) *reporter {
 	return &reporter{
-		transport: t, tallies: tallies, node: node, log: t.options.Logger,
+		transport: t, tallies: tallies, nodes: n, log: t.options.Logger,
 		name: fmt.Sprintf("%x", rand.Uint64()), seed: maphash.MakeSeed(),
 		due: make(chan struct{}, 1), sending: make(chan struct{}, 1),
 	}
@@ -192,7 +192,10 @@ func (r *reporter) prepare(path string, report map[string]any) {
 func (r *reporter) sendUnconfirmed(ctx context.Context) error {
 	for len(r.unconfirmed) > 0 {
 		var result struct{ Errors []any }
-		_, err := r.transport.send(ctx, r.node(), r.unconfirmed[0], &result)
+		err := r.nodes.atAny(ctx, func(node string) error {
+			_, err := r.transport.send(ctx, node, r.unconfirmed[0], &result)
+			return err
+		})
 		switch {
 		case isRefusedContent(err):
 			r.log.Warn("dropped a report that the node rejects", "error", err)

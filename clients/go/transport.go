@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 )
 
@@ -51,7 +52,6 @@ type request struct {
 	path    string
 	timeout time.Duration // The time without progress after which the request fails.
 	body    []byte
-	query   map[string]string
 	headers map[string]string
 }
 
@@ -79,6 +79,7 @@ type transport struct {
 	options  Options
 	client   http.Client
 	instance string
+	proxied  sync.Map // The hosts whose last direct request has failed.
 }
 
 func newTransport(options Options) *transport {
@@ -86,11 +87,33 @@ func newTransport(options Options) *transport {
 	t := &transport{options: options, instance: fmt.Sprintf("%.55s:%d", url.PathEscape(options.Instance), os.Getpid())}
 	if t.client.Transport = options.Transport; options.Transport == nil {
 		// With HTTP/2, a new stream would reuse the connection to a node that hangs.
-		t.client.Transport = &http.Transport{MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute}
+		t.client.Transport = &http.Transport{Proxy: t.proxyFor, MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Minute}
 	}
 	// A redirect could send the key to another host.
 	t.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return t
+}
+
+// proxyFor uses HTTPS_PROXY and its relatives second, because such a proxy often cannot reach internal servers.
+func (t *transport) proxyFor(sent *http.Request) (*url.URL, error) {
+	if _, ok := t.proxied.Load(sent.URL.Host); !ok {
+		return nil, nil
+	}
+	return http.ProxyFromEnvironment(sent)
+}
+
+// do sends a request. After a failure, the next one takes the other route, on a new connection.
+func (t *transport) do(sent *http.Request) (*http.Response, error) {
+	_, isProxied := t.proxied.Load(sent.URL.Host)
+	received, err := t.client.Do(sent)
+	if err != nil {
+		t.proxied.Store(sent.URL.Host, nil)
+		t.client.CloseIdleConnections()
+	}
+	if isProxied && (err != nil || received.StatusCode >= 400) {
+		t.proxied.Delete(sent.URL.Host)
+	}
+	return received, err
 }
 
 // send decodes the body of the response into result, unless the status is 304 or result is nil.
@@ -116,7 +139,7 @@ func (t *transport) open(ctx context.Context, node string, r request) (*response
 	opened.timer = time.AfterFunc(r.timeout, func() { cancel(errSilent) })
 	sent, err := t.newRequest(ctx, node, r)
 	if err == nil {
-		opened.Response, err = t.client.Do(sent)
+		opened.Response, err = t.do(sent)
 	}
 	if opened.timer.Stop(); err != nil {
 		cancel(nil)
@@ -137,9 +160,6 @@ func (t *transport) newRequest(ctx context.Context, node string, r request) (*ht
 	method, query := http.MethodGet, t.options.scope()
 	if r.body != nil {
 		method = http.MethodPost
-	}
-	for name, value := range r.query {
-		query.Set(name, value)
 	}
 	sent, err := http.NewRequestWithContext(ctx, method, node+r.path+"?"+query.Encode(), bytes.NewReader(r.body))
 	if err != nil {

@@ -99,8 +99,9 @@ function suiteOf(name: string, drawn: Ruleset, inputs: readonly Input[]): Suite 
     const { targetingKey, ...attributes } = context
     const received = targetingKey === undefined ? attributes : { ...attributes, targetingKey: String(targetingKey) }
     const results = flags.map(({ key }) => {
-      const { value, variation, reason, ruleId, errorCode } = ruleset.find(key)?.evaluate(received, nowMs) ?? {}
-      const text = JSON.stringify({ value, variation, reason, ruleId, errorCode })
+      const { value, variation, reason, ruleId, errorCode, subjectMissing } =
+        ruleset.find(key)?.evaluate(received, nowMs) ?? {}
+      const text = JSON.stringify({ value, variation, reason, ruleId, errorCode, subjectMissing })
       if (!indexes.has(text)) indexes.set(text, indexes.size)
       return indexes.get(text) as number
     })

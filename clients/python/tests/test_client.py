@@ -1,9 +1,12 @@
 import asyncio
 import time
+from collections import UserString
 from collections.abc import Iterator, Mapping
 from datetime import date, datetime, timezone
 from decimal import Decimal
 from enum import Enum, IntEnum
+from fractions import Fraction
+from ipaddress import ip_address
 from types import MappingProxyType
 from typing import Any
 from uuid import UUID
@@ -60,6 +63,11 @@ class Level(IntEnum):
         (datetime(2026, 1, 3), "after", "2026-01-01"),
         (date(2026, 1, 2), "before", "2026-01-03"),
         ({"a", "b"}, "arrayContainsAll", "a"),
+        ({"a": 1}.keys(), "in", "a"),
+        (range(3), "in", 2),
+        (UserString("pro"), "eq", "pro"),
+        (Fraction(1, 2), "eq", 0.5),
+        (ip_address("10.0.0.1"), "cidr", "10.0.0.0/8"),
         ((Plan.PRO,), "in", "pro"),
         (MappingProxyType({"a": (1,)}), "eqJson", {"a": [1]}),
         (float("nan"), "neq", 1),
@@ -68,6 +76,13 @@ class Level(IntEnum):
 )
 def test_rules_read_the_types_of_python(actual: object, op: str, value: object) -> None:
     assert client_with({"attribute": "a", "op": op, "values": [value]}).is_enabled("flag", {"a": actual})
+
+
+@pytest.mark.parametrize("attribute", ["user", "user.plan"])
+def test_a_value_without_json_causes_one_warning(attribute: str, caplog: pytest.LogCaptureFixture) -> None:
+    flags, user = client_with({"attribute": attribute, "op": "exists"}), type(attribute, (), {})()
+    assert [flags.is_enabled("flag", {"user": user}) for _ in range(2)] == [False, False]
+    assert caplog.messages == [f"a value of the type {attribute} has no form in JSON, and counts as missing"]
 
 
 def test_a_context_that_raises_gets_the_default() -> None:

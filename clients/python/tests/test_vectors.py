@@ -14,14 +14,15 @@ def differences_in(suite: dict[str, Any]) -> list[str]:
     store, now_ms = Store(), 0
     store.ruleset = Ruleset(definitions_in(suite), store.tallies, clock=lambda: now_ms)
     client = FlagsClient(store, None)
-    names = ("value", "variation", "reason", "ruleId", "errorCode")
+    names = ("value", "variation", "reason", "ruleId", "errorCode", "subjectMissing")
     results = [tuple(map(result.get, names)) for result in suite["results"]]
     differences = []
     for case in suite["cases"]:
         now_ms = case["nowMs"]
         for flag, index in zip(suite["flags"], case["results"], strict=True):
             own = client.evaluate(flag["key"], case["context"])
-            if (own.value, own.variation, own.reason, own.rule_id, own.error_code) != results[index]:
+            fields = (own.value, own.variation, own.reason, own.rule_id, own.error_code, own.subject_missing or None)
+            if fields != results[index]:
                 differences.append(f"{flag} returns {own}, not {results[index]}, for {case['context']} at {now_ms}")
     return differences
 

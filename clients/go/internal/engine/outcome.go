@@ -8,7 +8,6 @@ import (
 // Evaluation is the result of a flag for a context.
 type Evaluation struct {
 	// Value is a bool, float64, string, []any or map[string]any. It is nil if the default of the caller applies.
-	// Evaluations share it, so do not modify it.
 	Value any `json:"value"`
 	// Variation is the name of the value, or "" if there is none.
 	Variation string `json:"variation,omitempty"`
@@ -18,6 +17,8 @@ type Evaluation struct {
 	// ErrorCode is "" or an error code of OpenFeature, such as FLAG_NOT_FOUND.
 	ErrorCode    string `json:"errorCode,omitempty"`
 	ErrorDetails string `json:"errorDetails,omitempty"`
+	// SubjectMissing is true if a percentage has decided for a context without its subject, such as "targetingKey".
+	SubjectMissing bool `json:"subjectMissing,omitempty"`
 }
 
 // Failure returns an evaluation without a value.

@@ -71,7 +71,9 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 			if split.ErrorCode == "" && (fc.Experiment != nil || r.Guards != nil || r.Bandit != nil || r.WaitingSteps != nil) {
 				split.Exposed, split.Version = b.subject, fc.Version
 			}
-			shares = append(shares, share{end, split, fc.fixed(w.Variation, "DEFAULT", ruleID)})
+			unsplit := fc.fixed(w.Variation, "DEFAULT", ruleID)
+			unsplit.SubjectMissing = unsplit.ErrorCode == ""
+			shares = append(shares, share{end, split, unsplit})
 		}
 		return shares
 	}

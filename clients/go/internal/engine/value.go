@@ -5,10 +5,12 @@ package engine
 import (
 	"encoding"
 	"encoding/json"
+	"log/slog"
 	"math"
 	"reflect"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Context is the set of attributes of a subject.
@@ -85,10 +87,16 @@ func integerValue(integer int64) value {
 	return value{kind: kindNumber, number: float64(integer)}
 }
 
+// unreadableTypes are those of which the client has warned.
+var unreadableTypes sync.Map
+
 // encodedValue converts other types by their JSON. A value without JSON counts as missing.
 func encodedValue(raw any) value {
 	encoded, err := json.Marshal(raw)
 	if err != nil {
+		if _, isKnown := unreadableTypes.LoadOrStore(reflect.TypeOf(raw), nil); !isKnown {
+			slog.Warn("an attribute has no form in JSON, and counts as missing", "component", "flagsmesh", "error", err)
+		}
 		return value{}
 	}
 	decoder := json.NewDecoder(strings.NewReader(string(encoded)))

@@ -2,23 +2,26 @@ import asyncio
 import atexit
 import os
 import socket
+import ssl
+import time
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from os import getpid
 from pathlib import Path
-from ssl import SSLContext
-from typing import Any, Final, Literal, TypeVar
+from typing import Any, Final, Literal, SupportsFloat, TypeAlias, TypeVar
 
 from ._engine.flags import Flag
 from ._engine.outcomes import InvalidFlagError, Memo, NeedsNodeError, Outcome
 from ._evaluation import Context, Evaluation, Json, failure
+from ._hosts import after_patches
 from ._session import Session
 from ._settings import Settings
 from ._store import Store, log
 from ._transport import NodeError
 
 _Structure = TypeVar("_Structure", dict[str, Any], list[Any])
+_State: TypeAlias = Literal["starting", "ready", "stale", "closed"]
 
 _NO_CONTEXT: Final[Context] = {}
 _NOT_READY: Final = Evaluation(None, None, "DEFAULT", None, "PROVIDER_NOT_READY", "No node has sent the flags yet.")
@@ -26,11 +29,13 @@ _NOT_FOUND: Final = Evaluation(None, None, "DEFAULT", None, "FLAG_NOT_FOUND", "T
 _UNKNOWN_KEYS_MAX: Final = 1000
 """Counted keys without a flag, so that generated keys cannot fill the memory."""
 _KEY_CHARACTERS_MAX: Final = 128
+_CATCH_UP_SECONDS: Final = 3
+"""Time for which the first evaluations of a forked process wait for the changes since the flags of its parent."""
 
 
 @dataclass(frozen=True)
 class Status:
-    state: Literal["starting", "ready", "stale", "closed"]
+    state: _State
     """`starting`: evaluations return their defaults. `stale`: they use flags that can be outdated."""
     root: str | None
     """The version of the ruleset."""
@@ -45,13 +50,14 @@ class Status:
 class FlagsClient:
     """Evaluates flags in process. Create one with `connect`, and share it between threads, tasks and forks.
 
-    Evaluations never raise. They wait only for the flags in `status.remote_flags`.
+    Evaluations never raise. They wait only once after a fork, and for the flags in `status.remote_flags`.
     """
 
     def __init__(self, store: Store, session: Session | None) -> None:
         self._store = store
         self._session = session
-        self._pid = getpid()
+        self._pid: int | None = getpid()
+        """The process whose flags are current."""
         self._forked: dict[int, Session] = {}
         self._unknown_keys: set[str] = set()
         self._is_closed = False
@@ -70,7 +76,8 @@ class FlagsClient:
         instance: str | None = None,
         remote_timeout: float = 0.25,
         report_interval: float = 60,
-        ssl_context: SSLContext | None = None,
+        ssl_context: ssl.SSLContext | None = None,
+        serverless: bool = False,
     ) -> "FlagsClient":
         """Returns a client when a node has sent the flags, at the latest after `timeout`.
 
@@ -88,6 +95,8 @@ class FlagsClient:
             remote_timeout: Seconds to wait for a node that evaluates a flag of `status.remote_flags`.
             report_interval: Maximum seconds between reports of usage and events.
             ssl_context: For a private certificate authority.
+            serverless: For functions, which run only during a request. The client has no threads and no stream. Call
+                `refresh` before each request and `flush` after it. Both report failures only in `status` and the log.
         """
         settings = Settings(
             urls=tuple(url.strip().rstrip("/") for url in (urls.split(",") if isinstance(urls, str) else urls)),
@@ -100,6 +109,7 @@ class FlagsClient:
             remote_timeout=remote_timeout,
             report_interval=report_interval,
             ssl_context=ssl_context,
+            serverless=serverless,
         )
         store = Store()
         if settings.cache:
@@ -107,8 +117,10 @@ class FlagsClient:
         session = Session(settings, store)
         client = cls(store, session)
         _open_clients.add(client)
-        session.start()
-        if not session.follower.settled.wait(timeout) and timeout > 0:
+        if not session.start():
+            client._pid = None
+            session.follower.refresh()
+        elif not session.follower.settled.wait(timeout) and timeout > 0:
             log.warning("no node has sent the flags yet")
         return client
 
@@ -163,7 +175,7 @@ class FlagsClient:
         version = {"version": definition["version"]} if "version" in definition else {}
         return {**version, **definition.get("metadata", {})}
 
-    def track(self, event: str, context: Context, value: float | None = None) -> None:
+    def track(self, event: str, context: Context, value: SupportsFloat | None = None) -> None:
         """Records an event for experiments and guards. The client sends it in the background."""
         if session := self._own_session():
             session.reporter.add({"event": event} if value is None else {"event": event, "value": value}, context)
@@ -175,24 +187,27 @@ class FlagsClient:
 
     @property
     def status(self) -> Status:
-        session, root = self._own_session(), self._store.root
+        session, root, state = self._own_session(), self._store.root, self._state()
         remote_flags = tuple(sorted(key for key, flag in self._store.ruleset.flags.items() if flag.needs_node))
         if session is None:
-            return Status("closed" if self._is_closed else "ready", root, None, None, None, remote_flags)
-        follower = session.follower
-        return Status(
-            state="starting" if root is None else "ready" if follower.is_fresh else "stale",
-            root=root,
-            node=follower.node,
-            error=follower.error or session.remote.error,
-            warning=follower.warning,
-            remote_flags=remote_flags,
-        )
+            return Status(state, root, None, None, None, remote_flags)
+        error = session.follower.error or session.remote.error
+        return Status(state, root, session.nodes.current, error, self._store.warning, remote_flags)
+
+    def refresh(self) -> None:
+        """Asks a node for changes. Only a `serverless` client needs this. Reports a failure in `status` and the log."""
+        if session := self._own_session():
+            session.follower.refresh()
 
     def flush(self) -> None:
-        """Sends usage and events now. Raises NodeError if the node does not accept them, and sends them later."""
+        """Sends usage and events now. If no node accepts them, keeps them, and raises NodeError unless `serverless`."""
         if session := self._own_session():
-            session.reporter.flush()
+            try:
+                session.reporter.flush()
+            except NodeError as error:
+                if not session.settings.serverless:
+                    raise
+                session.follower.report(error)
 
     def close(self) -> None:
         """Sends the last reports and disconnects. Later evaluations use the last flags. Also runs at a normal exit."""
@@ -208,10 +223,17 @@ class FlagsClient:
     def __exit__(self, *_error: object) -> None:
         self.close()
 
+    def _state(self) -> _State:
+        if (session := self._session) is None:
+            return "closed" if self._is_closed else "ready"
+        if self._store.root is None:
+            return "starting"
+        return "ready" if time.monotonic() < session.follower.fresh_until else "stale"
+
     def _evaluate(self, key: str, context: Context | None) -> Evaluation:
         # Servers that fork in C, such as uWSGI, do not call the hooks of Python.
         if getpid() != self._pid:
-            self._own_session()
+            self._catch_up()
         flag = self._store.ruleset.flags.get(key)
         if flag is None:
             return self._unknown(key)
@@ -261,11 +283,22 @@ class FlagsClient:
         except Exception as error:
             return failure("GENERAL", f"Cannot evaluate the flag at a node: {error!r}")
 
+    def _catch_up(self) -> None:
+        """Waits for the stream of a forked process. No receipt has counted the process before."""
+        session = self._own_session()
+        if session and not session.settings.serverless:
+            if not session.start() or session.is_in_listener:
+                return
+            session.follower.settled.wait(_CATCH_UP_SECONDS if self._store.root is not None else 0)
+        self._pid = getpid()
+
     def _own_session(self) -> Session | None:
         """Returns the session of this process. Replaces an inherited one, without a lock that a fork could copy."""
         inherited, pid = self._session, getpid()
         if inherited is None or inherited.pid == pid:
-            self._pid = pid
+            # Without a master, the process that has loaded the application becomes a worker of uWSGI.
+            if inherited and self._pid is None:
+                inherited.start()
             return inherited
         created = Session(inherited.settings, self._store, inherited)
         session = self._forked.setdefault(pid, created)
@@ -282,6 +315,13 @@ class FlagsClient:
 _open_clients: Final[set[FlagsClient]] = set()
 
 
+def _after_fork() -> None:
+    for client in list(_open_clients):
+        if client._session:
+            client._session.transport.abandon()
+    after_patches(_reconnect_all)
+
+
 def _reconnect_all() -> None:
     for client in list(_open_clients):
         client._own_session()
@@ -296,4 +336,4 @@ def _close_all() -> None:
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_reconnect_all)
+    os.register_at_fork(after_in_child=_after_fork)

@@ -1,5 +1,5 @@
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 Context: TypeAlias = Mapping[str, Any]
@@ -21,6 +21,8 @@ class Evaluation:
     error_code: str | None = None
     """An error code of OpenFeature: FLAG_NOT_FOUND, PROVIDER_NOT_READY, PARSE_ERROR or GENERAL."""
     error_details: str | None = None
+    subject_missing: bool = field(default=False, compare=False, repr=False)
+    """True if a percentage has decided for a context without its subject, such as `targetingKey`."""
 
 
 def failure(code: str, details: str) -> Evaluation:

@@ -1,15 +1,15 @@
 import json
 import os
 import random
+import threading
 from collections import deque
-from collections.abc import Callable
 from contextlib import suppress
-from threading import Event, Lock
 from typing import Any, Final
 
 from ._engine.outcomes import Tallies
 from ._engine.values import context_json, to_json
 from ._evaluation import Context
+from ._nodes import Nodes
 from ._store import log
 from ._transport import NodeError, Request, Transport
 
@@ -27,10 +27,10 @@ _RETRY_SECONDS: Final = 2
 class Reporter:
     """Sends the counts and events of one process. Repeats a report until a node accepts it, and nodes count it once."""
 
-    def __init__(self, transport: Transport, tallies: Tallies, node: Callable[[], str], interval: float) -> None:
+    def __init__(self, transport: Transport, tallies: Tallies, nodes: Nodes, interval: float) -> None:
         self._transport = transport
         self._tallies = tallies
-        self._node = node
+        self._nodes = nodes
         self._interval = interval
         self._name = os.urandom(8).hex()
         self._sequence = 0
@@ -38,8 +38,8 @@ class Reporter:
         self._exposures: set[tuple[str, str | None, object]] = set()
         self._is_overflowing = False
         self._unconfirmed: Request | None = None
-        self._sending = Lock()
-        self._due, self._stopped = Event(), Event()
+        self._sending = threading.Lock()
+        self._due, self._stopped = threading.Event(), threading.Event()
 
     def expose(self, flag: str, variation: str | None, subject: object, context: Context) -> None:
         name = (flag, variation, subject)
@@ -52,9 +52,11 @@ class Reporter:
 
     def add(self, event: dict[str, Any], context: Context) -> None:
         try:
-            text = json.dumps(to_json(event) | {"context": context_json(context)}, separators=(",", ":"))
+            amount = {"value": float(event["value"])} if "value" in event else {}
+            content = to_json(event) | amount | {"context": context_json(context)}
+            text = json.dumps(content, separators=(",", ":"), allow_nan=False)
         except Exception as error:
-            log.warning("dropped an event with an unreadable context: %r", error)
+            log.warning("dropped an event with an unreadable context or value: %r", error)
             return
         if len(self._events) == _WAITING_EVENTS_MAX and not self._is_overflowing:
             self._is_overflowing = True
@@ -67,7 +69,8 @@ class Reporter:
         while not self._stopped.is_set():
             self._due.wait(self._interval * random.uniform(0.5, 1))
             self._due.clear()
-            if self._stopped.is_set():
+            # The threads of gevent survive a fork.
+            if self._stopped.is_set() or self._transport.is_abandoned:
                 return
             try:
                 self.flush()
@@ -114,10 +117,10 @@ class Reporter:
         self._send_unconfirmed()
 
     def _send_unconfirmed(self) -> None:
-        if self._unconfirmed is None:
+        if (report := self._unconfirmed) is None:
             return
         try:
-            _, response = self._transport.send(self._node(), self._unconfirmed)
+            _, response = self._nodes.at_any(lambda node: self._transport.send(node, report))
             if isinstance(response, dict) and response.get("malformed"):
                 log.warning("the node rejected invalid events: %s", response.get("errors"))
         except NodeError as error:

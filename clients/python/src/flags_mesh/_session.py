@@ -1,7 +1,9 @@
 import os
-from threading import Thread, current_thread
+import threading
 
 from ._follower import Follower
+from ._hosts import forks_without_hooks
+from ._nodes import Nodes
 from ._remote import RemoteEvaluator
 from ._reporter import Reporter
 from ._settings import Settings
@@ -16,17 +18,28 @@ class Session:
         self.pid = os.getpid()
         self.settings = settings
         self.transport = Transport(settings)
-        self.follower: Follower = Follower(settings, store, self.transport, earlier.follower if earlier else None)
-        self.reporter = Reporter(self.transport, store.tallies, self._node, settings.report_interval)
-        self.remote = RemoteEvaluator(self.transport, self._node, settings.remote_timeout)
-        self._following = Thread(target=self.follower.run, name="flags-mesh follower", daemon=True)
+        self.nodes: Nodes = earlier.nodes if earlier else Nodes(settings)
+        self.follower: Follower = Follower(settings, store, self.transport, self.nodes)
+        if earlier:
+            self.follower.fresh_until = earlier.follower.fresh_until
+        self.reporter = Reporter(self.transport, store.tallies, self.nodes, settings.report_interval)
+        self.remote = RemoteEvaluator(self.transport, lambda: self.nodes.current, settings.remote_timeout)
+        self._following = threading.Thread(target=self.follower.run, name="flags-mesh follower", daemon=True)
+        self._started = threading.Lock()
 
-    def _node(self) -> str:
-        return self.follower.node
+    def start(self) -> bool:
+        """Starts the threads once. Returns false if this process must have none."""
+        if self.settings.serverless or forks_without_hooks():
+            return False
+        if self._started.acquire(blocking=False):
+            self.follower.settled.clear()
+            self._following.start()
+            threading.Thread(target=self.reporter.run, name="flags-mesh reporter", daemon=True).start()
+        return True
 
-    def start(self) -> None:
-        self._following.start()
-        Thread(target=self.reporter.run, name="flags-mesh reporter", daemon=True).start()
+    @property
+    def is_in_listener(self) -> bool:
+        return self._following is threading.current_thread()
 
     def close(self) -> None:
         self.reporter.stop()
@@ -36,6 +49,6 @@ class Session:
             log.warning("dropped the last reports: %s", error)
         self.follower.stop()
         self.transport.close()
-        if self._following.is_alive() and self._following is not current_thread():
+        if self._following.is_alive() and not self.is_in_listener:
             # The follower writes the cache before it ends.
             self._following.join(timeout=2)

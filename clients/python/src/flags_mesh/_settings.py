@@ -1,6 +1,6 @@
+import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
-from ssl import SSLContext
 from typing import Final
 from urllib.parse import urlsplit
 
@@ -20,7 +20,8 @@ class Settings:
     instance: str
     remote_timeout: float
     report_interval: float
-    ssl_context: SSLContext | None
+    ssl_context: ssl.SSLContext | None
+    serverless: bool
 
     def __post_init__(self) -> None:
         if not self.urls:

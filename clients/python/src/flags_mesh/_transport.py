@@ -5,17 +5,24 @@ import gzip
 import os
 import socket
 import ssl
+import time
+import zlib
+from base64 import b64encode
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPMessage, HTTPResponse, HTTPSConnection
 from json import loads
 from typing import Any, Final, NamedTuple
-from urllib.parse import quote, urlencode, urlsplit
+from urllib.parse import SplitResult, quote, unquote, urlencode, urlsplit
+from urllib.request import getproxies_environment, proxy_bypass
 
 from ._settings import VERSION, Settings
 
 _CHUNK_BYTES: Final = 65_536
+_EVENT_BYTES_MAX: Final = 256 << 20
 _IDLE_CONNECTIONS_MAX: Final = 8
+_IDLE_SECONDS: Final = 5
+"""Gateways forget idle connections without closing them, as while a function is frozen."""
 
 
 class NodeError(Exception):
@@ -32,14 +39,14 @@ class Request(NamedTuple):
     timeout: float
     """Seconds without progress."""
     body: str | None = None
-    query: Mapping[str, str] = {}
     headers: Mapping[str, str] = {}
 
 
 class Stream(NamedTuple):
     headers: HTTPMessage
     socket: socket.socket
-    lines: Iterator[bytes]
+    events: Iterator[tuple[str, str]]
+    """The name and the data of each event. Both are empty for a comment."""
 
 
 class _UnlockedReader:
@@ -102,13 +109,16 @@ class Transport:
             # Nodes keep 64 characters.
             "flags-instance": f"{quote(settings.instance)[:55]}:{os.getpid()}",
             "content-type": "application/json",
+            "accept-encoding": "gzip",
         } | ({"x-api-key": settings.api_key} if settings.api_key else {})
-        self._idle: list[tuple[str, HTTPConnection]] = []
+        self._idle: list[tuple[str, HTTPConnection, float]] = []
+        self._proxies: dict[str, SplitResult | None] = {}
+        self.is_abandoned = False
         self._sockets: set[socket.socket] = set()
 
     def send(self, node: str, request: Request) -> tuple[HTTPMessage, Any]:
         """Returns the headers and the JSON of the response, or None if it has no body. Raises NodeError."""
-        with _as_node_error(node):
+        with self._failures_of(node):
             while connection := self._take_idle(node):
                 # The node may have closed it. Requests of the client are safe to repeat.
                 with suppress(ConnectionError, ssl.SSLEOFError):
@@ -117,12 +127,12 @@ class Transport:
 
     @contextmanager
     def stream(self, node: str, request: Request) -> Iterator[Stream]:
-        with _as_node_error(node):
+        with self._failures_of(node):
             connection = self._connect(node, request.timeout)
             sock = connection.sock
             try:
                 with self._begin(node, connection, request) as response:
-                    yield Stream(response.headers, sock, _lines(response))
+                    yield Stream(response.headers, sock, _events(response))
             finally:
                 self._sockets.discard(sock)
                 connection.close()
@@ -136,31 +146,52 @@ class Transport:
 
     def abandon(self) -> None:
         """Closes the copies of the connections in a forked process. The parent continues to use them."""
-        for sock in self._sockets:
-            with suppress(OSError):
-                os.close(sock.detach())
+        self.is_abandoned = True
+        while self._sockets:
+            if (descriptor := self._sockets.pop().detach()) >= 0:
+                os.close(descriptor)
 
     def _take_idle(self, node: str) -> HTTPConnection | None:
         """Returns an unused connection to the node. Closes those to other nodes that it finds first."""
         with suppress(IndexError):
             while True:
-                target, connection = self._idle.pop()
-                if target == node:
+                target, connection, since = self._idle.pop()
+                if target == node and time.time() - since < _IDLE_SECONDS:
                     return connection
                 self._sockets.discard(connection.sock)
                 connection.close()
         return None
 
+    @contextmanager
+    def _failures_of(self, node: str) -> Iterator[None]:
+        """Converts errors. After a failure at a proxy, the next attempt is direct."""
+        proxy = self._proxies.get(node)
+        try:
+            yield
+        except (NodeError, OSError, HTTPException, EOFError, ValueError, zlib.error) as error:
+            if proxy:
+                self._proxies[node] = None
+            if isinstance(error, NodeError):
+                raise
+            raise NodeError(f"Cannot use {node}: {error}") from error
+
     def _connect(self, node: str, timeout: float) -> HTTPConnection:
-        url = urlsplit(node)
-        host = url.netloc.rpartition("@")[2]
+        url, proxy = urlsplit(node), self._proxies.get(node)
+        host = _host_of(proxy or url)
         if url.scheme == "https":
             self._ssl_context = self._ssl_context or ssl.create_default_context()
             connection: HTTPConnection = HTTPSConnection(host, timeout=timeout, context=self._ssl_context)
+            if proxy:
+                connection.set_tunnel(_host_of(url), headers=_credentials_of(proxy))
         else:
             connection = HTTPConnection(host, timeout=timeout)
         connection.response_class = _Response
-        connection.connect()
+        try:
+            connection.connect()
+        except OSError:
+            # The proxy of a company often cannot reach its internal servers, so it comes second.
+            self._proxies[node] = _proxy_for(url)
+            raise
         self._sockets.add(connection.sock)
         return connection
 
@@ -174,15 +205,18 @@ class Transport:
             return response.headers, loads(body) if body else None
         finally:
             if is_reusable:
-                self._idle.append((node, connection))
+                self._idle.append((node, connection, time.time()))
             else:
                 self._sockets.discard(sock)
                 connection.close()
 
     def _begin(self, node: str, connection: HTTPConnection, request: Request) -> HTTPResponse:
-        target = f"{urlsplit(node).path}{request.path}?{urlencode({**self._settings.scope, **request.query})}"
+        url, proxy, headers = urlsplit(node), self._proxies.get(node), {**self._headers, **request.headers}
+        target = f"{url.path}{request.path}?{urlencode(self._settings.scope)}"
+        if proxy and url.scheme == "http":
+            target, headers = f"http://{_host_of(url)}{target}", headers | _credentials_of(proxy)
         body = request.body.encode() if request.body else None
-        connection.request("POST" if body else "GET", target, body, {**self._headers, **request.headers})
+        connection.request("POST" if body else "GET", target, body, headers)
         response = connection.getresponse()
         if response.status < 300 or response.status == 304:
             return response
@@ -193,12 +227,18 @@ class Transport:
         raise NodeError(message, response.status, int(retry_after) if retry_after.isdecimal() else 0)
 
 
-@contextmanager
-def _as_node_error(node: str) -> Iterator[None]:
-    try:
-        yield
-    except (OSError, HTTPException, EOFError, ValueError) as error:
-        raise NodeError(f"Cannot use {node}: {error}") from error
+def _host_of(url: SplitResult) -> str:
+    return url.netloc.rpartition("@")[2]
+
+
+def _proxy_for(url: SplitResult) -> SplitResult | None:
+    proxy = getproxies_environment().get(url.scheme)
+    return urlsplit(proxy if "://" in proxy else f"//{proxy}") if proxy and not proxy_bypass(_host_of(url)) else None
+
+
+def _credentials_of(proxy: SplitResult) -> dict[str, str]:
+    user = unquote(proxy.netloc.rpartition("@")[0])
+    return {"proxy-authorization": f"Basic {b64encode(user.encode()).decode()}"} if user else {}
 
 
 def _body_of(response: HTTPResponse) -> bytes:
@@ -206,11 +246,17 @@ def _body_of(response: HTTPResponse) -> bytes:
     return gzip.decompress(body) if response.headers.get("content-encoding") == "gzip" else body
 
 
-def _lines(response: HTTPResponse) -> Iterator[bytes]:
-    rest = b""
+def _events(response: HTTPResponse) -> Iterator[tuple[str, str]]:
+    is_gzip = response.headers.get("content-encoding") == "gzip"
+    decoder, line, fields = zlib.decompressobj(16 + zlib.MAX_WBITS), bytearray(), {}
     while chunk := response.read1(_CHUNK_BYTES):
-        *lines, rest = (rest + chunk).split(b"\n")
-        if len(rest) > 16 * _CHUNK_BYTES:
+        *ends, rest = (decoder.decompress(chunk) if is_gzip else chunk).split(b"\n")
+        for end in ends:
+            name, colon, value = (line + end).decode().partition(":")
+            line.clear()
+            fields[name] = value.strip()
+            if not colon:
+                yield fields.pop("event", ""), fields.pop("data", "")
+        line += rest
+        if len(line) > _EVENT_BYTES_MAX:
             raise ValueError("an event is too large")
-        for line in lines:
-            yield line.rstrip(b"\r")

@@ -1,35 +1,61 @@
 """A provider for OpenFeature. Needs the package `openfeature-sdk`."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, TypeAlias, TypeVar
 
 from openfeature.evaluation_context import EvaluationContext
 from openfeature.event import ProviderEventDetails
-from openfeature.exception import ErrorCode
+from openfeature.exception import ErrorCode, GeneralError, ProviderFatalError
 from openfeature.flag_evaluation import FlagResolutionDetails, Reason
 from openfeature.provider import AbstractProvider, Metadata
 from openfeature.track import TrackingEventDetails
 
 from ._client import FlagsClient
 from ._evaluation import Context, Evaluation
+from ._transport import NodeError
 
 _Value = TypeVar("_Value")
 _Context: TypeAlias = EvaluationContext | None
 
 
 class FlagsMeshProvider(AbstractProvider):
-    """Evaluates with a client, and closes it at its shutdown. `client.status` has the state of the connection."""
+    """Evaluates with a client, which its caller closes."""
 
     def __init__(self, client: FlagsClient) -> None:
         super().__init__()
         self._client = client
-        client.on_change(lambda keys: self.emit_provider_configuration_changed(ProviderEventDetails(keys)))
+        self._signaled = "starting"
 
     def get_metadata(self) -> Metadata:
         return Metadata(name="flags-mesh")
 
+    def initialize(self, evaluation_context: EvaluationContext) -> None:
+        """Fails without flags. The provider becomes ready when a node sends them."""
+        self._signaled = "starting" if self._client._state() == "starting" else "ready"
+        self._client._store.listeners.append(self._on_change)
+        self._client._store.contact_listeners.append(self._on_contact)
+        if self._signaled == "starting":
+            error = self._client.status.error or NodeError("No node has sent the flags yet.")
+            raise (ProviderFatalError if error.status in (401, 403) else GeneralError)(str(error))
+
     def shutdown(self) -> None:
-        self._client.close()
+        with suppress(ValueError):
+            self._client._store.listeners.remove(self._on_change)
+            self._client._store.contact_listeners.remove(self._on_contact)
+        # The client keeps the reports that no node accepts.
+        with suppress(NodeError):
+            self._client.flush()
+
+    def _on_change(self, keys: list[str]) -> None:
+        self.emit_provider_configuration_changed(ProviderEventDetails(keys))
+
+    def _on_contact(self) -> None:
+        earlier, self._signaled = self._signaled, self._client._state()
+        if earlier != self._signaled == "ready":
+            self.emit_provider_ready(ProviderEventDetails())
+        elif earlier != self._signaled == "stale":
+            self.emit_provider_stale(ProviderEventDetails(message="The flags can be outdated."))
 
     def track(
         self,
@@ -106,6 +132,9 @@ class FlagsMeshProvider(AbstractProvider):
         if evaluation.error_code:
             code = ErrorCode.__members__.get(evaluation.error_code, ErrorCode.GENERAL)
             return FlagResolutionDetails(default, code, evaluation.error_details, Reason.ERROR)
+        if evaluation.subject_missing:
+            message = "The context lacks the subject of the rollout: targetingKey, or the attributes in bucketBy."
+            return FlagResolutionDetails(default, ErrorCode.TARGETING_KEY_MISSING, message, Reason.ERROR)
         value = default if evaluation.value is None else convert(evaluation.value)
         if value is None and evaluation.value is not None:
             message = f'The variation "{evaluation.variation}" has another type.'

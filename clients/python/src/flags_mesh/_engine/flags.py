@@ -192,7 +192,7 @@ class FlagCompiler(ConditionCompiler):
             _Stage(
                 ends=[round(end, 1) for end in accumulate(weight["weight"] for weight in step["weights"])][:-1],
                 split=self._shares(step["weights"], "SPLIT", rule_id, subject if is_compared else None),
-                unsplit=self._shares(step["weights"], "DEFAULT", rule_id, None),
+                unsplit=[_without_subject(share) for share in self._shares(step["weights"], "DEFAULT", rule_id, None)],
             )
             for step in [rollout, *rollout.get("schedule", ())]
         ]
@@ -240,6 +240,15 @@ class _Stage:
     split: list[Decide]
     unsplit: list[Decide]
     """The shares for contexts without a subject."""
+
+
+def _without_subject(share: Decide) -> Decide:
+    try:
+        outcome = share({}, {})
+    except InvalidFlagError:
+        return share
+    marked = replace(outcome, evaluation=replace(outcome.evaluation, subject_missing=True))
+    return lambda _context, _memo: marked
 
 
 def _starts(schedule: list[dict[str, Any]]) -> list[float]:

@@ -6,10 +6,9 @@ import re
 from collections.abc import Callable, Iterable
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
-import re2
-
 from .addresses import to_address, to_block
-from .values import is_number, to_exact_number, to_instant, to_number, utf8, utf16
+from .patterns import Pattern
+from .values import is_number, to_exact_number, to_instant, to_number, utf16
 from .versions import compile_range, to_version
 
 Clock: TypeAlias = Callable[[], int]
@@ -112,15 +111,9 @@ def _contains_all(operands: Operands) -> Compare:
 
 
 def _matches(operands: Operands) -> Compare:
-    options = re2.Options()
-    options.case_sensitive = not operands.ignores_case
-    options.log_errors = False
-    options.never_capture = True
-    patterns = [re2.compile(utf8(value), options) for value in operands.values]
+    patterns = [Pattern(value, operands.ignores_case) for value in operands.values]
     return _comparing(
-        lambda value: utf8(value) if type(value) is str else None,
-        lambda text, pattern: pattern.search(text) is not None,
-        patterns,
+        lambda value: value if type(value) is str else None, lambda text, pattern: pattern.occurs_in(text), patterns
     )
 
 

@@ -1,11 +1,14 @@
 """Reads attributes as a node does, which receives them as JSON and computes with the types of JavaScript."""
 
+import logging
 import math
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sized
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
+from functools import lru_cache
+from ipaddress import IPv4Address, IPv6Address
 from typing import Any, Final, TypeAlias
 from uuid import UUID
 
@@ -45,7 +48,27 @@ def to_json(value: Any) -> Any:
         return {str(name): to_json(item) for name, item in value.items()}
     if isinstance(value, datetime):
         return (value if value.tzinfo else value.astimezone()).isoformat()
-    return str(value) if isinstance(value, str | date | Decimal | UUID) else None
+    # The lazy strings of Django have the methods of a string.
+    if isinstance(value, str | date | Decimal | UUID | IPv4Address | IPv6Address) or hasattr(kind, "casefold"):
+        return str(value)
+    # The arrays and scalars of NumPy.
+    if hasattr(kind, "tolist"):
+        return to_json(value.tolist())
+    if hasattr(kind, "__float__"):
+        return to_json(float(value))
+    # `isinstance` would also accept a lazy object for any value, because it defines all of these methods.
+    wrapped = value.__class__
+    if issubclass(wrapped, Sized) and issubclass(wrapped, Iterable) and not issubclass(wrapped, bytes | bytearray):
+        return [to_json(item) for item in value]
+    _warn_of(wrapped.__qualname__)
+    return None
+
+
+@lru_cache(maxsize=1000)
+def _warn_of(type_name: str) -> None:
+    logging.getLogger("flags_mesh").warning(
+        "a value of the type %s has no form in JSON, and counts as missing", type_name
+    )
 
 
 def context_json(context: Context) -> dict[str, Any]:
@@ -74,6 +97,8 @@ def compile_attribute(name: str) -> Read:
         value: Any = context
         for step in steps:
             if type(value) is not dict and not isinstance(value, Mapping):
+                # Warns of an object whose attributes the path cannot read.
+                to_json(value)
                 return None
             value = value.get(step)
         return to_json(value)

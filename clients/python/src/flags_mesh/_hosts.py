@@ -1,0 +1,27 @@
+"""Servers that fork or patch the interpreter after they have loaded the application.
+
+gevent replaces names in `threading` and `ssl`, so this package imports only these modules, and no names from them.
+"""
+
+import os
+import sys
+from collections.abc import Callable
+from importlib import import_module
+
+
+def forks_without_hooks() -> bool:
+    """True while uWSGI loads the application. Its workers hang if another thread runs during their fork."""
+    uwsgi = sys.modules.get("uwsgi")
+    if uwsgi is None or not hasattr(uwsgi, "worker_id"):
+        return False
+    return uwsgi.worker_id() == 0 and uwsgi.masterpid() in (0, os.getpid())
+
+
+def after_patches(start: Callable[[], object]) -> None:
+    """Calls `start` now, or when gevent has patched the process. Earlier threads and locks would fail afterwards."""
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is None or monkey.is_module_patched("threading"):
+        start()
+        return
+    events = import_module("gevent.events")
+    events.subscribers.append(lambda event: isinstance(event, events.GeventDidPatchAllEvent) and start())
