@@ -15,6 +15,7 @@ export PYTHONPYCACHEPREFIX="$work/pycache"
 check() { "$@" || { echo "Failed: $*" >&2; status=1; }; }
 within() { (cd "$1" && "${@:2}"); }
 
+need_history
 install_client_services clients/python/requirements.txt
 node_modules/.bin/node scripts/build.mjs client
 evaluations=1000000
@@ -44,7 +45,7 @@ install_as_documented() {
 }
 
 check_python() {
-  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/e2e/clients/service docs/examples/python bench/languages)
+  local PATH="$work/venv/bin:$PATH" sources=(clients/python test/e2e/clients/service docs/examples/{python,hosts} bench/languages)
   check ruff format --no-cache --check --config clients/python/pyproject.toml "${sources[@]}"
   check ruff check --no-cache --config clients/python/pyproject.toml "${sources[@]}"
   check within clients/python mypy --cache-dir "$work/mypy" src tests "$root"/{test/e2e/clients/service,docs/examples/python}/*.py

@@ -29,7 +29,6 @@ test.each([
   for (let i = 0; i < 12; i++) clients.push(await connect({ urls: [balancer.url], apiKey: adminKey, ...nameOf(i) }))
   for (const client of clients) client.on('error', () => undefined)
   const env = { FLAGS_URL: balancer.url, FLAGS_API_KEY: adminKey }
-  // The clients load a flag of this size, because it does not fit an event.
   const users = Array.from({ length: 100 }, () => [crypto.randomUUID(), 'on'])
   const steps = [
     ['off', async () => undefined],

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, request } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
 import { checkOut } from '../../support/check-out.ts'
@@ -21,11 +21,28 @@ export async function call({ url }: { readonly url: string }, method: string, pa
  * Starts three nodes with the flag `pay`, behind a balancer with round robin. Like nginx, it tries the next node after
  * 503. With `FLAGS_TEST_REVISION`, the nodes run another revision.
  */
-export async function startService({ args = [], ...options }: Partial<RelayedMeshOptions> = {}) {
+export async function startService({
+  args = [],
+  isBalanced = true,
+  ...options
+}: Partial<RelayedMeshOptions> & { readonly isBalanced?: boolean } = {}) {
   let requests = 0
-  const balancer = { url: '', choose: (_request: IncomingMessage) => requests++ }
+  const used = new Set<Socket>()
+  let forgotten = new Set<Socket>()
+  const balancer = {
+    url: '',
+    holdsStreams: false,
+    choose: (_request: IncomingMessage) => requests++,
+    closeConnections: (): void => server.closeAllConnections(),
+    /** Ignores further requests on the open connections, as a gateway does after a long pause. */
+    forgetConnections() {
+      forgotten = new Set(used)
+    },
+  }
   const server = createServer(async (incoming, outgoing) => {
-    const { method, url } = incoming
+    const { method, url, socket } = incoming
+    if (forgotten.has(socket) || (balancer.holdsStreams && incoming.headers.accept?.includes('event-stream'))) return
+    used.add(socket)
     const body = await buffer(incoming).catch(() => '')
     const headers = { ...incoming.headers, 'x-forwarded-for': '127.0.0.1' }
     const first = balancer.choose(incoming)
@@ -49,7 +66,7 @@ export async function startService({ args = [], ...options }: Partial<RelayedMes
     count: 3,
     ...(revision ? { root: checkOut(revision) } : { program: builtServer }),
     env: { FLAGS_ADMIN_KEY: adminKey },
-    args: ['--public-url', balancer.url, ...args],
+    args: isBalanced ? ['--public-url', balancer.url, ...args] : args,
     ...options,
   })
   onTestFinished(() => {

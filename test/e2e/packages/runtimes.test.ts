@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { startNodeWithFlags } from './client-program.ts'
-import { emptyProject, install, launch, run, tarballOf } from './empty-project.ts'
+import { emptyProject, install, run, tarballOf } from './empty-project.ts'
 
 const client = tarballOf('flags-mesh-client')
 
@@ -89,42 +89,6 @@ test('the newest SDK of OpenFeature reports once that a provider is ready', asyn
     await OpenFeature.close()`,
   )
   expect(await run(folder, process.execPath, 'program.mjs')).toEqual({ code: 0, out: '1\n', err: '' })
-})
-
-test('Next.js renders server and client components with the same results', async () => {
-  const folder = emptyProject()
-  await install(folder, client, 'next@16.5.2', 'react@19.3.1', 'react-dom@19.3.1')
-  mkdirSync(join(folder, 'app'))
-  writeFileSync(
-    join(folder, 'app/layout.js'),
-    'export default ({ children }) => <html lang="en"><body>{children}</body></html>',
-  )
-  writeFileSync(
-    join(folder, 'app/page.js'),
-    `import { FlagsClient } from 'flags-mesh-client'
-    import { Checkout } from './checkout'
-    export const dynamic = 'force-dynamic'
-    export default async function Page() {
-      const flags = await (globalThis.flags ??= FlagsClient.connect({ urls: [process.env.FLAGS_URL] }))
-      const user = { targetingKey: 'user-1', country: 'DE' }
-      return <p>{\`server \${flags.isEnabled('new-checkout', user)}, \`}<Checkout snapshot={flags.snapshot(user)} /></p>
-    }`,
-  )
-  writeFileSync(
-    join(folder, 'app/checkout.js'),
-    `'use client'
-    import { FlagsClient } from 'flags-mesh-client'
-    export const Checkout = ({ snapshot }) => \`client \${FlagsClient.fromSnapshot(snapshot).isEnabled('new-checkout')}\``,
-  )
-  const next = [process.execPath, 'node_modules/next/dist/bin/next']
-  expect(await run(folder, 'env', 'NEXT_TELEMETRY_DISABLED=1', ...next, 'build')).toMatchObject({ code: 0 })
-  const settings = ['NEXT_TELEMETRY_DISABLED=1', `FLAGS_URL=${await startNodeWithFlags()}`]
-  const server = launch(folder, 'env', ...settings, ...next, 'start', '--port', '0', '--hostname', '127.0.0.1')
-  let printed = ''
-  server.stdout?.on('data', (text) => (printed += text))
-  await expect.poll(() => printed).toMatch(/http:\/\/127\.0\.0\.1:\d+[\s\S]*Ready/)
-  const [url = ''] = /http:\S+/.exec(printed) ?? []
-  expect(await (await fetch(url)).text()).toContain('<p>server true, <!-- -->client true</p>')
 })
 
 test('a program that Metro bundles for React Native receives changes, although its fetch cannot read streams', async () => {

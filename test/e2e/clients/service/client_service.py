@@ -1,12 +1,19 @@
-"""A FastAPI service for tests. main.go is the same in Go, and client-service.ts starts both."""
+"""The service of the contract, with FastAPI. See ../README.md."""
 
 import json
 import os
+from copy import deepcopy
 from typing import Any
 
 from fastapi import FastAPI
+from openfeature import api
+from openfeature.evaluation_context import EvaluationContext
+from openfeature.event import ProviderEvent
+from openfeature.exception import OpenFeatureError
+from openfeature.track import TrackingEventDetails
 
 from flags_mesh import FlagsClient
+from flags_mesh.openfeature import FlagsMeshProvider
 
 options = json.loads(os.environ["CLIENT_OPTIONS"])
 flags = FlagsClient.connect(
@@ -16,14 +23,16 @@ flags = FlagsClient.connect(
     discover=options.get("discover", True),
     remote_timeout=options["remoteTimeoutMs"] / 1000,
     report_interval=1,
+    serverless=options.get("serverless", False),
 )
+changed: list[str] = []
 app = FastAPI()
 
 
 def print_changes(keys: list[str]) -> None:
     for key in keys:
         if key.endswith("-export"):
-            os.write(1, f"{os.getpid()} {key} {json.dumps(flags.is_enabled(key))}\n".encode())
+            os.write(1, f"{os.getpid()} {key} {json.dumps(flags.is_enabled(key, {'targetingKey': 'ann'}))}\n".encode())
 
 
 flags.on_change(print_changes)
@@ -32,7 +41,10 @@ flags.on_change(print_changes)
 @app.post("/evaluate")
 async def evaluate(body: dict[str, Any]) -> Any:
     result = await flags.evaluate_async(body["flag"], body["context"])
-    return {"value": result.value, "variation": result.variation, "errorCode": result.error_code}
+    response = {"value": deepcopy(result.value), "variation": result.variation, "errorCode": result.error_code}
+    if isinstance(result.value, dict):
+        result.value["color"] = "red"
+    return response
 
 
 @app.post("/track")
@@ -43,4 +55,50 @@ def track(body: dict[str, Any]) -> None:
 @app.post("/status")
 def status() -> Any:
     now = flags.status
-    return {"state": now.state, "node": now.node, "error": str(now.error or ""), "remoteFlags": now.remote_flags}
+    return {"state": now.state, "node": now.node, "error": str(now.error or ""), "warning": now.warning}
+
+
+@app.post("/call")
+async def call(body: dict[str, Any]) -> Any:
+    flags.refresh()
+    try:
+        return await evaluate(body)
+    finally:
+        flags.flush()
+
+
+@app.post("/provider/start")
+def start_provider() -> Any:
+    api.add_handler(
+        ProviderEvent.PROVIDER_CONFIGURATION_CHANGED, lambda event: changed.extend(event.flags_changed or ())
+    )
+    try:
+        api.set_provider_and_wait(FlagsMeshProvider(flags))
+    except OpenFeatureError:
+        return {"started": False}
+    return {"started": True}
+
+
+@app.post("/provider/status")
+def provider_status() -> Any:
+    return {"status": api.get_client().get_provider_status(), "changed": changed}
+
+
+@app.post("/provider/evaluate")
+def provider_evaluate(body: dict[str, Any]) -> Any:
+    details = api.get_client().get_boolean_details(body["flag"], True, user_in(body))
+    return {"value": details.value, "errorCode": details.error_code}
+
+
+@app.post("/provider/track")
+def provider_track(body: dict[str, Any]) -> None:
+    api.get_client().track(body["event"], user_in(body), TrackingEventDetails(body["value"]))
+
+
+@app.post("/provider/stop")
+def stop_provider() -> None:
+    api.shutdown()
+
+
+def user_in(body: dict[str, Any]) -> EvaluationContext:
+    return EvaluationContext(body["context"].get("targetingKey"))

@@ -1,4 +1,4 @@
-// A service for tests. client_service.py is the same in Python, and client-service.ts starts both.
+// The service of the contract. See ../README.md.
 package main
 
 import (
@@ -49,18 +49,32 @@ func main() {
 	flags.OnChange(func(keys []string) {
 		for _, key := range keys {
 			if strings.HasSuffix(key, "-export") {
-				fmt.Println(os.Getpid(), key, flags.IsEnabled(key, nil))
+				fmt.Println(os.Getpid(), key, flags.IsEnabled(key, flagsmesh.Context{"targetingKey": "ann"}))
 			}
 		}
 	})
-	route("/evaluate", func(ctx context.Context, b body) any { return flags.Evaluate(ctx, b.Flag, b.Context) })
+	evaluate := func(ctx context.Context, b body) any {
+		evaluation := flags.Evaluate(ctx, b.Flag, b.Context)
+		response, _ := json.Marshal(evaluation)
+		if object, ok := evaluation.Value.(map[string]any); ok {
+			object["color"] = "red"
+		}
+		return json.RawMessage(response)
+	}
+	route("/evaluate", evaluate)
+	route("/call", func(ctx context.Context, b body) any {
+		flags.Refresh(ctx)
+		defer flags.Flush(ctx)
+		return evaluate(ctx, b)
+	})
+	providerRoutes(flags)
 	route("/track", func(_ context.Context, b body) any {
 		flags.TrackValue(b.Event, b.Context, b.Value)
 		return nil
 	})
 	route("/status", func(context.Context, body) any {
 		now := flags.Status()
-		return map[string]any{"state": now.State, "node": now.Node, "error": fmt.Sprint(now.Err), "remoteFlags": now.RemoteFlags}
+		return map[string]any{"state": now.State, "node": now.Node, "error": fmt.Sprint(now.Err), "warning": now.Warning}
 	})
 	log.Fatal(http.ListenAndServe(os.Args[1], nil))
 }

@@ -1,0 +1,318 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { lastRelease } from '../../compatibility/recordings.ts'
+import { checkOut } from '../../support/check-out.ts'
+import { makeDirectory, runMain } from '../../support/cluster/node-process.ts'
+import { adminKey, call, cutOff, startService as startNodes } from '../one-server/testbed.ts'
+import { ClientGroup } from './client-group.ts'
+import { type ClientService, contractLanguages } from './client-service.ts'
+
+const ann = { targetingKey: 'ann' }
+const on = { enabled: true }
+const half = {
+  rolloutPercentage: 50,
+  experiment: { control: 'off', events: [{ name: 'buy', kind: 'conversion', better: 'up' }] },
+}
+const onlyIf = (condition: object) => ({
+  ...on,
+  rules: [{ if: condition, serve: { variation: 'on' } }],
+  fallthrough: { variation: 'off' },
+})
+const ids = (count: number) => Array.from({ length: count }, () => crypto.randomUUID())
+
+const flag =
+  (key: string, context: object = ann) =>
+  (service: ClientService) =>
+    service.evaluate(key, context)
+const route =
+  (path: string, body = {}) =>
+  (service: ClientService) =>
+    service.post(path, body)
+const status = route('/status')
+
+async function startBalanced(options: Parameters<typeof startNodes>[0] = {}) {
+  const { mesh, balancer } = await startNodes({ count: 1, ...options })
+  const first = mesh.node(0)
+  async function send(method: string, path: string, body?: object, node = first) {
+    const response = await call(node, method, path, body)
+    expect(response.status, JSON.stringify(response.body)).toBeLessThan(300)
+    return response.body
+  }
+  return {
+    mesh,
+    balancer,
+    send,
+    client: { urls: [balancer.url], apiKey: adminKey },
+    run: (...args: string[]) => runMain(args, { FLAGS_URL: first.url, FLAGS_API_KEY: adminKey }),
+    moveClientsTo(index: number) {
+      balancer.choose = () => index
+      balancer.closeConnections()
+    },
+    async experiment() {
+      const { subjects, events } = await send('GET', '/flags/half/experiment')
+      const variations: { outcomes: number }[] = events[0].variations
+      return { subjects, outcomes: variations.reduce((sum, { outcomes }) => sum + outcomes, 0) }
+    },
+  }
+}
+
+describe('a client', () => {
+  test.for([
+    ['nodes behind round robin', () => ({ count: 3, delayMs: () => 20 })],
+    ['a node with workers', () => ({ args: ['--workers', '2'] })],
+    ['a node of the last release', () => ({ root: checkOut(lastRelease), program: undefined })],
+  ] as const)('follows changes of any size at %s, and confirms only what it serves', async ([, options]) => {
+    const { send, client, run } = await startBalanced(options())
+    await send('PUT', '/segments/staff', { included: ['bob'] })
+    await send('PUT', '/flags/menu', onlyIf({ segment: 'staff' }))
+    await send('PUT', '/flags/button', { ...on, prerequisites: [{ flag: 'menu', variations: ['on'] }] })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('button'), { value: false })
+    for (const size of [1, 500, 20_000]) {
+      await send('PUT', '/segments/staff', { included: ['ann', ...ids(size)] })
+      await group.expectSoon(flag('button'), { value: true })
+      await send('PUT', '/segments/staff', { included: ids(size) })
+      await group.expectSoon(flag('button'), { value: false })
+    }
+    await send('PUT', '/flags/menu', {
+      ...on,
+      overrides: { targetingKey: Object.fromEntries(ids(300).map((id) => [id, 'on'])) },
+    })
+    await group.expectSoon(flag('button'), { value: true })
+    const { code, out, err } = await run('off', 'menu', '--wait')
+    expect([code, out + err]).toEqual([0, expect.stringContaining(`${group.clients} of ${group.clients}`)])
+    await group.expectNow(flag('button'), { value: false })
+    await send('DELETE', '/flags/button')
+    await group.expectSoon(flag('button'), { errorCode: 'FLAG_NOT_FOUND' })
+  })
+
+  test('calls its listeners without an evaluation, and never with half of a write', async () => {
+    const { send, client } = await startBalanced({ count: 3, delayMs: () => 20 })
+    const isOn = (key: string) => ({ flag: key, variations: ['on'] })
+    const serving = (value: boolean) => ({ ...on, fallthrough: { variation: value ? 'on' : 'off' } })
+    await send('PUT', '/flags/new', serving(false))
+    const group = await ClientGroup.start(client)
+    await send(
+      'PUT',
+      '/flags/one-export',
+      onlyIf({ any: [{ all: [isOn('pay'), { not: isOn('new') }] }, { all: [isOn('new'), { not: isOn('pay') }] }] }),
+    )
+    for (const isNew of [true, false, true])
+      await send('PATCH', '/flags', { pay: serving(!isNew), new: serving(isNew) })
+    await send('PUT', '/flags/last-export', on)
+    await group.expectSoon((service) => service.processesWith('last-export', true) === service.clients, true)
+    await group.expectNow((service) => service.valuesOf('one-export'), ['true'])
+  })
+
+  test('never goes back at a node that lacks writes, is stale there, and takes its switch-offs', async () => {
+    const { mesh, balancer, send, client, moveClientsTo } = await startBalanced({ count: 3 })
+    const keys = ['off-export', 'deleted-export', 'segment-export']
+    await send('PUT', '/segments/staff', { included: ['ann'] })
+    for (const key of keys)
+      await send('PUT', `/flags/${key}`, key === 'segment-export' ? onlyIf({ segment: 'staff' }) : on)
+    balancer.choose = () => 0
+    const group = await ClientGroup.start(client)
+    for (const key of keys) await group.expectSoon(flag(key), { value: true })
+    mesh.delayMs = cutOff(2)
+    await send('PATCH', '/flags/pay?ack=none', { enabled: false }, mesh.node(2))
+    await send('PATCH', '/flags/off-export?ack=none', { enabled: false })
+    await send('DELETE', '/flags/deleted-export?ack=none')
+    await send('PUT', '/segments/staff?ack=none', { included: [] })
+    await send('PUT', '/flags/new-export?ack=none', on)
+    await group.expectSoon((service) => service.processesWith('new-export', true) === service.clients, true)
+    await group.each((service) => service.forgetValues())
+
+    moveClientsTo(2)
+    await group.expectSoon(flag('pay'), { value: false })
+    await group.expectSoon(status, { state: 'stale' })
+    moveClientsTo(1)
+    await send('PUT', '/flags/later?ack=none', on)
+    await group.expectSoon(flag('later'), { value: true })
+    await group.expectNow(flag('pay'), { value: false })
+    moveClientsTo(2)
+    mesh.delayMs = () => 0
+    await group.expectSoon(status, { state: 'ready' })
+    for (const key of keys) await group.expectNow((service) => service.valuesOf(key).includes('true'), false)
+    await group.expectNow((service) => service.valuesOf('new-export').includes('false'), false)
+  })
+
+  test('takes older flags when the mesh has lost the newer ones', async () => {
+    const { mesh, send, client } = await startBalanced({ count: 2 })
+    const [cache, older] = [join(makeDirectory(), 'flags'), await startBalanced({ count: 2 })]
+    await send('PATCH', '/flags/pay', { enabled: false })
+    const first = await ClientGroup.start({ ...client, cache })
+    await first.expectSoon(({ language }) => readFileSync(`${cache}.${language}`, 'utf8').includes('pay'), true)
+    await first.each(({ stop }) => stop())
+    mesh.close()
+    const second = await ClientGroup.start({ ...older.client, cache })
+    await second.expectSoon(flag('pay'), { value: true })
+    await second.expectSoon(status, { state: 'ready' })
+  })
+
+  test('discovers other nodes, leaves an isolated one and a crashed one, and follows the last one', async () => {
+    const { mesh, send } = await startBalanced({ count: 3, isBalanced: false })
+    const group = await ClientGroup.start({ urls: [mesh.node(2).url], apiKey: adminKey })
+    await group.expectSoon(status, { state: 'ready' })
+    mesh.delayMs = cutOff(2)
+    await send('PATCH', '/flags/pay', { enabled: false })
+    await group.expectSoon(flag('pay'), { value: false })
+    await group.expectSoon(status, { state: 'ready' })
+    for (const index of [2, 1]) await mesh.node(index).end('SIGKILL')
+    await group.expectSoon(status, { state: 'stale' })
+    await send('PATCH', '/flags/pay', on)
+    await group.expectSoon(flag('pay'), { value: true })
+  })
+
+  test('polls if a proxy holds streams back', async () => {
+    const { balancer, send, client } = await startBalanced()
+    balancer.holdsStreams = true
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('pay'), { value: true })
+    await send('PATCH', '/flags/pay', { enabled: false })
+    await group.expectSoon(flag('pay'), { value: false })
+  })
+
+  test('starts from its cache without a node, and replaces a damaged cache', async () => {
+    const { mesh, send, client } = await startBalanced()
+    const cache = join(makeDirectory(), 'flags')
+    for (const language of contractLanguages) writeFileSync(`${cache}.${language}`, '{"flags": [')
+    const first = await ClientGroup.start({ ...client, cache })
+    await first.expectSoon(({ language }) => readFileSync(`${cache}.${language}`, 'utf8').includes('pay'), true)
+    await first.each(({ stop }) => stop())
+    await mesh.node(0).end('SIGTERM')
+    const second = await ClientGroup.start({ ...client, cache })
+    await second.expectNow(flag('pay'), { value: true })
+    await second.expectSoon(status, { state: 'stale' })
+    await mesh.startNode(0)
+    await send('PATCH', '/flags/pay', { enabled: false })
+    await second.expectSoon(flag('pay'), { value: false })
+  })
+
+  test('reports evaluations, exposures and events once, also after an outage', async () => {
+    const { mesh, send, client, experiment } = await startBalanced()
+    await send('PUT', '/flags/half', half)
+    await send('PUT', '/flags/button', { ...on, prerequisites: [{ flag: 'half', variations: ['on'] }] })
+    // A remote client needs a node for each user.
+    const group = await ClientGroup.start(
+      client,
+      contractLanguages.filter((language) => language !== 'remote'),
+    )
+    await group.expectSoon(status, { state: 'ready' })
+    await mesh.node(0).end('SIGTERM')
+    await group.each(async (service) => {
+      for (const targetingKey of ids(20)) {
+        for (const key of ['button', 'half']) await service.evaluate(key, { targetingKey })
+        await service.track('buy', { targetingKey }, 9.5)
+      }
+    })
+    await mesh.startNode(0)
+    const users = 20 * group.services.length
+    await expect.poll(() => send('GET', '/flags/half/usage')).toMatchObject({ evaluations: 2 * users })
+    await expect.poll(experiment).toEqual({ subjects: users, outcomes: users })
+  })
+
+  test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
+    const { mesh, send, client } = await startBalanced()
+    const forPlan = (plan: string) =>
+      send('PUT', '/flags/menu', onlyIf({ jsonLogic: { '==': [{ var: 'plan' }, plan] } }))
+    await forPlan('free')
+    await send('PUT', '/flags/theme', {
+      ...on,
+      variations: { blue: { color: 'blue' } },
+      fallthrough: { variation: 'blue' },
+    })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(flag('theme'), { value: { color: 'blue' } })
+    await group.expectNow(flag('theme'), { value: { color: 'blue' } })
+    await group.expectSoon(flag('menu', { plan: 'pro' }), { value: false })
+    await forPlan('pro')
+    await group.expectSoon(flag('menu', { plan: 'pro' }), { value: true })
+    await mesh.node(0).end('SIGKILL')
+    await group.expectSoon(status, { state: 'stale' })
+    await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
+  })
+
+  test('takes its environment from its key, and warns until that exists', async () => {
+    const { send, client } = await startBalanced()
+    const { secret } = await send('POST', '/keys', { name: 'shop', role: 'evaluate', environments: ['qa'] })
+    const group = await ClientGroup.start({ ...client, apiKey: secret })
+    await group.expectSoon(status, { state: 'ready', warning: expect.stringContaining('environment qa') })
+    await send('PATCH', '/flags/pay?environment=qa', { enabled: false })
+    await group.expectSoon(flag('pay'), { value: false })
+    await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+  })
+
+  test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {
+    const { mesh, balancer, send, run } = await startBalanced({ count: 2 })
+    const group = await ClientGroup.start({
+      urls: [balancer.url, mesh.node(1).url],
+      apiKey: adminKey,
+      serverless: true,
+    })
+    const invoke = async (service: ClientService) => {
+      service.signal('SIGCONT')
+      return service.post('/call', { flag: 'pay', context: ann }).finally(() => service.signal('SIGSTOP'))
+    }
+    await group.expectNow(invoke, { value: true })
+    await mesh.node(1).end('SIGTERM')
+    await group.expectNow(invoke, { value: true })
+    balancer.forgetConnections()
+    expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
+    await group.expectNow(invoke, { value: false })
+    const offCount = async () => (await send('GET', '/flags/pay/usage')).variations.off
+    await expect.poll(offCount).toBe(group.services.length)
+    await mesh.node(0).end('SIGKILL')
+    await group.expectNow(invoke, { value: false })
+  })
+})
+
+describe('a provider of OpenFeature', () => {
+  const providerStatus = route('/provider/status')
+  const pay = route('/provider/evaluate', { flag: 'pay', context: ann })
+
+  test('fails to start with a rejected key, which the client names', async () => {
+    const { client } = await startBalanced()
+    const group = await ClientGroup.start({ ...client, apiKey: 'wrong' })
+    await group.expectSoon(status, { state: 'starting', error: expect.stringContaining('401') })
+    await group.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
+    await group.expectNow(route('/provider/start'), { started: false })
+    await group.expectSoon(providerStatus, { status: 'FATAL' })
+  })
+
+  test('has the status of its client, and continues when it is registered again', async () => {
+    const { mesh, send, client } = await startBalanced()
+    await mesh.node(0).end('SIGTERM')
+    const group = await ClientGroup.start(client)
+    await group.expectNow(route('/provider/start'), { started: false })
+    await group.expectSoon(providerStatus, { status: 'ERROR' })
+    await mesh.startNode(0)
+    await group.expectSoon(providerStatus, { status: 'READY' })
+    await group.expectNow(route('/provider/start'), { started: true })
+    await send('PUT', '/flags/new', on)
+    await group.expectSoon(providerStatus, { changed: expect.arrayContaining(['new']) })
+    await mesh.node(0).end('SIGTERM')
+    await group.expectSoon(providerStatus, { status: 'STALE' })
+    await mesh.startNode(0)
+    await send('PATCH', '/flags/pay', { enabled: false })
+    await group.expectSoon(pay, { value: false })
+    await group.expectSoon(providerStatus, { status: 'READY' })
+  })
+
+  test('needs a user for a percentage, and sends its events at its shutdown, which leaves the client open', async () => {
+    const { send, client, experiment } = await startBalanced()
+    await send('PUT', '/flags/half', half)
+    const group = await ClientGroup.start({ ...client, serverless: true })
+    await group.expectNow(route('/provider/start'), { started: true })
+    const anonymous = route('/provider/evaluate', { flag: 'half', context: {} })
+    await group.expectNow(anonymous, { value: true, errorCode: 'TARGETING_KEY_MISSING' })
+    await group.each(async ({ language, post }) => {
+      const context = { targetingKey: language }
+      await post('/provider/evaluate', { flag: 'half', context })
+      await post('/provider/track', { event: 'buy', context, value: 9.5 })
+      await post('/provider/stop', {})
+    })
+    await expect.poll(experiment).toMatchObject({ outcomes: group.services.length })
+    await group.expectNow(status, { state: 'ready' })
+  })
+})
