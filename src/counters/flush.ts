@@ -50,12 +50,16 @@ export class Flush {
     for (const source of this.#sources) source.changeRun(run, now)
   }
 
-  /** Publishes the changes. Returns the milliseconds until the next flush. */
-  run(now: Now, isLast = false): number {
-    // The process was suspended, or continues from an earlier snapshot.
+  /** Changes the run if the process was suspended, or continues from an earlier snapshot. */
+  checkRun(now: Now): void {
     const offsetMs = now.wallMs - now.monotonicMs
     if (offsetMs - this.#offsetMs > leapMsMin) this.changeRun(now)
     this.#offsetMs = offsetMs
+  }
+
+  /** Publishes the changes. Returns the milliseconds until the next flush. */
+  run(now: Now, isLast = false): number {
+    this.checkRun(now)
     const changes = this.#sources.flatMap((source) => source.flush(now, isLast))
     if (changes.length > 0) this.#collection.publish(now, changes)
     const bytes = changes.reduce((sum, change) => sum + bytesOf(change), 0)

@@ -72,6 +72,11 @@ export class Counting {
     return run
   }
 
+  /** Call it before a source publishes its counts early. See `Flush`. */
+  checkRun(): void {
+    this.#flush?.checkRun(this.#deps.now())
+  }
+
   /** Adds a source whose counts are sent to the mesh. Call before the start. */
   add(source: CounterSource): void {
     this.#sources.push(source)

@@ -18,7 +18,7 @@ export interface NodeServices {
   /** The replicated counters of all nodes. */
   readonly counters: Pick<Collection, 'get' | 'publish' | 'records'>
   /** Writes the counters of this node. */
-  readonly counting: Pick<Counting, 'add' | 'evaluations' | 'listen' | 'newRun'>
+  readonly counting: Pick<Counting, 'add' | 'checkRun' | 'evaluations' | 'listen' | 'newRun'>
   readonly keyUses: KeyUses
   /** Returns the place of this node among the live nodes. The node at 0 performs tasks that only one node should do. */
   readonly rank: () => number

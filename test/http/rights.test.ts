@@ -174,7 +174,7 @@ test.each<Credential>([...kinds, 'expired key', 'revoked key'])(
       const url = `${pathOf(request, planted)}?${[query, allowed !== kinds && token].filter(Boolean).join('&')}`
       const method = request.split(' ')[0] as 'GET'
       const type: Record<string, string> = Buffer.isBuffer(body) ? { 'content-type': 'application/octet-stream' } : {}
-      const response = /stream(ing)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/.test(request)
+      const response = /stream(ing|\/results)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/.test(request)
         ? await firstEvent(bed, planted.change, { method, url, headers, ...(method !== 'GET' && { body: {} }) })
         : await bed.send(method, url, body ?? (method === 'GET' || method === 'DELETE' ? undefined : {}), {
             ...headers,

@@ -74,7 +74,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
       // Evaluations count since the time of the version.
       .replaceAll(/(\d+ evaluations by |The event .{5,9} arrives, but no application has evaluated)[^"]*/g, 'LACKS')
       // SDKs of LaunchDarkly need versions that are numbers.
-      .replaceAll(/"(version|target|state)":(\d+|"[^"]*")/g, 'VERSION')
+      .replaceAll(/"(version|target|state|position)":(\d+|"[^"]*")/g, 'VERSION')
   // The audit log lists the entries of one write in a random order.
   const isLog = /"actor"|^\{"changes"/.test(text)
   const parts = clean(text).split(/(?=\{)/)
@@ -82,7 +82,7 @@ function learned({ status, text, headers }: Pick<ReceivedResponse, 'status' | 't
   return [status, body, clean(JSON.stringify(shown))]
 }
 
-const streams = /stream(ing)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/
+const streams = /stream(ing|\/results)?$|\/ld\/(all|m?eval|m?ping|sdk\/stream)/
 const requests = rights
   .filter(({ allowed }) => allowed.includes('one environment'))
   .flatMap(({ requests }) => Object.keys(requests))
@@ -211,6 +211,7 @@ async function readStreams(
       expect(changed.status).toBe(200)
       // Otherwise the timing decides whether both writes share an event.
       if (request === 'GET /stream') await readUntil(/event: change/)
+      if (request === 'GET /flag-stream') await readUntil(/"removed"/)
       await bed.as(adminKey, 'POST', '/flags', { key: `marker-${found.size}` })
     }
     await readUntil(/marker-|refetchEvaluation|event: ping/)

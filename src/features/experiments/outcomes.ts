@@ -17,6 +17,8 @@ export interface KeptOutcomes {
   readonly samples: Samples
   /** The current comparisons. */
   readonly inForce: () => InForce
+  /** Publishes the samples of these comparisons now, regardless of the traffic budget. */
+  publish(ids: ReadonlySet<string>): void
   start(): void
   stop(): void
 }
@@ -47,6 +49,11 @@ export function keepOutcomes({ catalog, counting, counters, now }: OutcomeDeps):
     tracker,
     samples,
     inForce,
+    publish(ids) {
+      counting.checkRun()
+      const news = samples.flushOnly(ids, now())
+      if (news.length > 0) counters.publish(now(), news)
+    },
     start() {
       timer = setInterval(removeEnded, lookEveryMs).unref()
     },

@@ -260,8 +260,8 @@ describe('a client', () => {
     balancer.forgetConnections()
     expect(await run('off', 'pay', '--wait')).toMatchObject({ code: 0 })
     await group.expectNow(invoke, { value: false })
-    const offCount = async () => (await send('GET', '/flags/pay/usage')).variations.off
-    await expect.poll(offCount).toBe(group.services.length)
+    const offCount = expect.objectContaining({ variation: 'off', count: group.services.length })
+    await expect.poll(async () => (await send('GET', '/flags/pay/usage')).counts).toContainEqual(offCount)
     await mesh.node(0).end('SIGKILL')
     await group.expectNow(invoke, { value: false })
   })

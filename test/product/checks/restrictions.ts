@@ -19,7 +19,7 @@ function seesNamespace(caller: Caller, namespace: string): boolean {
 const reads = rights
   .filter(({ what }) => /^(Read flags|Read the rules of|Read reports|Manage API keys)/.test(what))
   .flatMap(({ requests }) => Object.keys(requests))
-  .flatMap((request) => (request.startsWith('GET ') ? request.slice(4) : []))
+  .flatMap((request) => (request.startsWith('GET ') && !request.endsWith('stream') ? request.slice(4) : []))
 
 /** Reads for each step, which select them by chance. */
 const readsPerStep = 4

@@ -3,6 +3,7 @@ import time
 from collections import OrderedDict
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from ._engine.flags import Flag
@@ -57,7 +58,7 @@ class RemoteEvaluator:
     def _ask(self, node: str, flag: Flag, body: str) -> Evaluation:
         _, response = self._transport.send(node, Request("/evaluate", self._timeout, body))
         names = ("value", "variation", "reason", "ruleId", "errorCode", "errorDetails")
-        evaluation = Evaluation(*map(response.get, names))
+        evaluation = replace(Evaluation(*map(response.get, names)), subject_missing="subjectMissing" in response)
         self.error = None
         self._results.pop(body, None)
         self._results[body] = _Result(evaluation, flag, time.monotonic() + _FRESH_SECONDS)
