@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { ask } from '../../test/support/cluster/api.ts'
@@ -6,7 +7,7 @@ import { spawnMain, whenReady } from '../../test/support/cluster/launch.ts'
 import { percentile, publish, tenth } from '../support/report.ts'
 
 /*
- * Compares the clients for Python and Go with other SDKs, in turns, for a flag with two rules and a percentage. All
+ * Compares the clients for other languages with other SDKs, in turns, for a flag with two rules and a percentage. All
  * except GrowthBook get the flag from a node, and count their evaluations. run.sh installs them in the folder of the
  * first argument.
  */
@@ -43,7 +44,9 @@ try {
   const args = [node.url, JSON.stringify(keys), JSON.stringify(users), String(rounds)]
   const python = await measure(join(folder, 'venv/bin/python'), [join(import.meta.dirname, 'compare.py'), ...args])
   const go = await measure(join(folder, 'compare'), args)
-  publish('languages', { unit: 'nanoseconds', rounds, python, go })
+  const task = JSON.stringify({ url: node.url, keys, users, expectedOn: Math.round(expectedOn) })
+  const [java, javaTwoThreads] = [await measureJava(task, 1), await measureJava(task, 2)]
+  publish('languages', { unit: 'nanoseconds', rounds, python, go, java, javaTwoThreads })
 } finally {
   await node.end('SIGTERM')
 }
@@ -54,7 +57,22 @@ async function measure(program: string, args: readonly string[]) {
   const results = Object.entries(JSON.parse(stdout) as Record<string, { on: number; ns: number[] }>)
   for (const [name, { on }] of results)
     if (Math.abs(on - expectedOn) > 60) throw new Error(`${name} has other rules: it returns true for ${on} users.`)
-  const ns = Object.fromEntries(results.map(([name, result]) => [name, Math.round(percentile(result.ns, 50))]))
+  return summarize(results.map(([name, { ns }]) => [name, ns]))
+}
+
+async function measureJava(task: string, threads: number) {
+  const file = join(folder, 'jmh.json')
+  const options = `-bm avgt -tu ns -f 1 -wi 5 -w 1s -i ${rounds} -r 300ms -t ${threads} -foe true -rf json -rff`
+  const args = [`@${folder}/java-options`, 'org.openjdk.jmh.Main', ...options.split(' '), file]
+  await promisify(execFile)('java', args, { env: { ...process.env, TASK: task } })
+  const results: { params: { sdk: string }; primaryMetric: { rawData: number[][] } }[] = JSON.parse(
+    readFileSync(file, 'utf8'),
+  )
+  return summarize(results.map(({ params, primaryMetric }) => [params.sdk, primaryMetric.rawData.flat()]))
+}
+
+function summarize(results: readonly (readonly [name: string, ns: number[]])[]) {
+  const ns = Object.fromEntries(results.map(([name, times]) => [name, Math.round(percentile(times, 50))]))
   const { flags = Number.NaN, ...others } = ns
   return { ns, ratio: tenth(Math.min(...Object.values(others)) / flags) }
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks the clients for Python and Go: linters, types, unit tests, 1,000,000 new test vectors, services against real
-# nodes, and the installation from a node as docs/clients.md describes it.
+# Checks the clients for Python, Go and Java: linters, types, unit tests, 1,000,000 new test vectors, the contract,
+# and the installation from a node as docs/clients.md describes it.
 # FUZZ_SEED repeats the vectors of an earlier run.
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 . scripts/ci/toolchains.sh
@@ -72,7 +72,15 @@ check_go() {
   check serves_checkout "$work/shop/shop"
 }
 
+check_java() {
+  local project lint=(spotless:check org.apache.maven.plugins:maven-pmd-plugin:3.28.0:check -Dpmd.printFailingErrors)
+  check with_vectors maven clients/java test -Dmaven.compiler.failOnWarning "${lint[@]}"
+  for project in test/e2e/clients/service/java bench/languages/java; do check maven "$project" "${lint[@]}" compile; done
+  check within "$work" install_as_documented '^(curl .*clients/java|mvn .*install)'
+}
+
 check_python
 check_go
+check_java
 check test_folder clients
 exit "$status"

@@ -14,8 +14,17 @@ python_with() {
   "${uv[@]}" pip install --python "$work/venv/bin/python" --requirement "$1"
 }
 
-# write_classpath POM: downloads the dependencies, and writes their class path to $work/classpath.
+# write_classpath POM [GOAL]: downloads the dependencies, and writes their class path to $work/classpath.
 write_classpath() {
   local plugin=org.apache.maven.plugins:maven-dependency-plugin:2.8:build-classpath
-  mvn --batch-mode --quiet --file "$1" "$plugin" -Dmdep.outputFile="$work/classpath"
+  maven "$@" "$plugin" -Dmdep.outputFile="$work/classpath"
+}
+
+maven() { mvn --batch-mode --quiet --file "$@"; }
+
+# build_with_java_client FOLDER: compiles a project with the client of this checkout. `java @$work/java-options` runs it.
+build_with_java_client() {
+  maven clients/java install -Dmaven.test.skip -Dmaven.compiler.failOnWarning
+  write_classpath "$1" compile
+  echo "-cp \"$PWD/$1/target/classes:$(cat "$work/classpath")\"" >"$work/java-options"
 }

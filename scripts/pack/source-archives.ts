@@ -6,11 +6,12 @@ import { gzipSync } from 'node:zlib'
 const archives = [
   { language: 'python', folder: 'flags-mesh', files: ['pyproject.toml', 'README.md', 'src/**/{*.py,py.typed}'] },
   { language: 'go', folder: 'flagsmesh', files: ['README.md', '**/{*.go,go.mod,go.sum}'] },
+  { language: 'java', folder: 'flags-mesh-java', files: ['pom.xml', 'README.md', 'src/main/**/*.java'] },
 ]
 
 const blockBytes = 512
 
-/** Writes `python.tar.gz` and `go.tar.gz`. Equal sources have equal archives, for lock files. */
+/** Writes `LANGUAGE.tar.gz` for each client. Equal sources have equal archives, for lock files. */
 export function writeSourceArchives(root: string, dist: string): void {
   for (const { language, folder, files } of archives) {
     const cwd = join(root, 'clients', language)

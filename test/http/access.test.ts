@@ -43,6 +43,7 @@ test('only the listed routes are open, and only evaluations and their reports ac
     [
       'GET /client.tgz',
       'GET /clients/go.tar.gz',
+      'GET /clients/java.tar.gz',
       'GET /clients/python.tar.gz',
       'GET /docs',
       'GET /docs/:asset',

@@ -109,6 +109,7 @@ export const rights: readonly Right[] = [
       'GET /ui/*': none,
       'GET /client.tgz': none,
       'GET /clients/go.tar.gz': none,
+      'GET /clients/java.tar.gz': none,
       'GET /clients/python.tar.gz': none,
       'GET /docs': none,
       'GET /docs/:asset': none,

@@ -1,10 +1,10 @@
 import { parseJson } from '../../base/json/parse-json.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import type { Evaluation } from '../../evaluation/model/model.ts'
-import { ofrepFailure, ofrepSuccess } from '../routes/evaluation/ofrep.ts'
 import { toFlagsError } from '../server/problem.ts'
 import type { Bulk } from './all-flags.ts'
 import type { BulkFormat } from './bulk-evaluation.ts'
+import { ofrepFailure, ofrepSuccess } from './ofrep-content.ts'
 
 /** A format that omits no flag. */
 interface OfrepFormat extends BulkFormat {

@@ -16,7 +16,12 @@ const home = dirname(findPackageJSON('.', import.meta.url) ?? '')
  * The URLs of the files in `dist/client`, with the programs that install them. pip reads a hyphen in a file name as the
  * start of a version, and would reuse its cached build after an upgrade of the node.
  */
-const packages = { '/client.tgz': 'npm', '/clients/python.tar.gz': 'pip', '/clients/go.tar.gz': 'Go' }
+const packages = {
+  '/client.tgz': 'npm',
+  '/clients/python.tar.gz': 'pip',
+  '/clients/go.tar.gz': 'Go',
+  '/clients/java.tar.gz': 'Maven',
+}
 
 /** Time for which the node repeats a failure. Each attempt can start a build, and the routes require no key. */
 const retryMs = 10_000

@@ -55,6 +55,6 @@ test('the example for Java has the package versions that run with a node in the 
 test('examples of our clients name all nodes, and those for OFREP have a timeout', () => {
   const all = snippets({ ...use, otherUrls: ['http://localhost:8081'] })
   const named = all.filter(({ code }) => code.includes('localhost:8081')).map(({ name }) => name)
-  expect(named).toEqual(['Node.js', 'Browser', 'Python', 'Go', 'Node.js', 'React'])
+  expect(named).toEqual(['Node.js', 'Browser', 'Python', 'Go', 'Java', 'Node.js', 'React'])
   expect(all.filter(({ asksOneAddress, code }) => asksOneAddress && /timeout/i.test(code))).toHaveLength(5)
 })

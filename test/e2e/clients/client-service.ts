@@ -11,12 +11,13 @@ const gunicorn = '--preload --worker-class uvicorn_worker.UvicornWorker --timeou
 const commands: Record<string, readonly string[]> = {
   python: [join(folder, 'venv/bin/gunicorn'), ...gunicorn.split(' '), '--bind'],
   go: [join(folder, 'go-service')],
+  java: ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', `@${folder}/java-options`, 'service.ClientService'],
   typescript: [...node, 'local'],
   remote: [...node, 'remote'],
   custom: ['sh', '-c', `${process.env.CLIENT_SERVICE} "$0"`],
 }
 
-export const installedLanguages = folder ? ['python', 'go'] : []
+export const installedLanguages = folder ? ['python', 'go', 'java'] : []
 export const contractLanguages = process.env.CLIENT_SERVICE
   ? ['custom']
   : ['typescript', 'remote', ...installedLanguages]
@@ -89,7 +90,7 @@ export async function startService(
     const headers = { 'content-type': 'application/json' }
     const response = await fetch(`http://${address}${path}`, { method: 'POST', headers, body: JSON.stringify(body) })
     if (!response.ok) throw new Error(`${path} returns ${response.status}: ${errors}`)
-    return (await response.json()) as Result
+    return JSON.parse((await response.text()) || 'null')
   }
   await until(`the service in ${language} responds`, async () => {
     if (!isRunning()) throw new Error(`The service in ${language} has ended: ${errors}`)

@@ -17,7 +17,14 @@ test.for(npmVersions)('with npm %s, the documented command installs a working pr
 
   const place = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--multicast', 'off']
   const node = await whenReady(launch(folder, command, ...place, '--data-dir', join(folder, 'data')))
-  for (const path of ['/docs', '/openapi.json', '/client.tgz', '/clients/python.tar.gz', '/clients/go.tar.gz'])
+  for (const path of [
+    '/docs',
+    '/openapi.json',
+    '/client.tgz',
+    '/clients/python.tar.gz',
+    '/clients/go.tar.gz',
+    '/clients/java.tar.gz',
+  ])
     expect((await fetch(node.url + path)).status, path).toBe(200)
   const page = await fetch(node.url, { headers: { accept: 'text/html' } })
   expect(page.headers.get('content-type')).toContain('text/html')

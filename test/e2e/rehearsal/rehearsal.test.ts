@@ -27,7 +27,7 @@ let company: Company
 let watch: ValueWatch
 let browserKey: string
 let killed = 0
-/** The services in Python and Go. */
+/** The services in Python, Go and Java. */
 const processes: ClientService[] = []
 const failedEvaluations: string[] = []
 

@@ -27,7 +27,7 @@ export async function flagsService(name: string, url: string, apiKey: string): P
   }
 }
 
-/** A service in Python or Go. `failures` receives its evaluations that fail. */
+/** A service in Python, Go or Java. `failures` receives its evaluations that fail. */
 export function processService(service: ClientService, failures: string[]): Service {
   return {
     name: service.language,

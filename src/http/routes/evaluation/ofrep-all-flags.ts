@@ -10,6 +10,7 @@ import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } fr
 import { evaluationHeaders } from '../../evaluation/client-route.ts'
 import { compressForApps } from '../../evaluation/compress-for-apps.ts'
 import type { Envelope } from '../../evaluation/item-texts.ts'
+import { ofrepContext, ofrepWarnings, staleReason } from '../../evaluation/ofrep-content.ts'
 import { isKotlin, ofrepFormat } from '../../evaluation/ofrep-format.ts'
 import { selectionWarning } from '../../evaluation/warnings.ts'
 import { keepsPosition } from '../../follow/position.ts'
@@ -17,7 +18,7 @@ import { pollResults } from '../../follow/results.ts'
 import { matchesIfNoneMatch } from '../../server/etag.ts'
 import { questionIn } from '../../stream/frames.ts'
 import { selectionFields, selectionOf } from '../../views/selection.ts'
-import { ofrepContext, ofrepOperation, ofrepQuery, ofrepWarnings, staleReason } from './ofrep.ts'
+import { ofrepOperation, ofrepQuery } from './ofrep.ts'
 
 const bulkQuery = ofrepQuery.extend(selectionFields)
 type BulkQuery = z.infer<typeof bulkQuery>

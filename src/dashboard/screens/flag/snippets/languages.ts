@@ -1,11 +1,15 @@
 import type { FlagType } from '../../../api/types.ts'
 import { call, double, type Snippet, type Use } from './snippet.ts'
 
-const calls: Readonly<Record<FlagType, { readonly python: string; readonly go: string }>> = {
-  boolean: { python: 'is_enabled(KEY, USER)', go: 'flags.IsEnabled(KEY, USER)' },
-  string: { python: 'get_string(KEY, USER, "")', go: 'flags.String(KEY, USER, "")' },
-  number: { python: 'get_float(KEY, USER, 0)', go: 'flags.Float(KEY, USER, 0)' },
-  json: { python: 'get_object(KEY, USER, {})', go: 'flagsmesh.Decode(flags, KEY, USER, map[string]any{})' },
+const calls: Readonly<Record<FlagType, Readonly<Record<'python' | 'go' | 'java', string>>>> = {
+  boolean: { python: 'is_enabled(KEY, USER)', go: 'flags.IsEnabled(KEY, USER)', java: 'isEnabled(KEY, USER)' },
+  string: { python: 'get_string(KEY, USER, "")', go: 'flags.String(KEY, USER, "")', java: 'getString(KEY, USER, "")' },
+  number: { python: 'get_float(KEY, USER, 0)', go: 'flags.Float(KEY, USER, 0)', java: 'getDouble(KEY, USER, 0)' },
+  json: {
+    python: 'get_object(KEY, USER, {})',
+    go: 'flagsmesh.Decode(flags, KEY, USER, map[string]any{})',
+    java: 'evaluate(KEY, USER).value()',
+  },
 }
 
 const user = '{"targetingKey": "user-7"}'
@@ -39,5 +43,21 @@ if err != nil {
 }
 
 value := ${call(calls[type].go, double(key), `flagsmesh.Context${user}`)}`,
+  }
+}
+
+export function java({ url, urls, key, type, scope, isKeyed }: Use): Snippet {
+  const named = scope.map(([name, value]) => `${name}(${double(value)})`)
+  const options = [`urls(${urls.map(double).join(', ')})`, ...(isKeyed ? ['apiKey("…")'] : []), ...named]
+  return {
+    group: 'Flags client',
+    name: 'Java',
+    install: `curl -fsS ${url}/clients/java.tar.gz | tar -xz
+mvn -q -f flags-mesh-java install  # then depend on flagsmesh:flags-mesh`,
+    code: `import flagsmesh.Context;
+import flagsmesh.FlagsClient;
+
+var flags = FlagsClient.builder().${options.join('.')}.connect();
+var value = flags.${call(calls[type].java, double(key), 'Context.of("user-7")')};`,
   }
 }

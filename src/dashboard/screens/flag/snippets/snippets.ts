@@ -1,5 +1,5 @@
 import type { FlagType } from '../../../api/types.ts'
-import { go, python } from './languages.ts'
+import { go, java, python } from './languages.ts'
 import { openFeature } from './openfeature.ts'
 import { argument, call, clientOptions, type Header, type Snippet, single, type Use } from './snippet.ts'
 import { unleash } from './unleash.ts'
@@ -27,7 +27,7 @@ export function snippets({ otherUrls = [], namespace, environment, ...given }: S
   )
   const headers = given.isKeyed ? [['X-API-Key', '…'] as const, ...ofScope] : ofScope
   const use = { ...given, urls: [...new Set([given.url, ...otherUrls])], scope, headers }
-  return [...client(use), python(use), go(use), ...openFeature(use), ...unleash(use), curl(use)]
+  return [...client(use), python(use), go(use), java(use), ...openFeature(use), ...unleash(use), curl(use)]
 }
 
 const calls: Readonly<Record<FlagType, string>> = {

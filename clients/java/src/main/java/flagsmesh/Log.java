@@ -1,0 +1,12 @@
+package flagsmesh;
+
+/** Writes to the logger {@code flagsmesh} of the platform, which Spring Boot passes to its own log. */
+final class Log {
+    private static final System.Logger LOGGER = System.getLogger("flagsmesh");
+
+    private Log() {}
+
+    static void warn(String message, Object cause) {
+        LOGGER.log(System.Logger.Level.WARNING, message + ": " + cause);
+    }
+}

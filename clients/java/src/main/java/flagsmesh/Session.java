@@ -1,0 +1,75 @@
+package flagsmesh;
+
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The connections and threads of a client. */
+final class Session {
+    private interface Step {
+        void run() throws InterruptedException;
+    }
+
+    final Nodes nodes;
+    final Follower follower;
+    final Reporter reporter;
+    final RemoteEvaluator remote;
+    private final Settings settings;
+    private final Threads threads = new Threads();
+
+    Session(Settings settings, Store store) {
+        this.settings = settings;
+        var transport = new Transport(settings, threads);
+        nodes = new Nodes(settings);
+        follower = new Follower(settings, store, transport, nodes);
+        reporter = new Reporter(transport, nodes, store.tallies);
+        remote = new RemoteEvaluator(transport, nodes, store.tallies, settings.remoteTimeoutMs());
+    }
+
+    void start(long timeoutMs) {
+        refresh();
+        if (settings.serverless()) return;
+        repeat(() -> follower.step(threads.executor::isShutdown));
+        repeat(() -> reporter.step(settings.reportIntervalMs()));
+        try {
+            if (!follower.settled.await(timeoutMs, TimeUnit.MILLISECONDS) && timeoutMs > 0) {
+                Log.warn("no node has sent the flags yet", settings.urls());
+            }
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void refresh() {
+        if (settings.serverless()) follower.refresh();
+    }
+
+    NodeException error() {
+        return Stream.of(follower.error, remote.error, reporter.error)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    void close() {
+        // A program that ends after an interrupt must still send its reports.
+        boolean wasInterrupted = Thread.interrupted();
+        NodeException failure = reporter.flush();
+        if (failure != null) Log.warn("dropped the last reports", failure.getMessage());
+        follower.cache.save();
+        threads.end();
+        if (wasInterrupted) Thread.currentThread().interrupt();
+    }
+
+    private void repeat(Step step) {
+        threads.executor.execute(() -> {
+            while (!threads.executor.isShutdown()) {
+                try {
+                    step.run();
+                } catch (InterruptedException ignored) {
+                    // Only `close` ends the loop. A listener can also interrupt this thread.
+                }
+            }
+        });
+    }
+}

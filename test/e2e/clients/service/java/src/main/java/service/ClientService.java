@@ -1,0 +1,149 @@
+package service;
+
+import com.google.gson.Gson;
+import dev.openfeature.sdk.ImmutableContext;
+import dev.openfeature.sdk.MutableTrackingEventDetails;
+import dev.openfeature.sdk.OpenFeatureAPI;
+import dev.openfeature.sdk.exceptions.OpenFeatureError;
+import flagsmesh.Context;
+import flagsmesh.Evaluation;
+import flagsmesh.FlagsClient;
+import flagsmesh.Status;
+import flagsmesh.openfeature.FlagsMeshProvider;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The service of the contract, with Spring Boot. See test/e2e/clients/README.md. */
+@SpringBootApplication(proxyBeanMethods = false)
+@RestController
+public class ClientService {
+    record Options(
+            String[] urls, String apiKey, String cache, Boolean discover, boolean serverless, long remoteTimeoutMs) {}
+
+    record Body(String flag, String event, Map<String, Object> context, BigDecimal value) {
+        ImmutableContext user() {
+            return new ImmutableContext((String) context.get("targetingKey"));
+        }
+    }
+
+    private final FlagsClient flags;
+    private final OpenFeatureAPI api = OpenFeatureAPI.getInstance();
+    private final List<String> changed = new CopyOnWriteArrayList<>();
+
+    ClientService(FlagsClient flags) {
+        this.flags = flags;
+        flags.onChange(
+                keys -> keys.stream().filter(key -> key.endsWith("-export")).forEach(this::print));
+        api.onProviderConfigurationChanged(event -> changed.addAll(event.getFlagsChanged()));
+    }
+
+    public static void main(String[] arguments) {
+        String[] address = arguments[0].split(":");
+        SpringApplication.run(
+                ClientService.class,
+                "--server.address=" + address[0],
+                "--server.port=" + address[1],
+                "--server.tomcat.keep-alive-timeout=10m");
+    }
+
+    @Bean
+    static FlagsClient flags() {
+        var options = new Gson().fromJson(System.getenv("CLIENT_OPTIONS"), Options.class);
+        return FlagsClient.builder()
+                .urls(options.urls)
+                .apiKey(options.apiKey)
+                .cache(options.cache == null ? null : Path.of(options.cache))
+                .discover(!Boolean.FALSE.equals(options.discover))
+                .serverless(options.serverless)
+                .remoteTimeout(Duration.ofMillis(options.remoteTimeoutMs))
+                .reportInterval(Duration.ofSeconds(1))
+                .connect();
+    }
+
+    private void print(String key) {
+        System.out.println(ProcessHandle.current().pid() + " " + key + " " + flags.isEnabled(key, Context.of("ann")));
+    }
+
+    @PostMapping("/evaluate")
+    Evaluation evaluate(@RequestBody Body body) {
+        Evaluation evaluation = flags.evaluate(body.flag, Context.of(body.context));
+        try {
+            if (evaluation.value() instanceof Map<?, ?> object) object.clear();
+            return evaluation;
+        } catch (UnsupportedOperationException unmodifiable) {
+            return evaluation;
+        }
+    }
+
+    @PostMapping("/track")
+    void track(@RequestBody Body body) {
+        flags.track(body.event, Context.of(body.context), body.value);
+    }
+
+    @PostMapping("/status")
+    Map<String, String> status() {
+        Status now = flags.status();
+        return Map.of(
+                "state",
+                now.state().name().toLowerCase(Locale.ROOT),
+                "node",
+                now.node(),
+                "error",
+                Objects.toString(now.error(), ""),
+                "warning",
+                Objects.toString(now.warning(), ""));
+    }
+
+    @PostMapping("/call")
+    Evaluation call(@RequestBody Body body) {
+        flags.refresh();
+        try {
+            return evaluate(body);
+        } finally {
+            flags.flush();
+        }
+    }
+
+    @PostMapping("/provider/start")
+    Map<String, Boolean> startProvider() {
+        try {
+            api.setProviderAndWait(new FlagsMeshProvider(flags));
+            return Map.of("started", true);
+        } catch (OpenFeatureError error) {
+            return Map.of("started", false);
+        }
+    }
+
+    @PostMapping("/provider/status")
+    Map<String, Object> providerStatus() {
+        return Map.of("status", api.getClient().getProviderState(), "changed", changed);
+    }
+
+    @PostMapping("/provider/evaluate")
+    Map<String, Object> providerEvaluate(@RequestBody Body body) {
+        var details = api.getClient().getBooleanDetails(body.flag, true, body.user());
+        return Map.of("value", details.getValue(), "errorCode", Objects.toString(details.getErrorCode(), ""));
+    }
+
+    @PostMapping("/provider/track")
+    void providerTrack(@RequestBody Body body) {
+        api.getClient().track(body.event, body.user(), new MutableTrackingEventDetails(body.value));
+    }
+
+    @PostMapping("/provider/stop")
+    void stopProvider() {
+        api.shutdown();
+    }
+}
