@@ -13,6 +13,7 @@ import type { RouteServices } from '../services.ts'
 import { sharedBlocks } from '../stream/gzip-frames.ts'
 import type { RulesetChangeView, RulesetView, ViewedScope } from '../views/ruleset-view.ts'
 import { rulesetFormat, viewChange, viewRuleset } from '../views/ruleset-view.ts'
+import { shownFlag } from '../views/shown-flag.ts'
 import type { Frame, StreamedContent } from './content-stream.ts'
 import { flagsEvent } from './content-stream.ts'
 import { digestOf } from './position.ts'
@@ -52,20 +53,20 @@ export function clientView(
   }
 }
 
-/** Returns the flags of a namespace with all environments, as in `GET /flags`. */
+/** Returns the flags of a namespace as in `GET /flags`. */
 export function namespaceView(
-  namespace: string,
+  { namespace, environment }: { readonly namespace: string; readonly environment?: string | undefined },
   permissions: Permissions,
   { catalog, recent }: DefinitionsDeps,
 ): DefinitionsView {
   const find = (key: string) => catalog.ruleset.flag(namespace, key)
   const shown = (flags: readonly Flag[]) => ({
-    flags: flags.values().map((flag) => permissions.flag(flag)),
+    flags: flags.values().map((flag) => shownFlag(permissions, flag, environment)),
     segments: [],
   })
   return {
     scope: { namespace },
-    view: digestOf([namespace, permissions]),
+    view: digestOf([namespace, environment, permissions]),
     version: () => digestOf(recent.current()),
     changesSince: (root) => recent.since(root, namespace),
     whole: () => shown(catalog.ruleset.flags(namespace)),

@@ -47,6 +47,7 @@ export async function startService({
     const headers = { ...incoming.headers, 'x-forwarded-for': '127.0.0.1' }
     const first = balancer.choose(incoming)
     for (const attempt of mesh.nodes.keys()) {
+      if (socket.destroyed) return
       const onward = request(mesh.node(first + attempt).url + url, { method, headers, agent: false }).end(body)
       onward.on('error', () => undefined)
       outgoing.once('close', () => onward.destroy())

@@ -52,6 +52,7 @@ const layersWithin: Readonly<Record<string, readonly string[]>> = {
     'writes',
     'stream',
     'evaluation',
+    'follow',
     'fast-path',
     'workers',
     'routes',

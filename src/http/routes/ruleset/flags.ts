@@ -1,9 +1,7 @@
-import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { FlagsError } from '../../../base/errors.ts'
 import { pageFlagsMax } from '../../../base/limits.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
-import { type InEnvironment, inEnvironment } from '../../../evaluation/model/environment-view.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { hasTag } from '../../../evaluation/model/tags.ts'
 import { reading } from '../../access/access.ts'
@@ -12,6 +10,7 @@ import { key, keyParams, namespace, pageFields } from '../../schemas.ts'
 import { sendPacked } from '../../server/response-cache.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
+import { shownFlag } from '../../views/shown-flag.ts'
 import { sendRead } from '../../writes/writing.ts'
 import { flagWriteRoutes } from './flag-writes.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
@@ -57,7 +56,7 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
       if (keys !== undefined) {
         const named = new Set(keys.split(','))
         const found = [...named].map((key) => catalog.flags.get(namespace, key)).filter((flag) => flag !== undefined)
-        return { flags: found.map((flag) => shown(request, flag, environment)) }
+        return { flags: found.map((flag) => shownFlag(request.view, flag, environment)) }
       }
       if (words !== undefined) {
         const { prefix = '', tag } = query
@@ -66,10 +65,13 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
           .filter((flag) => flag.key.startsWith(prefix) && (tag === undefined || hasTag(flag, tag)))
         const found = flagsWith(words, within)
         const page = found.slice(0, query.limit ?? pageFlagsMax)
-        return { flags: page.map((flag) => shown(request, flag, environment)), total: found.length }
+        return { flags: page.map((flag) => shownFlag(request.view, flag, environment)), total: found.length }
       }
       const { items, nextCursor } = catalog.flags.list(namespace, query)
-      return sendPacked(request, reply, { flags: items.map((flag) => shown(request, flag, environment)), nextCursor })
+      return sendPacked(request, reply, {
+        flags: items.map((flag) => shownFlag(request.view, flag, environment)),
+        nextCursor,
+      })
     },
   })
 
@@ -90,19 +92,18 @@ export function flagRoutes(app: App, { catalog, warningCollector: { ofFlag: warn
     async handler(request, reply) {
       const { namespace, environment } = request.query
       const flag = existing(catalog, namespace, request.params.key)
-      return sendRead(request, reply, shown(request, flag, environment), catalog.ruleset.startingOff(namespace))
+      return sendRead(
+        request,
+        reply,
+        shownFlag(request.view, flag, environment),
+        catalog.ruleset.startingOff(namespace),
+      )
     },
   })
 
   createAndDeleteRoutes(app, 'flag', catalog.flags, warn)
   flagWriteRoutes(app, { catalog, warn })
   rolloutRoute(app, { catalog, warn })
-}
-
-/** Returns a flag, whole or in one environment, without anything that the caller may not see. */
-function shown(request: FastifyRequest, flag: Flag, environment: string | undefined): Flag | InEnvironment<Flag> {
-  const visible = request.view.flag(flag)
-  return environment === undefined ? visible : inEnvironment(visible, environment)
 }
 
 /** Returns the flags with all words, or those with any word if there is none. */

@@ -1,0 +1,10 @@
+import type { Permissions } from '../../catalog/audit-log/permissions.ts'
+import type { InEnvironment } from '../../evaluation/model/environment-view.ts'
+import { inEnvironment } from '../../evaluation/model/environment-view.ts'
+import type { Flag } from '../../evaluation/model/model.ts'
+
+/** Returns a flag, whole or in one environment, without anything that the caller may not see. */
+export function shownFlag(view: Permissions, flag: Flag, environment: string | undefined): Flag | InEnvironment<Flag> {
+  const visible = view.flag(flag)
+  return environment === undefined ? visible : inEnvironment(visible, environment)
+}
