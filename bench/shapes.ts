@@ -32,6 +32,7 @@ const [rounds, turnMs] = [Number(values.rounds), Number(values['turn-ms'])]
 const [serverWarmUpMs, warmUpMs] = [3_000, 500]
 /** Code that runs once for each request needs this many of them, even if they take longer. */
 const warmUpRequests = 10_000
+const furtherWarmUpUsMax = 4e6
 const profiledTurns = 8
 const warm = new Set<Running>()
 const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
@@ -121,7 +122,7 @@ async function prepare(shape: Shape, root?: string): Promise<Turn> {
   const ms = (warm.has(server) ? warmUpMs : serverWarmUpMs) * threads
   warm.add(server)
   const endUs = cpuUsOf(pid) + ms * 1_000
-  for (let sent = 0; cpuUsOf(pid) < endUs || sent < warmUpRequests * threads; sent += count)
+  for (let sent = 0; cpuUsOf(pid) < endUs + (sent < warmUpRequests * threads ? furtherWarmUpUsMax : 0); sent += count)
     count = unit * Math.ceil((turnMs * 1_000) / (await measure(count)).us / unit)
   return { pid, threads, measure: (turns = 1) => measure(turns * count), costs: [], bytes }
 }
@@ -130,7 +131,7 @@ async function prepare(shape: Shape, root?: string): Promise<Turn> {
 async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<RequestSender, 'send'>; unit: number }> {
   const { request, namespace = 'shop', status = 200, reconnects } = shape
   if (typeof request === 'string') {
-    const readers = new StreamReaders(server as CompanyNode, namespace, request === 'confirmation')
+    const readers = new StreamReaders(server as CompanyNode, namespace, request)
     return { sender: await readers.open(streamsCount), unit: streamsCount }
   }
   const requests = (await requestsOf(shape, users.map(request), server)).map(bytesOf)

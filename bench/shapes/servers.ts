@@ -7,6 +7,7 @@ import { flags } from '../support/company.ts'
 import { type CompanyNode, send, startCompanyNode, startGuardedNode } from '../support/company-node.ts'
 import { startOnNodeCore } from '../support/sides.ts'
 import type { Server } from './shapes.ts'
+import { plainSizes } from './shapes.ts'
 
 /** A running server. Bare servers have no keys. */
 export type Running = Pick<CompanyNode, 'url' | 'pid'> &
@@ -29,6 +30,7 @@ export function startServer(server: Server, root?: string): Promise<Running> {
     https: () => startBare('--cert', certFile, '--key', keyFile),
     httpThreads: async () => ({ ...(await startBare('--threads', '2')), threads: 2 }),
     node: () => startEdited(root),
+    sizes: () => startWithSizes(root),
     workers: () => withWorkers((args) => startEdited(root, args)),
     tls: () => startCompanyNode({ root, args: ['--tls-cert', certFile, '--tls-key', keyFile] }),
     traced: () => startTraced(root),
@@ -55,6 +57,16 @@ async function startBare(...args: string[]): Promise<Running> {
 async function startEdited(root: string | undefined, args: readonly string[] = []): Promise<Running> {
   const node = await startCompanyNode({ root, args })
   for (const { key } of flags) await send(node, 'PATCH', `/flags/${key}?namespace=tested`, { owner: 'growth' })
+  return node
+}
+
+async function startWithSizes(root: string | undefined): Promise<Running> {
+  const node = await startGuardedNode({ root, args: keepConnections })
+  for (const length of plainSizes) {
+    const settings = { rolloutPercentage: 50, environments: { production: { enabled: true } } }
+    const plain = Array.from({ length }, (_, index) => ({ key: `flag-${index}`, ...settings }))
+    await send(node, 'POST', `/import?namespace=plain-${length}`, { flags: plain })
+  }
   return node
 }
 

@@ -4,6 +4,7 @@ import type { Namespace } from '../support/company-node.ts'
 /** The servers of the benchmark. */
 export type Server =
   | 'node'
+  | 'sizes'
   | 'workers'
   | 'isolated'
   | 'tls'
@@ -33,7 +34,7 @@ export interface Shape {
   /** The properties of the key, apart from those of a service in production. */
   readonly key?: object
   /** Returns the request of a user. The other shapes are events of streams, which their clients may confirm. */
-  readonly request: ((user: User, index: number) => Request) | 'event' | 'confirmation'
+  readonly request: ((user: User, index: number) => Request) | 'event' | 'confirmation' | 'reconnection'
   /** Default: 200. For 304, each request has the entity tag of an earlier response. */
   readonly status?: 304 | 404
   readonly reconnects?: true
@@ -90,6 +91,18 @@ const polling = { ...browser, request: to(ofrep, ofPage), status: 304 } as const
 const confirming = { namespace: 'five', request: 'confirmation' } as const
 const page = { ...browser, request: to(ofrep, ofPage) } as const
 
+/** Numbers of flags with a plain percentage. Each has a namespace at the server `sizes`. */
+export const plainSizes = [5, 350, 1_000, 1_001, 10_000] as const
+
+function plain(size: (typeof plainSizes)[number], goal?: Shape['goal']): Shape {
+  const label = `${size.toLocaleString('en')} plain percentages`
+  return { label, server: 'sizes', namespace: `plain-${size}`, request: all, goal }
+}
+
+function features({ targetingKey }: User): Request {
+  return { method: 'GET', path: `/features?user=${targetingKey}` }
+}
+
 export const shapes: Readonly<Record<string, Shape>> = {
   bare: { label: 'One flag from bare `node:http`', server: 'http', request: one },
   bareThreads: { label: 'The same, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
@@ -115,6 +128,19 @@ export const shapes: Readonly<Record<string, Shape>> = {
   connection: { label: 'A new connection for each request', ...closing, goal: [1, 'bareConnection'] },
   bareTls: { label: 'One flag from bare `node:https`', server: 'https', request: one },
   tls: { label: 'TLS', server: 'tls', request: one, goal: [1, 'bareTls'] },
+  plain1: { ...plain(5, [1, 'bare']), label: 'One plain percentage', request: to(`${ofrep}/flag-1`) },
+  plain5: plain(5, [1.25, 'plain1']),
+  plain350: plain(350),
+  plain1000: plain(1_000),
+  plain1001: plain(1_001, [1.2, 'plain1000']),
+  plain10000: plain(10_000, [11, 'plain1000']),
+  plainFeatures: { ...plain(5, [1.3, 'plain5']), label: '5 of them from `/features`', request: features },
+  plainUnleash: { ...plain(5, [1.3, 'plain5']), label: '5 of them for an app of Unleash', request: fromUnleash },
+  plainLaunchDarkly: {
+    ...plain(5, [1.3, 'plain5']),
+    label: '5 of them for an app of LaunchDarkly',
+    request: fromLaunchDarkly,
+  },
   bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
   bareAllThreads: { label: 'The same, two threads', server: 'httpThreads', request: all, goal: [undefined, 'bareAll'] },
   all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
@@ -133,6 +159,12 @@ export const shapes: Readonly<Record<string, Shape>> = {
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
   event: { label: 'A change, for each of 2,000 streams', server: 'streams', request: 'event' },
   eventWorkers: { label: 'The same, two workers', server: 'streamsWorkers', request: 'event', goal: [1.2, 'event'] },
+  reconnection: {
+    label: 'All clients reconnect together, for each',
+    server: 'streams',
+    namespace: 'tested',
+    request: 'reconnection',
+  },
   confirmed: { label: 'A change that each client confirms', server: 'streams', ...confirming },
   confirmedWorkers: {
     label: 'The same, two workers',

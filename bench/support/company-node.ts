@@ -18,7 +18,7 @@ const namespaces = {
   tested: flags.map((flag) => (fiveFlags.includes(flag) ? { ...flag, experiment } : flag)),
   five: fiveFlags,
 }
-export type Namespace = keyof typeof namespaces
+export type Namespace = keyof typeof namespaces | `plain-${number}`
 
 export interface Launch {
   /** The root of another checkout. */
