@@ -60,35 +60,46 @@ function murmur32Ascii(first: string, second: string, seed: number): number {
  * check the representation of each string before it reads a character.
  */
 export class HashedSuffixes {
-  readonly #bytes: Uint8Array
+  readonly #bytes: DataView
   /** Start of each text, and the end of the last. */
   readonly #borders: Int32Array
   readonly #begun: Progress = { ...nothing }
-  #begunText = ''
 
   constructor(texts: readonly string[]) {
     const borders = [0]
     for (const text of texts) borders.push((borders.at(-1) as number) + utf8(text).length)
     this.#borders = Int32Array.from(borders)
-    this.#bytes = encoder.encode(texts.join(''))
+    // The last read of four bytes can begin at the end of the texts.
+    this.#bytes = new DataView(encoder.encode(`${texts.join('')}    `).buffer)
   }
 
-  /** murmur3_x86_32 of `first` and the text at `index` in UTF-8, as an unsigned number. */
-  hash(first: string, index: number): number {
-    if (first !== this.#begunText) {
-      const bytes = utf8(first)
-      absorbBytes(bytes, 0, bytes.length, nothing, this.#begun)
-      this.#begunText = first
+  /** Sets the text that comes first in the next hashes. */
+  begin(first: string): void {
+    absorb(first, nothing, this.#begun)
+    if (this.#begun.seen > 0x7f) absorbBytes(utf8(first), this.#begun)
+  }
+
+  /** murmur3_x86_32 of that text and the text at `index` in UTF-8, as an unsigned number. */
+  hash(index: number): number {
+    let { hash, block, length } = this.#begun
+    let at = this.#borders[index] as number
+    const end = this.#borders[index + 1] as number
+    /** The bytes of the first text in `block`. */
+    let pending = length & 3
+    length += end - at
+    for (; at + 4 - pending <= end; block = pending = 0) {
+      hash = mix(hash, block | (this.#bytes.getInt32(at, true) << (8 * pending)))
+      at += 4 - pending
     }
-    absorbBytes(this.#bytes, this.#borders[index] as number, this.#borders[index + 1] as number, this.#begun, whole)
-    return finish(whole.hash ^ scramble(whole.block) ^ whole.length)
+    const tail = this.#bytes.getInt32(at, true) & ~(-1 << (8 * (end - at)))
+    return finish(hash ^ scramble(block | (tail << (8 * pending))) ^ length)
   }
 }
 
-function absorbBytes(bytes: Uint8Array, start: number, end: number, from: Progress, to: Progress): void {
-  let { hash, block, length } = from
-  for (let i = start; i < end; i++) {
-    block |= (bytes[i] as number) << ((length & 3) << 3)
+function absorbBytes(bytes: Uint8Array, to: Progress): void {
+  let { hash, block, length } = nothing
+  for (const byte of bytes) {
+    block |= byte << ((length & 3) << 3)
     length++
     if ((length & 3) !== 0) continue
     hash = mix(hash, block)

@@ -12,7 +12,7 @@ interface OfrepFormat extends BulkFormat {
 }
 
 export function ofrepFormat(bulk: Bulk): OfrepFormat {
-  const { stale } = bulk
+  const { stale } = bulk.audience
   if (!isKotlin(bulk))
     return {
       name: stale ? 'stale ofrep' : 'ofrep',

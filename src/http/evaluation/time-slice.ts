@@ -35,10 +35,10 @@ const knownMax = 2_000
 const known = new WeakMap<Ruleset, BoundedCache<string, Motion>>()
 
 /**
- * Identifies the period in which time alone changes no response of these flags. The text is equal on all nodes whose
- * clock is in that period, and '' if time never changes a response.
+ * Returns a function that identifies the period in which time alone changes no response of the current flags. Its text
+ * is equal on all nodes whose clock is in that period, and '' if time never changes a response.
  */
-export function timeSlice(ruleset: Ruleset, namespace: string, environment: string, nowMs: number): string {
+export function timeSlices(ruleset: Ruleset, namespace: string, environment: string): (nowMs: number) => string {
   const motions = known.getOrInsertComputed(ruleset, () => new BoundedCache(knownMax))
   // One write gives the same version to namespaces with the same keys.
   const version = `${namespace}|${ruleset.environment(namespace, environment)}|${ruleset.version(namespace, environment)}`
@@ -52,9 +52,12 @@ export function timeSlice(ruleset: Ruleset, namespace: string, environment: stri
     motion = { courses, changesAnytime: flags.some((flag) => flag.changesAnytime) }
     motions.set(version, motion)
   }
-  if (motion.courses.length === 0 && !motion.changesAnytime) return ''
-  const positions = motion.courses.map((course) => position(course, nowMs))
-  return (motion.changesAnytime ? [...positions, sliceOf(nowMs)] : positions).join()
+  const { courses, changesAnytime } = motion
+  if (courses.length === 0 && !changesAnytime) return () => ''
+  return (nowMs) => {
+    const positions = courses.map((course) => position(course, nowMs))
+    return (changesAnytime ? [...positions, sliceOf(nowMs)] : positions).join()
+  }
 }
 
 function position({ stepsMs, linear }: Course, nowMs: number): string {

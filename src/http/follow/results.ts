@@ -59,7 +59,7 @@ class Results implements Content {
     const { catalog, meter, updates } = this.#deps
     const { scope, caller } = this.#request
     const { bulk } = this.#open()
-    const head = JSON.stringify({ ...updates.headOf(this, ahead), metadata: { version: bulk.root } })
+    const head = JSON.stringify({ ...updates.headOf(this, ahead), metadata: { version: bulk.audience.root } })
     const envelope = [`${head.slice(0, -1)},"flags":[`, ']}'] as const
     const job = { request: bulk, format: ofrepFormat(bulk), envelope, meter }
     const flags = bulkEvaluation(rulesetFor(catalog.ruleset, caller), scope, this.#selection)

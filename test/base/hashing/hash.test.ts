@@ -36,12 +36,13 @@ test('a string hashes as its UTF-8 bytes, for every script and seed, and like an
 })
 
 test('many texts behind one hash as each of them behind it does', () => {
-  const text = fc.string({ unit: 'grapheme', maxLength: 12 })
+  const text = fc.oneof(fc.string(), fc.string({ unit: 'grapheme', maxLength: 12 }))
   fc.assert(
     fc.property(fc.array(text), fc.array(text), (firsts, texts) => {
       const suffixes = new HashedSuffixes(texts)
       for (const first of firsts) {
-        expect(texts.map((_, i) => suffixes.hash(first, i))).toEqual(texts.map((last) => murmur32Joined(first, last)))
+        suffixes.begin(first)
+        expect(texts.map((_, i) => suffixes.hash(i))).toEqual(texts.map((last) => murmur32Joined(first, last)))
       }
     }),
   )

@@ -5,6 +5,7 @@ import { rulesetFor } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type { Bulk } from '../../evaluation/all-flags.ts'
 import { evaluateFlags, notePoll, openBulk, whenCompiled } from '../../evaluation/all-flags.ts'
+import type { Audience } from '../../evaluation/audience.ts'
 import { bulkEvaluation } from '../../evaluation/bulk-evaluation.ts'
 import type { ClientDeps, ClientRequest, ClientResponse, ClientRoute, Later } from '../../evaluation/client-route.ts'
 import { evaluationHeaders } from '../../evaluation/client-route.ts'
@@ -89,7 +90,7 @@ function evaluateNow(
 
   function respond(json: Buffer | null): ClientResponse {
     const empty = selected?.flags.length === 0 ? selectionWarning(ruleset, scope.namespace, selection) : undefined
-    const headers = evaluationHeaders(bulk.root, joinWarnings(ofrepWarnings(request, deps, context), empty))
+    const headers = evaluationHeaders(bulk.audience.root, joinWarnings(ofrepWarnings(request, deps, context), empty))
     headers.etag = etag
     // A released `RemoteFlagsClient` asks for the peers in this way.
     if (query.flagConfigEtag === '') Object.assign(headers, deps.peerHeaders())
@@ -116,16 +117,27 @@ function eventIn(flagConfigEtag = ''): ReturnType<typeof questionIn> {
  */
 const hiddenTabSeconds = 10
 
-/** Returns the rest of the response. No part needs JSON escapes, because names are percent-encoded. */
+/** For each audience: the envelope without and with the URL for tracking. */
+const envelopes = new WeakMap<Audience, readonly [Envelope, Envelope]>()
+
+/** Returns the rest of the response. */
 function envelopeOf(bulk: Bulk, recordsExposure: boolean): Envelope {
   if (isKotlin(bulk)) return ['{"flags":[', ']}']
-  const { scope, root, stale, token, prefix } = bulk
+  return envelopes.getOrInsertComputed(bulk.audience, createEnvelopes)[recordsExposure ? 1 : 0]
+}
+
+/** No part needs JSON escapes, because names are percent-encoded. */
+function createEnvelopes({ scope, root, stale, token, prefix }: Audience): readonly [Envelope, Envelope] {
   const asked = `namespace=${encodeURIComponent(scope.namespace)}&environment=${encodeURIComponent(scope.environment)}`
   const stream = `${prefix}/ofrep/v1/stream?${asked}${token === undefined ? '' : `&token=${encodeURIComponent(token)}`}`
   const endpoint = `{"requestUri":"${stream}"}`
   const eventStreams = `[{"type":"sse","endpoint":${endpoint},"inactivityDelaySec":${hiddenTabSeconds}}]`
   const metadata = `{"version":"${root}"${stale ? `,"reason":"${staleReason}"` : ''}}`
   // The URL for tracking events. OFREP does not define one yet; this is the proposal in open-feature/protocol#71.
-  const tracking = recordsExposure ? `,"tracking":{"endpoint":{"requestUri":"${prefix}/track?${asked}"}}` : ''
-  return ['{"flags":[', `],"metadata":${metadata},"eventStreams":${eventStreams}${tracking}}`]
+  const tracking = `"tracking":{"endpoint":{"requestUri":"${prefix}/track?${asked}"}}`
+  const tail = `],"metadata":${metadata},"eventStreams":${eventStreams}`
+  return [
+    ['{"flags":[', `${tail}}`],
+    ['{"flags":[', `${tail},${tracking}}`],
+  ]
 }

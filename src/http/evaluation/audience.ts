@@ -1,0 +1,63 @@
+import { hash } from 'node:crypto'
+import { nodeTime } from '../../base/node-time.ts'
+import type { Scope } from '../../base/scope.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { Caller } from '../access/authenticator.ts'
+import { lastHour } from '../access/stream-tokens.ts'
+import { timeSlices } from './time-slice.ts'
+
+/** What the responses with many flags depend on, apart from the user, the selection and the time. */
+export interface AudienceTraits {
+  readonly scope: Scope
+  readonly root: string
+  readonly caller: Caller | null
+  /** True if the node is isolated. The body then reports it. */
+  readonly stale: boolean
+  /** Opens the event stream if the node requires keys. It changes each hour. */
+  readonly token: string | undefined
+  /** The path prefix of a reverse proxy, or ''. */
+  readonly prefix: string
+}
+
+/** The requests with the same traits. They share this object until the next change. */
+export interface Audience extends AudienceTraits {
+  /** The beginning of their entity tags. It is equal on all nodes, and stays when another environment changes. */
+  readonly digest: string
+  readonly timeSlice: (nowMs: number) => string
+}
+
+/** Scopes that a key uses in turns. Requests for further ones take a few microseconds longer. */
+const audiencesMax = 16
+/** By caller, or by ruleset at a node without keys. The newest comes first. */
+const known = new WeakMap<object, readonly Audience[]>()
+
+export function audienceOf(traits: AudienceTraits, ruleset: Ruleset): Audience {
+  const owner = traits.caller ?? ruleset
+  const audiences = known.get(owner) ?? []
+  for (const audience of audiences) if (isSame(audience, traits)) return audience
+  const created = createAudience(traits, ruleset)
+  known.set(owner, [created, ...audiences.filter(({ root }) => root === traits.root)].slice(0, audiencesMax))
+  return created
+}
+
+function isSame(one: AudienceTraits, other: AudienceTraits): boolean {
+  return (
+    one.scope.namespace === other.scope.namespace &&
+    one.scope.environment === other.scope.environment &&
+    one.root === other.root &&
+    one.stale === other.stale &&
+    one.token === other.token &&
+    one.prefix === other.prefix
+  )
+}
+
+function createAudience(traits: AudienceTraits, ruleset: Ruleset): Audience {
+  const { scope, caller, stale, token, prefix } = traits
+  const { namespace, environment } = scope
+  const view = [caller?.namespaces, caller?.environments, caller?.browser === true]
+  // The tag changes before the token expires, so that clients receive a new URL of their stream.
+  const streamUntil = token && [lastHour(nodeTime.wallMs()), caller?.id]
+  const state = [ruleset.version(namespace, environment), namespace, environment, stale, streamUntil, view, prefix]
+  const digest = hash('sha256', JSON.stringify(state), 'base64url').slice(0, 10)
+  return { ...traits, digest, timeSlice: timeSlices(ruleset, namespace, environment) }
+}
