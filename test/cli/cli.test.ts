@@ -71,9 +71,9 @@ test.each([
 })
 
 test.each([
-  [['--help'], 'Releases:'],
+  [['--help'], 'In an incident:'],
   [['serve', '--help'], '--mesh-port PORT'],
-  [['help'], 'Releases:'],
+  [['help'], 'In an incident:'],
   [['help', 'serve'], '--mesh-port PORT'],
   [['import', '--help'], '--mode <mode>'],
   [['export', '--help'], '--namespace <name>'],

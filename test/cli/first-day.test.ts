@@ -11,12 +11,28 @@ async function node() {
   return { ...asked, run: (line: string, ...more: readonly string[]) => asked.run(...line.split(' '), ...more) }
 }
 
-test('--help lists all commands in groups, and serve --help the settings', async () => {
+test('--help fits one screen, names only existing commands, and its topics have the others', async () => {
   const { run } = await node()
   const { out } = await run('--help')
+  const lines = out.trimEnd().split('\n')
+  expect(lines.length).toBeLessThan(24)
+  expect(lines.filter((line) => line.length > 80)).toEqual([])
+  const namesIn = (page: string): string[] => page.match(/(?<=^ {2})[a-z][a-z-]*(?=[ |])/gm) ?? []
+  const all = namesIn((await run('help all')).out)
+  expect(all).toEqual(expect.arrayContaining(namesIn(out)))
+  const taught: string[] = []
+  for (const topic of lines.at(-1)?.trim().split(', ') ?? []) taught.push(...namesIn((await run(`help ${topic}`)).out))
+  const others = all.filter((name) => !taught.includes(name))
+  expect(others).toEqual(['environment', 'segment', 'history', 'rollback', 'help', 'completion'])
+  expect(await run('help nothing')).toMatchObject({ code: 2, err: expect.stringContaining('targeting') })
+})
+
+test('help all lists all commands in groups, and serve --help the settings', async () => {
+  const { run } = await node()
+  const { out } = await run('help all')
   for (const command of createProgram({}, recordingTerminal().terminal).commands)
     expect(out).toMatch(new RegExp(`^  ${command.name()}[ |]`, 'm'))
-  expect(out).toMatch(/^Flags:.*^Releases:.*^History and usage:.*^Access and approvals:.*^Nodes of the cluster:/ms)
+  expect(out).toMatch(/^Flags:.*^Releases:.*^History and usage:.*^Access and approvals:.*^Nodes of the mesh:/ms)
   for (const word of ['dashboard', 'guarded rollout', 'SSO', 'cluster']) expect(out).toContain(word)
   expect(out).not.toContain('--mesh-port')
   const settings = (await run('serve --help')).out

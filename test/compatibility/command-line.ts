@@ -8,7 +8,7 @@ type ReadHelp = (command: string) => Promise<string>
 async function readCurrentHelp(command: string): Promise<string> {
   if (command === 'easy_cluster.sh') return clusterUsage
   const { terminal, output } = recordingTerminal()
-  const words = command === 'help' ? ['help'] : [...command.split(' '), '--help']
+  const words = command === 'help' ? ['help', 'all'] : [...command.split(' '), '--help']
   await runCli(words, {}, async () => undefined, terminal)
   return output.out + output.err
 }
