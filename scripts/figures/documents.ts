@@ -34,8 +34,8 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/performance.md', name: 'client sizes', text: clientSizesTable },
   { path: 'docs/performance.md', name: 'faults', text: faultsTable },
-  { path: 'docs/clients.md', name: 'languages', text: languagesTable },
-  { path: 'docs/clients.md', name: 'tested clients', text: testedClientsTable },
+  { path: 'docs/performance.md', name: 'languages', text: languagesTable },
+  { path: 'docs/other-sdks.md', name: 'tested clients', text: testedClientsTable },
   { path: 'docs/raspberry-pi.md', name: 'wear', text: wearTable },
   { path: 'docs/raspberry-pi.md', name: 'small', text: smallTable },
 ]

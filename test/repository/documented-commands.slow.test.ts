@@ -140,9 +140,9 @@ test('the commands of the pages run in their order, with the output that the pag
   expect(await faultsOf(url, steps)).toBe('')
 })
 
-test('a real node takes a flag through the steps of "Release a feature"', async () => {
+test('a real node takes a flag through the steps of "Release a feature" and "Handle an incident"', async () => {
   const { url } = await startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
-  const steps = stepsOf('docs/release-a-feature.md')
+  const steps = ['docs/release-a-feature.md', 'docs/handle-an-incident.md'].flatMap(stepsOf)
   expect(steps.length).toBeGreaterThan(7)
   expect(await faultsOf(url, steps)).toBe('')
 })

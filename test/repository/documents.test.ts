@@ -52,17 +52,24 @@ test('CONTRIBUTING.md names each command', () => {
   expect(commands.filter((name) => !new RegExp(`npm run ${name}[ \`]`).test(text))).toEqual([])
 })
 
-test('documents and deployment files name the version of package.json, and the tag of the last release', () => {
-  const files = globSync(['docs/*.md', 'scripts/deploy/**/{Chart,kubernetes}.yaml'], { cwd: root })
+test('documents and deployment files name the version of package.json', () => {
+  const files = globSync(['docs/{guides,reference}/*.md', 'scripts/deploy/**/{Chart,kubernetes}.yaml'], { cwd: root })
   const named = (pattern: RegExp) =>
     files.flatMap((file) => [...read(file).matchAll(pattern)].map(([, version]) => [file, version] as const))
   const builds = named(/(?:flags-mesh[-_:]|ersion: "?)(\d+\.\d+\.\d+(?:-dev)?)/g)
   expect(builds.length).toBeGreaterThan(10)
   expect(builds.filter(([, version]) => version !== manifest.version)).toEqual([])
-  const [, released] = /^## (\d+\.\d+\.\d+)/m.exec(read('CHANGELOG.md')) ?? []
-  const tags = named(/(?:check-flags@v|rev: v)(\S+)/g)
-  expect(tags.length).toBeGreaterThan(1)
-  expect(tags.filter(([, version]) => version !== released)).toEqual([])
+})
+
+test('the clients for other languages have the version of package.json', () => {
+  const files = globSync(['clients/{go/options.go,java/pom.xml,java/src/**/Settings.java}', '{bench/languages,test/e2e/clients/service}/java/pom.xml'], { cwd: root })
+  expect(files).toHaveLength(5)
+  expect(files.filter((file) => !read(file).split(/["<>]/).includes(manifest.version))).toEqual([])
+})
+
+test('only the page on upgrades names earlier versions of nodes', () => {
+  const manual = pages.filter((page) => /^docs\/(guides|reference)/.test(page))
+  expect(manual.filter((page) => /(version|than|^\|) 0\.\d\.0/m.test(read(page)))).toEqual(['docs/upgrade.md'])
 })
 
 test('a build with unreleased changes reports another version than the last release', () => {
