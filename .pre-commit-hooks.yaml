@@ -1,4 +1,4 @@
-# Hooks for https://pre-commit.com, see docs/command-line.md. They use the mesh in FLAGS_URL and FLAGS_API_KEY, or the
+# Hooks for https://pre-commit.com, see docs/guides/command-line.md. They use the mesh in FLAGS_URL and FLAGS_API_KEY, or the
 # one from `flags-mesh login`.
 - id: flags-apply-dry-run
   name: flag files are valid

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the clients for Python, Go and Java: linters, types, unit tests, 1,000,000 new test vectors, the contract,
-# and the installation from a node as docs/clients.md describes it.
+# and the installation from a node as docs/guides/clients.md describes it.
 # FUZZ_SEED repeats the vectors of an earlier run.
 . "$(dirname "${BASH_SOURCE[0]}")/step.sh"
 . scripts/ci/toolchains.sh
@@ -38,10 +38,10 @@ serves_checkout() {
   kill "$pid" && wait "$pid" && [[ "$page" == *new* ]]
 }
 
-# install_as_documented PATTERN: runs the commands of docs/clients.md that match, with the URL of this node.
+# install_as_documented PATTERN: runs the commands of docs/guides/clients.md that match, with the URL of this node.
 install_as_documented() {
   local commands
-  commands="$(grep -E "$1" "$root/docs/clients.md" | sed "s|http://127.0.0.1:8080|$url|")" && bash -eo pipefail -c "$commands"
+  commands="$(grep -E "$1" "$root/docs/guides/clients.md" | sed "s|http://127.0.0.1:8080|$url|")" && bash -eo pipefail -c "$commands"
 }
 
 check_python() {

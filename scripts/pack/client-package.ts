@@ -136,7 +136,7 @@ async function bundle(root: string, folder: string, format: 'es' | 'cjs'): Promi
 /** Adds the link to the manual, whose address only releases know. */
 function readmeOf(homepage: string | undefined): string {
   const text = readFileSync(join(import.meta.dirname, 'client-readme.md'), 'utf8')
-  const manual = homepage?.replace(/#.*$/, '/blob/HEAD/docs/typescript-client.md')
+  const manual = homepage?.replace(/#.*$/, '/blob/HEAD/docs/reference/typescript-client.md')
   return manual === undefined
     ? text
     : `${text}\nThe [manual](${manual}) describes options, caches and server-rendered pages.\n`

@@ -303,7 +303,7 @@ export const settings = {
     'a whole number from 5 to 86400',
     (text) => atLeast(5, readWhole(text, 86_400)),
   ),
-  /** Each thread needs memory for itself and for its copy of the ruleset (docs/operations.md). */
+  /** Each thread needs memory for itself and for its copy of the ruleset (docs/guides/operations.md). */
   workers: setting(
     {
       value: 'NUMBER',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { describeConfig } from '../../src/config/config.ts'
 
-/** Returns `docs/settings.md`, made from the declarations. This test writes it with `npx vitest run -u`. */
+/** Returns `docs/reference/settings.md`, made from the declarations. This test writes it with `npx vitest run -u`. */
 function settingsPage(): string {
   const rows = [...describeConfig().matchAll(/^ {2}(--\S+(?: \S+)?)\s+(.*)\n +\[(.*?); default: (.*)\]$/gm)].map(
     ([, option = '', help = '', variables = '', preset = '']) => {
@@ -12,7 +12,7 @@ function settingsPage(): string {
   )
   return `# Settings of a node
 
-Each setting is an option of \`flags-mesh serve\` and a variable. The option wins. The file in a variable that ends with \`_FILE\` contains the value. [Go to production](go-to-production.md) explains what to set.
+Each setting is an option of \`flags-mesh serve\` and a variable. The option wins. The file in a variable that ends with \`_FILE\` contains the value. [Go to production](../guides/go-to-production.md) explains what to set.
 
 <!-- generated from the declarations -->
 
@@ -27,5 +27,5 @@ ${rows.join('\n')}
 test('the documentation has a page with all settings, made from their declarations', async () => {
   const page = settingsPage()
   expect(page.match(/^\| `--/gm)?.length).toBe(describeConfig().match(/^ {2}--/gm)?.length)
-  await expect(page).toMatchFileSnapshot('../../docs/settings.md')
+  await expect(page).toMatchFileSnapshot('../../docs/reference/settings.md')
 })

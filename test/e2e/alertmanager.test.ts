@@ -19,7 +19,7 @@ const pods = 200
 
 /** Returns the documented file that begins with this comment. */
 function documented(name: string): string {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/experiments.md'), 'utf8')
+  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/experiments.md'), 'utf8')
   const block = page.split('```yaml\n').find((text) => text.startsWith(`# ${name}`)) ?? ''
   return block.slice(0, block.indexOf('```'))
 }

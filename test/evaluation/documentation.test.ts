@@ -8,7 +8,7 @@ import { ownOperators } from './own-operators.ts'
 import { evaluate } from './testbed.ts'
 
 const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8')
-const text = read('evaluation.md')
+const text = read('reference/evaluation.md')
 
 interface Example {
   readonly flag?: object
@@ -18,7 +18,7 @@ interface Example {
   readonly becomes?: object
 }
 
-const examples = [...(text + read('importing.md')).matchAll(/```json\n([\s\S]*?)```/g)].map(
+const examples = [...(text + read('guides/importing.md')).matchAll(/```json\n([\s\S]*?)```/g)].map(
   ([, json]): Example => JSON.parse(json as string),
 )
 const evaluations = examples.filter(({ answer }) => answer)

@@ -16,7 +16,9 @@ test('each metric has a description, and the documentation, the dashboard and th
 
   const names = new Set(metrics.map(({ name }) => name))
   const used = [
-    ...`${docs('metrics.md')}${docs('grafana-dashboard.json')}${alerts}`.matchAll(/\b(?:flags|nodejs|process)_\w+/g),
+    ...`${docs('reference/metrics.md')}${docs('grafana-dashboard.json')}${alerts}`.matchAll(
+      /\b(?:flags|nodejs|process)_\w+/g,
+    ),
   ].map(([name]) => name.replace(/^(flags_http_request_seconds)_(bucket|count|sum)$/, '$1'))
   expect(used.length).toBeGreaterThan(30)
   for (const name of used) expect(names).toContain(name)

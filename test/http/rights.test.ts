@@ -204,5 +204,5 @@ test('the table of rights names every route', async () => {
 })
 
 test('the documentation has the table of rights', async () => {
-  expect(await readFile('docs/security.md', 'utf8')).toContain(rightsAsMarkdown())
+  expect(await readFile('docs/reference/security.md', 'utf8')).toContain(rightsAsMarkdown())
 })

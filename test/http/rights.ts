@@ -1,6 +1,6 @@
 /**
  * What each kind of API key may request, and what the responses show. `rights.test.ts` compares the API with this
- * table, and the table in `docs/security.md` is made from it.
+ * table, and the table in `docs/reference/security.md` is made from it.
  */
 
 /** Keys by rising rights. The restricted ones have the role `admin`. */
@@ -344,7 +344,7 @@ export const rights: readonly Right[] = [
   },
 ]
 
-/** The table of `docs/security.md`. It omits the routes, which the OpenAPI document lists with their roles. */
+/** The table of `docs/reference/security.md`. It omits the routes, which the OpenAPI document lists with their roles. */
 export function rightsAsMarkdown(): string {
   const row = (cells: readonly string[]) => `| ${cells.join(' | ')} |`
   const lines = rights.map(({ what, allowed }) => {

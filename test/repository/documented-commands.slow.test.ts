@@ -22,11 +22,11 @@ const root = join(import.meta.dirname, '../..')
 /** The pages that a newcomer reads, in this order. Their commands continue with the flags of the pages before. */
 const pages = [
   'README.md',
-  'docs/concepts.md',
-  'docs/evaluation.md',
-  'docs/command-line.md',
-  'docs/agents.md',
-  'docs/experiments.md',
+  'docs/guides/concepts.md',
+  'docs/reference/evaluation.md',
+  'docs/guides/command-line.md',
+  'docs/guides/agents.md',
+  'docs/guides/experiments.md',
 ]
 
 /** Commands for other machines, for packages, or for a state that the pages describe in words. */
@@ -142,7 +142,7 @@ test('the commands of the pages run in their order, with the output that the pag
 
 test('a real node takes a flag through the steps of "Release a feature" and "Handle an incident"', async () => {
   const { url } = await startNode({ dataDir: ':memory:', cluster: uniqueCluster() })
-  const steps = ['docs/release-a-feature.md', 'docs/handle-an-incident.md'].flatMap(stepsOf)
+  const steps = ['docs/guides/release-a-feature.md', 'docs/guides/handle-an-incident.md'].flatMap(stepsOf)
   expect(steps.length).toBeGreaterThan(7)
   expect(await faultsOf(url, steps)).toBe('')
 })
@@ -178,7 +178,7 @@ async function releaseAsTeam(
     return { output: output.replace(` -n ${namespace}`, ''), code }
   }
   const proposed = []
-  for (const step of stepsOf('docs/release-a-feature.md')) {
+  for (const step of stepsOf('docs/guides/release-a-feature.md')) {
     const result = await run(step.command.startsWith('flags-mesh init') ? keys.admin : keys.author, step.command)
     const [, id] = /\/proposals\/(\w+)/.exec(result.output) ?? []
     if (id === undefined) expect(faultOf(step, result)).toBeUndefined()
@@ -191,7 +191,7 @@ async function releaseAsTeam(
 }
 
 test('the mesh of "Go to production" lets two teams follow "Release a feature", and survives the loss of a node', async () => {
-  const page = 'docs/go-to-production.md'
+  const page = 'docs/guides/go-to-production.md'
   const home = temporaryFolder()
   const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
   const provider = await startIdentityProvider({

@@ -62,14 +62,20 @@ test('documents and deployment files name the version of package.json', () => {
 })
 
 test('the clients for other languages have the version of package.json', () => {
-  const files = globSync(['clients/{go/options.go,java/pom.xml,java/src/**/Settings.java}', '{bench/languages,test/e2e/clients/service}/java/pom.xml'], { cwd: root })
+  const files = globSync(
+    [
+      'clients/{go/options.go,java/pom.xml,java/src/**/Settings.java}',
+      '{bench/languages,test/e2e/clients/service}/java/pom.xml',
+    ],
+    { cwd: root },
+  )
   expect(files).toHaveLength(5)
   expect(files.filter((file) => !read(file).split(/["<>]/).includes(manifest.version))).toEqual([])
 })
 
 test('only the page on upgrades names earlier versions of nodes', () => {
   const manual = pages.filter((page) => /^docs\/(guides|reference)/.test(page))
-  expect(manual.filter((page) => /(version|than|^\|) 0\.\d\.0/m.test(read(page)))).toEqual(['docs/upgrade.md'])
+  expect(manual.filter((page) => /(version|than|^\|) 0\.\d\.0/m.test(read(page)))).toEqual(['docs/guides/upgrade.md'])
 })
 
 test('a build with unreleased changes reports another version than the last release', () => {
@@ -77,7 +83,7 @@ test('a build with unreleased changes reports another version than the last rele
 })
 
 test('the documented installation from git is the tested one', () => {
-  const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/install.md')) ?? []
+  const [documented] = /npm install --global "[^`]+(?=`)/.exec(read('docs/guides/install.md')) ?? []
   expect(read('test/e2e/git-install/git.test.ts')).toContain(`const documented = '${documented}'`)
 })
 

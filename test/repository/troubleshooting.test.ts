@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { Hints, type SeedState } from '../../src/mesh/diagnosis/hints.ts'
 
 const root = join(import.meta.dirname, '../..')
-const manual = readFileSync(join(root, 'docs/troubleshooting.md'), 'utf8')
+const manual = readFileSync(join(root, 'docs/reference/troubleshooting.md'), 'utf8')
 
 /** Returns the messages in the first column of a table, without placeholders. */
 function explainedIn(heading: string): readonly string[] {

@@ -19,7 +19,7 @@ function behind(): number {
   return -(60 + (random.uint32() % (86_400 - 60)))
 }
 
-/** Starts a node as in docs/raspberry-pi.md. Its system clock differs by `offset` seconds. */
+/** Starts a node as in docs/guides/raspberry-pi.md. Its system clock differs by `offset` seconds. */
 function startBehind(folder: string, offset: number, cluster: string): Promise<NodeProcess> {
   writeFileSync(join(folder, 'offset'), `${offset < 0 ? '' : '+'}${offset}`)
   const env = {

@@ -7,7 +7,7 @@ import { until } from '../../support/cluster/until.ts'
 
 /** What a proxy needs besides the configuration of the documentation, to run from a folder and on loopback only. */
 interface Setup {
-  /** The heading in docs/proxies.md. */
+  /** The heading in docs/reference/proxies.md. */
   readonly heading: string
   readonly prefix?: string
   file(documented: string, place: Place): string
@@ -118,8 +118,8 @@ export async function createProxy(
 }
 
 function documentedBelow(heading: string): string {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/proxies.md'), 'utf8')
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/proxies.md'), 'utf8')
   const [, block] = /^```\w+\n(.*?)^```$/ms.exec(page.split(`\n## ${heading}\n`)[1] ?? '') ?? []
-  if (block === undefined) throw new Error(`docs/proxies.md has no configuration below "${heading}".`)
+  if (block === undefined) throw new Error(`docs/reference/proxies.md has no configuration below "${heading}".`)
   return block
 }

@@ -8,7 +8,7 @@ const quarters = 4 * Number(process.env.YEARS ?? 3)
 const quarterDays = 91
 const production = ['-e', 'production']
 const patiently = { interval: 250, timeout: 120_000 }
-/** The limits for each tombstone. docs/performance.md has the measured costs. */
+/** The limits for each tombstone. docs/reference/performance.md has the measured costs. */
 const deletionBytesMax = { disk: 300, memory: 2_000 }
 /** Free pages of SQLite and of the heap. */
 const slackBytes = { disk: 1e6, memory: 60e6 }

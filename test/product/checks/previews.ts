@@ -62,7 +62,7 @@ function flagIn({ path }: Request): string | undefined {
 
 const reportOf = ({ json }: Outcome) => (json ?? {}) as Report
 
-/** Warnings with which previews, batches and imports accept what a single write rejects. See docs/api.md. */
+/** Warnings with which previews, batches and imports accept what a single write rejects. See docs/reference/api.md. */
 const obstacles = ['ENVIRONMENT_FROZEN', 'WRITE_REJECTED', 'KEPT_FOR_PAGES', 'BROKEN_FOR_PAGES', 'TOO_MANY_STEPS']
 
 /** Returns whether a preview says that the write will succeed. */

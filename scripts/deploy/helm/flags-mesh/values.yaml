@@ -9,7 +9,7 @@ image:
   pullSecrets: []
 
 # Secret with `mesh-key` and `admin-key`. Default: RELEASE-keys. The chart does not create it, because each upgrade
-# would generate new keys. The release notes and docs/containers.md have the command.
+# would generate new keys. The release notes and docs/guides/containers.md have the command.
 keysSecret: ''
 
 # Settings from `flags-mesh serve --help`, such as { FLAGS_RATE_LIMIT: 5000 }. They override those of the chart, for
@@ -17,7 +17,7 @@ keysSecret: ''
 settings: {}
 
 # Addresses and networks of the ingress controller or load balancer, such as [10.42.0.0/16]. The nodes read the address
-# of the client from its X-Forwarded-For, see docs/proxies.md.
+# of the client from its X-Forwarded-For, see docs/reference/proxies.md.
 trustProxy: []
 
 # Secret with `tls.crt` and `tls.key`, for HTTPS.
@@ -28,7 +28,7 @@ tlsSecret: ''
 authorityConfigMap: ''
 
 storage:
-  # For flags, history and the audit log, see docs/operations.md.
+  # For flags, history and the audit log, see docs/guides/operations.md.
   size: 1Gi
   # Default: the default class of the cluster.
   className: ''
