@@ -1,3 +1,4 @@
+import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
 import { pendingSteps } from '../../src/evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Outcome } from '../support/generators/driver.ts'
@@ -16,6 +17,8 @@ function exposedIn({ bed: { catalog } }: World, { flag, namespace, environment, 
   const [guard, ...others] = rolloutIn(flag, environment)?.guards ?? []
   const isUsual = guard?.event === 'error' && !guard.better && !guard.worseBy && others.length === 0
   if (!isUsual || catalog.ruleset.environment(namespace, environment) !== environment) return undefined
+  // The rollout of a rule also has the reason SPLIT, and the guard does not judge its users.
+  if (settingsIn(flag, environment).targeting.rules?.some(({ serve }) => 'rollout' in serve)) return undefined
   const compiled = catalog.ruleset.find(namespace, environment, key)
   const { feature = [], control = [] } = Object.groupBy(users, (user) => {
     const { reason, variation } = compiled?.evaluate(user, Date.now()) ?? {}
