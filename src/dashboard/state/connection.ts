@@ -58,7 +58,11 @@ export async function follow(): Promise<void> {
     } catch (error) {
       if (error instanceof Problem && error.status === 401) return
       noteLoad('flags', error)
-      if (error instanceof Problem) retryMs = Math.max(retryMs, error.retryAfterMs)
+      if (error instanceof Problem) {
+        retryMs = Math.max(retryMs, error.retryAfterMs)
+        // A node that rejects the stream can still answer other requests.
+        refreshMesh()
+      }
     }
     if (signal.aborted) return
     lostSince.value ??= new Date()
