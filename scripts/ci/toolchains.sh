@@ -22,7 +22,7 @@ write_classpath() {
 
 maven() { mvn --batch-mode --quiet --file "$@"; }
 
-# build_with_java_client FOLDER: compiles a project with the client of this checkout. `java @$work/java-options` runs it.
+# build_with_java_client FOLDER: compiles a project with our client. `java @$work/java-options` runs it.
 build_with_java_client() {
   maven clients/java install -Dmaven.test.skip -Dmaven.compiler.failOnWarning
   write_classpath "$1" compile

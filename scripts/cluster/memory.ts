@@ -1,4 +1,4 @@
-/** The memory of a node with few flags, including its share of the program. See `idle` in docs/reference/performance.md. */
+/** The memory of a node with few flags, with its share of the program. See `idle` in docs/reference/performance.md. */
 export const nodeMb = 70
 /** The maximum of earlier releases. Up to this number, a lack of memory is only a warning. */
 const acceptedNodes = 64

@@ -69,11 +69,11 @@ test('the documentation of CI jobs has the subjects, issuers and roles of today'
   const { subjects, issuer } = githubActions
   const { discoveryRole, authorityConfigMap } = kubernetes
   for (const fact of [subjects.withIds, subjects.withNames, issuer, discoveryRole, authorityConfigMap.name])
-    expect(docs('sign-in.md')).toContain(fact)
+    expect(docs('guides/sign-in.md')).toContain(fact)
 })
 
 test('the documentation names the limits that the default options of clients set', () => {
-  expect(docs('clients.md')).toContain(`Providers of flagd wait ${flagd.deadlineMs} ms for all flags`)
+  expect(docs('reference/other-sdks.md')).toContain(`Providers of flagd wait ${flagd.deadlineMs} ms for all flags`)
 })
 
 test('the published clients still have the numbers of the contracts', async () => {

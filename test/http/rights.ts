@@ -344,7 +344,7 @@ export const rights: readonly Right[] = [
   },
 ]
 
-/** The table of `docs/reference/security.md`. It omits the routes, which the OpenAPI document lists with their roles. */
+/** The table of `docs/reference/security.md`. The OpenAPI document lists the routes with their roles. */
 export function rightsAsMarkdown(): string {
   const row = (cells: readonly string[]) => `| ${cells.join(' | ')} |`
   const lines = rights.map(({ what, allowed }) => {

@@ -17,6 +17,7 @@ const readingCommands = [
   ...['whatif', 'diff', 'export', 'watch', 'audit export', 'audit verify', 'history', 'login', 'logout', 'profiles'],
   ...['open', 'keys list', 'keygen', 'stale', 'rollouts', 'usage', 'proposals list', 'proposals show', 'people list'],
   ...['webhooks list', 'webhooks deliveries', 'types', 'flood', 'mcp', 'segments help', 'backup', 'status'],
+  'help',
 ]
 
 test('every operation of /openapi.json that writes has a generator', async () => {

@@ -8,8 +8,8 @@ export const nonceBytes = 12
  * message repeats for equal messages only, which reveals nothing.
  *
  * `secret` depends on the key, but AES must not use it. `salt` makes equal messages look different. All parts except
- * the last have a fixed length, so different messages have different inputs. `docs/reference/security.md` has the probability of
- * a collision.
+ * the last have a fixed length, so different messages have different inputs. `docs/reference/security.md` has the
+ * probability of a collision.
  */
 export function messageNonce(secret: Uint8Array, salt: Uint8Array, ...message: readonly Uint8Array[]): Buffer {
   return hash('sha256', Buffer.concat([secret, salt, ...message]), 'buffer').subarray(0, nonceBytes)

@@ -33,7 +33,7 @@ const alerts = () => [...document.querySelectorAll('[role=alert]')].map((one) =>
 const expectAlert = (text: string) => expect.poll(alerts).toContain(`${text} ${cause}`)
 
 test.each([
-  ['/ui/flags', /\/flags\?/, 'Cannot load the flags.'],
+  ['/ui/flags', /\/flag-stream\?/, 'Cannot load the flags.'],
   ['/ui/flags', /\/mesh$/, 'Cannot load the state of the nodes.'],
   ['/ui/flags', /\/proposals\?/, 'Cannot load the proposals.'],
   ['/ui/flags', /\/usage\?/, 'Cannot load the evaluations.'],
@@ -53,7 +53,7 @@ test.each([
 
 test('the errors of shared data disappear when the node answers again', async () => {
   const page = await openPage(await createNode(), '/ui/flags', adminKey)
-  const accept = reject(/\/(flags|proposals)\?/)
+  const accept = reject(/\/(flag-stream|proposals)\?/)
   await expectAlert('Cannot load the flags.')
   await expectAlert('Cannot load the proposals.')
   accept()
@@ -66,7 +66,7 @@ test('the error of shared data stays if the next request gets no response', asyn
   const send = fetch
   let requests = 0
   vi.stubGlobal('fetch', async (path: string, init: RequestInit) => {
-    if (!path.includes('/flags?')) return send(path, init)
+    if (!path.includes('/flag-stream?')) return send(path, init)
     if (++requests === 1) return Response.json({ detail: cause }, { status: 503 })
     throw new TypeError('Failed to fetch')
   })

@@ -30,8 +30,8 @@ test('the list loads before its details, which the page requests once', async ()
   const page = await openPage(node, '/ui/flags')
   await page.text('checkout')
   await expect.poll(() => count('/usage') + count('/reports/stale')).toBe(2)
-  expect([count('/flags'), count('/usage')]).toEqual([1, 1])
-  expect(requests.indexOf('/flags')).toBeLessThan(requests.indexOf('/usage'))
+  expect([count('/flag-stream'), count('/usage')]).toEqual([1, 1])
+  expect(requests.indexOf('/flag-stream')).toBeLessThan(requests.indexOf('/usage'))
 })
 
 test('Enter and the down arrow key lead from the filter to the first row', async () => {

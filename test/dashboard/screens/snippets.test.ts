@@ -38,7 +38,7 @@ test('a key with quotes stays text in every language and in the shell', () => {
   expect(codeOf({ key: "a';reboot;'" }).at(-1)).toContain(String.raw`flags/a'\''%3Breboot%3B'\''/evaluate`)
 })
 
-test('the example for Java has the package versions that run with a node in the conformance tests', () => {
+test('the OFREP example for Java has the package versions that run with a node in the conformance tests', () => {
   const pom = readFileSync(new URL('../../conformance/providers/java/pom.xml', import.meta.url), 'utf8')
   const found = [
     ...pom.matchAll(/<groupId>(dev\.\S+)<\/groupId>\s*<artifactId>(\S+)<\/artifactId>\s*<version>(\S+)<\/version>/g),
@@ -46,7 +46,7 @@ test('the example for Java has the package versions that run with a node in the 
   const packages = found.map(([, group, artifact, version]) => `${group}:${artifact}:${version}`)
   const named =
     snippets(use)
-      .find(({ name }) => name === 'Java')
+      .findLast(({ name }) => name === 'Java')
       ?.install?.split('\n') ?? []
   expect(named.length).toBeGreaterThan(1)
   expect(packages).toEqual(expect.arrayContaining(named))

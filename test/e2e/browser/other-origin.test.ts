@@ -91,8 +91,9 @@ test.for(names)(
     const faults: string[] = []
     page.on('pageerror', (error) => faults.push(String(error)))
     page.on('console', (message) => void (message.type() === 'error' && faults.push(message.text())))
+    const isStream = /\/stream(\/results)?\?/
     const streams: number[] = []
-    page.on('response', (response) => void (response.url().includes('/stream?') && streams.push(response.status())))
+    page.on('response', (response) => void (isStream.test(response.url()) && streams.push(response.status())))
     await page.goto(`${place}/${name}.html`)
     await page.getByText('The old checkout').waitFor()
     // Waits until the stream is open, so that the next change arrives on it and not in a response to polling.
