@@ -30,6 +30,13 @@ In an incident:
 -e selects the environment: flags-mesh off checkout -e production
 More: flags-mesh help COMMAND, help all, or help with one of these topics:`
 
+const examples = `
+Examples:
+  $ flags-mesh create checkout
+  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --guard error -e production
+  $ flags-mesh audit --since 1h -e production
+`
+
 /** Only `help all` lists these. `environments create`, `segments set`, `audit --key` and `undo` do their tasks. */
 const secondWays = ['environment', 'segment', 'history', 'rollback']
 
@@ -48,7 +55,7 @@ export function addHelp(program: Command, topics: readonly Topic[], terminal: Te
       const command = program.commands.find((one) => [one.name(), ...one.aliases()].includes(name ?? ''))
       const topic = topics.find(({ topic }) => topic === name)
       if (command || name === undefined) (command ?? program).outputHelp()
-      else if (name === 'all') terminal.out(listAll())
+      else if (name === 'all') terminal.out(listAll() + examples)
       else if (topic) terminal.out(listTopic(program, topic))
       else throw new UsageError(`There is no command or topic ${name}. Use all, or one of ${names}.`)
     })
