@@ -165,7 +165,12 @@ class Releases {
       logger: pino({ level: 'silent' }),
       now: () => node.now(),
       counters: { get: (key: string) => this.#counts.get(key), publish },
-      counting: { newRun: () => `${node.id}${life}`, add: () => undefined, listen: listeners.push.bind(listeners) },
+      counting: {
+        newRun: () => `${node.id}${life}`,
+        add: () => undefined,
+        checkRun: () => undefined,
+        listen: listeners.push.bind(listeners),
+      },
       rank: () => rules.peers().filter(({ address }) => address < node.address).length,
       outOfReach: () => this.#simulation.nodes.length - 1 - rules.peers().length,
       rules,

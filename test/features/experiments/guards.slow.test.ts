@@ -14,7 +14,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
     catalog,
     outcomes: {
       tracker: { guards: () => [fired] },
-      samples: { flushOnly: () => [] },
+      publish: () => {},
       inForce: () => ({
         guarded: [{ flag, environment: 'default', id: 'a' }],
         bandits: [],
