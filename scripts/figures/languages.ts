@@ -3,13 +3,15 @@ import { count, tableOf } from './markdown.ts'
 
 const names = { flags: 'Flags', launchdarkly: 'LaunchDarkly', unleash: 'Unleash', growthbook: 'GrowthBook' } as const
 
-/** Returns the time of an evaluation with the clients for Python and Go, and with other SDKs. */
+/** Returns the time of an evaluation with the clients for Python, Go and Java, and with other SDKs. */
 export function languagesTable(): string {
-  const { python, go, machine, loadBefore } = languages
+  const { python, go, java, javaTwoThreads, machine, loadBefore } = languages
+  const columns: readonly { ns: Record<string, number>; ratio: number }[] = [python, go, java, javaTwoThreads]
   const rows = (Object.keys(names) as (keyof typeof names)[]).map((sdk) => [
     names[sdk],
-    ...[python, go].map(({ ns }) => `${count(ns[sdk])} ns`),
+    ...columns.map(({ ns }) => (ns[sdk] === undefined ? 'not measured' : `${count(ns[sdk])} ns`)),
   ])
-  const ratios = ['Speed of Flags compared with the fastest other SDK', `${python.ratio} times`, `${go.ratio} times`]
-  return `${tableOf([['SDK', 'Python', 'Go'], ...rows, ratios])}\n\nMachine: ${machine}, load ${loadBefore}.`
+  const ratios = ['Speed of Flags compared with the fastest other SDK', ...columns.map(({ ratio }) => `${ratio} times`)]
+  const head = ['SDK', 'Python', 'Go', 'Java', 'Java, two threads']
+  return `${tableOf([head, ...rows, ratios])}\n\nMachine: ${machine}, load ${loadBefore}.`
 }
