@@ -22,7 +22,7 @@ export function formatPosition({ view, version, root, newest, ahead }: Position)
   return [view, version, root, newest, ...ahead].join('~')
 }
 
-/** Accepts any text. One that is no position has a view that no content has. */
+/** Accepts any text. For an invalid position, the view matches no content. */
 export function parsePosition(text: string): Position {
   const [view = '', version = '', root = '', newest = '', ...ahead] = text.split('~', 4 + aheadMax)
   const isStamp = (stamp: string) => stampPattern.test(stamp)

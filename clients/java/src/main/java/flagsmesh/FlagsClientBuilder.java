@@ -73,7 +73,7 @@ public final class FlagsClientBuilder {
         return this;
     }
 
-    /** For functions. The client opens no stream: call {@code refresh} before each request, and {@code flush} after it. */
+    /** For functions. Opens no stream: call {@code refresh} before each request, and {@code flush} after it. */
     public FlagsClientBuilder serverless(boolean serverless) {
         this.serverless = serverless;
         return this;
