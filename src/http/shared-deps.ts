@@ -103,7 +103,7 @@ export function createSharedDeps(
   const formats = features.flatMap(({ sdkFormat }) => sdkFormat ?? [])
   const limits = limitsFor(memoryBytes())
   const translations = createTranslations(catalog.ruleset, formats, limits.translatedFlags)
-  const sdkUses = new SdkUses(deps.keyUses, translations)
+  const sdkUses = new SdkUses(deps.keyUses, translations, catalog.ruleset)
   const anonymous = new AnonymousRequests(() => nodeTime.wallMs())
   const stopReviewing = catalog.keys.onChange(() => streams.review())
   return {

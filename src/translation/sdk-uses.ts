@@ -6,24 +6,48 @@ import type { WarnOfClients } from '../catalog/warnings/change-warnings.ts'
 import { type KeyUses, sdkUse } from '../counters/key-uses.ts'
 import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
+import { keySchema } from '../evaluation/model/schema.ts'
 import { servedIn } from '../evaluation/model/served.ts'
+import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import type { SdkFormat } from './sdk-format.ts'
 import type { Translations } from './translations.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
 
+/** Clients can invent scopes. A node records this many that do not exist yet, each until a week without a request. */
+const futureScopesMax = 100
+const futureScopeMs = 7 * 86_400_000
+
 /** The environments whose flags SDKs of other servers fetch, at any node. */
 export class SdkUses {
   readonly #keyUses: KeyUses
   readonly #translations: Translations
+  readonly #ruleset: Pick<Ruleset, 'environment' | 'isUsed'>
+  /** The last request for each use whose scope did not exist. */
+  readonly #futureMs = new Map<string, number>()
 
-  constructor(keyUses: KeyUses, translations: Translations) {
+  constructor(keyUses: KeyUses, translations: Translations, ruleset: Pick<Ruleset, 'environment' | 'isUsed'>) {
+    this.#ruleset = ruleset
     this.#keyUses = keyUses
     this.#translations = translations
   }
 
+  /** Records the scope that an SDK asks for. A service can start before the write that creates this scope. */
   note(format: Format, { namespace, environment }: Scope): void {
-    this.#keyUses.note(sdkUse(format, namespace, environment), nodeTime.wallMs())
+    const nowMs = nodeTime.wallMs()
+    const asked = sdkUse(format, namespace, environment)
+    const inForce = this.#ruleset.isUsed(namespace) && this.#ruleset.environment(namespace, environment)
+    const isFuture =
+      inForce !== environment && [namespace, environment].every((name) => keySchema.safeParse(name).success)
+    if (isFuture && this.#reserve(asked, nowMs)) this.#keyUses.note(asked, nowMs)
+    else if (inForce) this.#keyUses.note(sdkUse(format, namespace, inForce), nowMs)
+  }
+
+  #reserve(use: string, nowMs: number): boolean {
+    for (const [other, lastMs] of this.#futureMs) if (nowMs - lastMs > futureScopeMs) this.#futureMs.delete(other)
+    if (this.#futureMs.size >= futureScopesMax && !this.#futureMs.has(use)) return false
+    this.#futureMs.set(use, nowMs)
+    return true
   }
 
   /**
@@ -32,10 +56,12 @@ export class SdkUses {
    */
   readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
-      const [, format, namespace, environment = ''] = use.split('|')
-      if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
+      const [, format, namespace, asked = ''] = use.split('|')
+      if (namespace !== flag.namespace) return []
+      const isNamed = Object.hasOwn(flag.environments ?? {}, asked)
+      const environment = isNamed ? asked : this.#ruleset.environment(namespace, asked)
       const known = this.#translations.formats.find(({ name }) => name === format)
-      if (!known) return []
+      if (!known || !view.seesEnvironment(environment)) return []
       const reasonAgainst = (one: FlagDefinition) =>
         this.#translations.in(known).reasonAgainst(one, environment, result)
       return { ...known, environment, reasonAgainst }
@@ -89,7 +115,7 @@ function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] 
 }
 
 function serversOf(sdks: readonly Sdks[]): string {
-  return sdks.map(({ server }) => server).join(' and ')
+  return [...new Set(sdks.map(({ server }) => server))].join(' and ')
 }
 
 function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {

@@ -76,3 +76,25 @@ test('the requests with which a node prepares flags for flagd do not count as a 
   await expect.poll(() => inject.mock.calls.length).toBeGreaterThan(1)
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).not.toHaveProperty('warnings')
 })
+
+test.each([
+  ['environment', 'default'],
+  ['namespace', 'shop'],
+])('the write that creates the %s of a running SDK has the warning', async (_, namespace) => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'other' })
+  await send('GET', `/ld/sdk/latest-all?namespace=${namespace}&environment=staging`)
+  await send('POST', `/flags?namespace=${namespace}`, { key: 'pay', enabled: true })
+  const { json } = await send('POST', `/flags/pay/rollout?namespace=${namespace}&environment=staging`, {
+    percentage: 20,
+  })
+  expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
+})
+
+test('SDKs in any number of unknown environments cause one warning, for the settings that they receive', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  for (let i = 0; i < 110; i++) await send('GET', `/ld/sdk/latest-all?environment=pr-${i}`)
+  const message = expect.stringContaining('SDKs of LaunchDarkly will not receive pay in default')
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({ warnings: [{ message }] })
+})

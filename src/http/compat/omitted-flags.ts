@@ -7,25 +7,22 @@ const namedMax = 10
 /** Returns a warning about flags that the SDK cannot evaluate, so that their absence has a visible reason. */
 export type ReportOmitted = (
   scope: Scope,
-  translation: Pick<Translation<unknown>, 'environment' | 'items' | 'missing'>,
+  translation: Pick<Translation<unknown>, 'environment' | 'missing'>,
 ) => string | undefined
 
 /** The beginning of the warning about omitted flags. */
 export const unsupported = 'this SDK does not support'
 
-/**
- * Reports omitted flags in the header `Flags-Warning`, and with `log` after each change. `onFetch` receives the
- * environment in force.
- */
+/** Reports omitted flags in the header `Flags-Warning`, and with `log` after each change. */
 export function omittedFlagsReporter(log: (fields: object) => void, onFetch?: (scope: Scope) => void): ReportOmitted {
   /**
    * The last logged flags by namespace and environment. Uses the environment in force, because clients can invent
    * others.
    */
   const sent = new Map<string, string>()
-  return ({ namespace }, { environment, items, missing }) => {
-    // Clients can invent namespaces, which have no flags.
-    if (items.size + missing.size > 0) onFetch?.({ namespace, environment })
+  return (asked, { environment, missing }) => {
+    const { namespace } = asked
+    onFetch?.(asked)
     if (missing.size === 0) return undefined
     const names = [...missing.keys()].slice(0, namedMax).map(encodeURI).join(', ')
     const scope = `${namespace}|${environment}`
