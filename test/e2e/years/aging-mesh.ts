@@ -7,6 +7,12 @@ import { ask, convergence, metric } from '../../support/cluster/api.ts'
 import { MovedTime } from '../../support/cluster/moved-time.ts'
 import { makeDirectory, type NodeProcess, startNode, uniqueCluster } from '../../support/cluster/node-process.ts'
 
+/**
+ * A flush of the counts frees the places of deleted environments. By default, it can wait for a real minute, in which
+ * the moved clock passes a whole quarter of pull requests. With this budget, it waits for 5 seconds.
+ */
+const frequentFlushes = { FLAGS_USAGE_BUDGET: '1000000' }
+
 interface Machine {
   readonly node: NodeProcess
   readonly dataDir: string
@@ -29,7 +35,7 @@ export class AgingMesh {
   async fill(...args: readonly string[]): Promise<void> {
     while (this.#machines.length < 3) {
       const dataDir = makeDirectory()
-      const options = { dataDir, cluster: this.#cluster, env: this.time.env }
+      const options = { dataDir, cluster: this.#cluster, env: { ...this.time.env, ...frequentFlushes } }
       const node = await startNode({ ...options, args: this.#machines.length === 2 ? args : [] })
       this.#machines.push({ node, dataDir })
     }
