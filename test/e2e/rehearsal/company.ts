@@ -10,7 +10,7 @@ import { ask } from '../../support/cluster/api.ts'
 import { builtServer } from '../../support/cluster/built-server.ts'
 import { type NodeProcess, whenReady } from '../../support/cluster/launch.ts'
 import { type Ended, makeDirectory, spawnForTest, uniqueCluster } from '../../support/cluster/node-process.ts'
-import { createProxy } from './proxy.ts'
+import { cdnNetwork, createProxy } from './proxy.ts'
 
 /** Another build of the server, to see what the rehearsal finds in it. */
 const program = process.env.REHEARSAL_PROGRAM ?? builtServer
@@ -43,7 +43,7 @@ export async function startCompany(proxyName: string, whenOver: (end: () => unkn
     FLAGS_MULTICAST: 'off',
     FLAGS_SEEDS: places.map(({ meshPort }) => `127.0.0.1:${meshPort}`).join(),
     FLAGS_PUBLIC_URL: proxy.url,
-    FLAGS_TRUST_PROXY: '127.0.0.1',
+    FLAGS_TRUST_PROXY: `127.0.0.1,${cdnNetwork}`,
   }
 
   /** Starts a node with an empty disk. */

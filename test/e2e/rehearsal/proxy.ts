@@ -21,6 +21,11 @@ interface Place {
   readonly plainPort: number
 }
 
+/** The addresses of another proxy in front of this one. */
+export const cdnNetwork = '127.0.2.0/24'
+
+const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/proxies.md'), 'utf8')
+
 const nginx: Setup = {
   heading: 'nginx',
   file: (documented, { directory, plainPort }) => `
@@ -45,7 +50,10 @@ const setups: Readonly<Record<string, Setup>> = {
   haproxy: { heading: 'HAProxy', file: (documented) => documented, command: (file) => ['haproxy', '-db', '-f', file] },
   caddy: {
     heading: 'Caddy',
-    file: (documented) => `{\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\n}\n${documented}`,
+    file: (documented) => {
+      const site = documented.replace(/reverse_proxy .*/, `$&\n${settingForCdn('Caddy')}`)
+      return `{\nadmin off\nauto_https off\ndefault_bind 127.0.0.1\n}\n${site}`
+    },
     command: (file) => ['caddy', 'run', '--adapter', 'caddyfile', '--config', file],
   },
   traefik: {
@@ -55,6 +63,7 @@ const setups: Readonly<Record<string, Setup>> = {
       'traefik',
       `--providers.file.filename=${file}`,
       `--entrypoints.web.address=127.0.0.1:${port}`,
+      settingForCdn('Traefik'),
       '--global.checknewversion=false',
       '--global.sendanonymoususage=false',
     ],
@@ -118,8 +127,13 @@ export async function createProxy(
 }
 
 function documentedBelow(heading: string): string {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/reference/proxies.md'), 'utf8')
   const [, block] = /^```\w+\n(.*?)^```$/ms.exec(page.split(`\n## ${heading}\n`)[1] ?? '') ?? []
   if (block === undefined) throw new Error(`docs/reference/proxies.md has no configuration below "${heading}".`)
   return block
+}
+
+function settingForCdn(proxy: string): string {
+  const setting = page.split(`\n| ${proxy} | `)[1]?.split('`')[1]
+  if (!setting) throw new Error(`docs/reference/proxies.md has no setting of ${proxy} for a CDN.`)
+  return setting.replace('192.0.2.0/24', cdnNetwork)
 }

@@ -151,6 +151,7 @@ test('a rule for the network of the office matches only its employees', async ()
   expect(await seesMenu('127.0.0.9')).toBe(true)
   expect(await seesMenu('127.1.0.9')).toBe(false)
   expect(await seesMenu('127.1.0.9', { 'x-forwarded-for': '127.0.0.9' })).toBe(false)
+  expect(await seesMenu('127.0.2.1', { 'x-forwarded-for': '127.0.0.9' }), 'through the CDN').toBe(true)
 })
 
 test('the audit log has the address of the person who changed a flag', async () => {
