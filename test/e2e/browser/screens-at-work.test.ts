@@ -140,11 +140,14 @@ test('metrics that another user adds during an edit of the experiment are kept',
   await one.getByRole('button', { name: 'Add metric' }).click()
   await one.getByLabel('Event').last().fill('mine')
   // Changes of other settings do not concern the experiment, even if the page has not read them yet.
-  await one.route(/\/flags\?.*keys=/, () => {})
-  await mesh.call(0, 'PATCH', '/flags/gift-cards', { owner: 'shop' })
+  await one.route(/\/flags\/gift-cards\?/, async (route) => {
+    if (route.request().method() !== 'GET') await mesh.call(0, 'PATCH', '/flags/gift-cards', { owner: 'shop' })
+    await route.continue()
+  })
   await one.getByRole('button', { name: 'Save' }).click()
   await one.getByText('Experiment of gift-cards saved').waitFor()
   expect(await eventsNow()).toEqual(['theirs', 'mine'])
+  expect(await mesh.call(0, 'GET', '/flags/gift-cards')).toHaveProperty('owner', 'shop')
 })
 
 test('a webhook is created and deleted on the page', async () => {
