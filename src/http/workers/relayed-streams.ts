@@ -24,7 +24,7 @@ export interface EventBatch {
 const noFrame = Buffer.alloc(0)
 
 /**
- * The event streams whose connections belong to workers (docs/decisions/072). The main thread decides what a stream
+ * The event streams whose connections belong to workers (docs/decisions/035). The main thread decides what a stream
  * receives, and the worker writes it: see `EventRelay`. Invariants:
  * 1. A worker receives a frame once, for any number of streams.
  * 2. A stream passes on about `streamBacklogBytesMax`, and then waits until its client has read them. Further data
