@@ -6,7 +6,7 @@ import { processTerminal, type Terminal } from './output/terminal.ts'
 
 const serveHelp = `Usage: flags-mesh [serve] [options]
 
-Runs one node of a cluster, with its API and its dashboard, until SIGINT or SIGTERM.
+Runs one node of a mesh, with its API and its dashboard, until SIGINT or SIGTERM.
 Each setting is an option and a variable; the option wins.
 
 ${describeConfig()}

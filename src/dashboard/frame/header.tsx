@@ -9,16 +9,7 @@ import { paths } from '../screens/paths.ts'
 import { approvalsOf } from '../state/approvals.ts'
 import { chooseNamespace, lostSince } from '../state/connection.ts'
 import { agreeing, cutOffSince, members, mesh } from '../state/mesh.ts'
-import {
-  chooseEnvironment,
-  environment,
-  environmentLabel,
-  environments,
-  isProduction,
-  may,
-  namespace,
-  self,
-} from '../state/scope.ts'
+import { chooseEnvironment, environment, environments, isProduction, may, namespace, self } from '../state/scope.ts'
 import { isSignedIn, signOut } from '../state/session.ts'
 import { turnTheme } from '../state/theme.ts'
 import { taskTexts } from '../texts/tasks.ts'
@@ -162,7 +153,7 @@ function EnvironmentChoice() {
     <label class={isProduction(name) ? 'select envbadge' : 'select'} title={approvalsOf(name)}>
       {!isProduction(name) && <span class="quiet envlabel">{t.environment}</span>}
       {approvalsOf(name) && <Icon name="lock" size={14} />}
-      <span class="ellipsis">{environmentLabel(name)}</span>
+      <span class="ellipsis">{name}</span>
       <select
         id="environment"
         aria-label={t.environment}
@@ -175,7 +166,7 @@ function EnvironmentChoice() {
         }}
       >
         {environments.value.map((one) => (
-          <option value={one}>{environmentLabel(one)}</option>
+          <option value={one}>{one}</option>
         ))}
         {may('write') && <option value="">{taskTexts.environment.option}</option>}
       </select>

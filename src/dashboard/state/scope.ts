@@ -2,7 +2,6 @@ import { computed, effect, signal } from '@preact/signals'
 import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
-import { texts } from '../texts.ts'
 import { startEnvironment } from './environment-names.ts'
 import { stored } from './stored.ts'
 
@@ -37,11 +36,6 @@ export const declared = signal<readonly string[]>([])
 
 /** The namespace for settings of an environment. After `init`, they apply to all. */
 export const namespaceOfSettings = computed(() => (declared.value.length > 0 ? undefined : namespace.value))
-
-/** Returns the name of an environment. A `default` without services only has the settings that others inherit. */
-export function environmentLabel(name: string): string {
-  return name === 'default' && unused.value.includes(name) ? texts.header.baseSettings : name
-}
 
 /**
  * The environments of all flags in the namespace that the key can access, and the selected one. Production follows the

@@ -8,7 +8,6 @@ export const frameTexts = {
     nodes: (healthy: number, of: number) => (healthy === of ? counted(of, 'node') : `${healthy} of ${of} nodes`),
     agree: (agreeing: number, of: number) => `${agreeing} of ${of} nodes in sync`,
     viewMesh: 'View mesh',
-    baseSettings: 'Base settings',
     connecting: 'Connecting',
     cutOff: 'Disconnected',
     namespace: 'Namespace',

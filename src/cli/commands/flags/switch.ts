@@ -27,7 +27,7 @@ export function addSwitchCommands(program: Command, start: Start): void {
       .argument('<keys...>', 'keys of the flags')
       .addOption(formerYesOption())
       .option('--at <time>', `turn them ${name} at this time, such as 2027-01-31T10:00:00Z or +2h`, parseLater)
-    const hold = 'an emergency: also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
+    const hold = 'also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
       start(async (session, named: readonly string[], { at, ...options }: SwitchOptions) => {

@@ -5,14 +5,7 @@ import { stateWords } from '../../changes/served-words.ts'
 import { now } from '../../components/format.ts'
 import { Switch } from '../../flags/switch.tsx'
 import { draftIn, stateIn, switchDraft } from '../../state/drafts.ts'
-import {
-  chooseEnvironment,
-  environment,
-  environmentLabel,
-  environments,
-  isProduction,
-  mainEnvironments,
-} from '../../state/scope.ts'
+import { chooseEnvironment, environment, environments, isProduction, mainEnvironments } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.flag
@@ -44,7 +37,7 @@ function Tile({ flag, name }: { readonly flag: Flag; readonly name: string }) {
   const isOn = draft ? stateIn(draft.mine, name).enabled : enabled
   const words = (
     <>
-      <b>{environmentLabel(name)}</b>
+      <b>{name}</b>
       <span>
         {stateWords(flag, name, now.value)}
         {isOn !== enabled && t.isUnsaved(isOn)}

@@ -27,7 +27,7 @@ const importQuery = writeQuery.extend({
   format: z.enum(documentFormats).optional().describe('Default: recognized by the content'),
   dryRun: trueOrFalse.describe('Write nothing, and tell what would change'),
   keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
-  turnOn: trueOrFalse.describe('Turn flags on as the document says, even if an emergency has stopped them'),
+  turnOn: trueOrFalse.describe('Turn flags on as the document says, even if they have a held stop'),
   skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),
 })
 const importBody = z.looseObject({}).describe('{"flags": […], "segments": […]}, or the document of another format')
