@@ -89,6 +89,12 @@ const ascii: Plugin = {
 }
 
 /**
+ * Ends each file that others share. V8 keeps an object with many getters as a dictionary, so each call into such a file
+ * would need a lookup, and could not be inlined. The properties of a prototype need none.
+ */
+const fastExports = 'module.exports = Object.create(exports)'
+
+/**
  * Bundles the server and its dependencies into a few files. A node starts faster from them than from a thousand files
  * and takes 12 MB less memory. Names are kept, so that stack traces are readable. `NODE_OPTIONS=--enable-source-maps`
  * adds the lines of the sources.
@@ -131,6 +137,7 @@ async function bundle(
           dynamicImportInCjs: false,
           entryFileNames: '[name].cjs',
           chunkFileNames,
+          footer: ({ isEntry, isDynamicEntry }) => (isEntry || isDynamicEntry ? '' : fastExports),
           codeSplitting: { groups },
           minify: { compress: true, mangle: false, codegen: { removeWhitespace: true } },
         },
