@@ -41,6 +41,12 @@ const noFrame = Buffer.alloc(0)
 /** Thousands of streams can wait for the same frame. */
 const laterSteps = new StepQueue(connectionsTurnMs)
 
+const readyEvent = stateEvent('ready')
+
+function stateEvent(state: 'ready' | 'stale', warning?: string): string {
+  return `event: state\ndata: ${JSON.stringify({ state, warning })}\n\n`
+}
+
 /** Formats the event with the content of a client. */
 export function* flagsEvent(json: Iterable<string>): Iterable<string> {
   yield 'event: flags\ndata: '
@@ -86,6 +92,8 @@ export class ContentStream {
     const frame = isSmall ? this.#encode(first) : await this.#bytesOf(first)
     if (reply.raw.destroyed) return reply
     this.#warning = content.warning()
+    // The response ends with its connection. As a chunk, each event would pass the socket in four parts.
+    reply.header('connection', 'close').raw.removeHeader('transfer-encoding')
     this.#stream = openClientStream(reply, { isGzip: this.#isGzip, catchUp: this.#tell }, this.#deps)
     this.#client = kind && noteStream(clients, reply, { kind, canAnswer: true })
     onClose(reply.raw, changes.join(this.#tell))
@@ -121,8 +129,8 @@ export class ContentStream {
     const isStale = ahead.length > 0 || node.isolated()
     if (isStale) this.#recheckLater()
     if (isDue) this.#warning &&= this.#content.warning()
-    const state = isStale ? 'stale' : 'ready'
-    const stateFrame = `event: state\ndata: ${JSON.stringify({ state, warning: this.#warning })}\n\n`
+    const isUsual = !isStale && this.#warning === undefined
+    const stateFrame = isUsual ? readyEvent : stateEvent(isStale ? 'stale' : 'ready', this.#warning)
     const question = ahead.length === 0 && this.#client?.takeQuestion(node.id, coveredMs)
     const text = (stateFrame === this.#state ? '' : stateFrame) + (question ? frames.question('native', question) : '')
     if ((isDue || text) && !this.#stream?.push(frame, text)) return false

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify'
+import { memoize } from '../../base/cache/memoize.ts'
 import { streamBacklogBytesMax } from '../../base/limits.ts'
 import type { Scope } from '../../base/scope.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
@@ -20,6 +21,7 @@ import { digestOf } from './position.ts'
 import type { Content, Update } from './updates.ts'
 
 export type DefinitionsDeps = Pick<RouteServices, 'catalog' | 'documents' | 'recent' | 'updates'>
+type ViewDeps = Pick<RouteServices, 'catalog' | 'meter' | 'recent'>
 
 /** The flags of one kind of client. */
 export interface DefinitionsView extends Required<Content>, Pick<StreamedContent, 'warning'> {
@@ -31,14 +33,17 @@ export interface DefinitionsView extends Required<Content>, Pick<StreamedContent
 
 /** Changed flags and segments up to which an event waits for no other work, such as a switch-off. */
 const urgentMax = 16
+const viewsMax = 100
 const nothing = { flags: [], segments: [] }
 const urgentFrames = new WeakMap<Update, Buffer | undefined>()
 
-/** Returns the flags of a client that evaluates them in process. */
-export function clientView(
-  viewed: ViewedScope,
-  { catalog, meter, recent }: Pick<RouteServices, 'catalog' | 'meter' | 'recent'>,
-): DefinitionsView {
+/** Returns a function for the flags of a client that evaluates them in process. Equal clients share its result. */
+export function clientViews(deps: ViewDeps): (viewed: ViewedScope) => DefinitionsView {
+  const viewOf = memoize(viewsMax, (json) => clientView(JSON.parse(json), deps))
+  return (viewed) => viewOf(JSON.stringify(viewed))
+}
+
+function clientView(viewed: ViewedScope, { catalog, meter, recent }: ViewDeps): DefinitionsView {
   const { namespace, environment, forPage, selection } = viewed
   const scope = { namespace, environment }
   const ruleset = rulesetFor(catalog.ruleset, { browser: forPage })

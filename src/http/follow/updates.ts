@@ -49,7 +49,7 @@ const announcedMs = 10_000
  */
 export class Updates {
   readonly #deps: UpdatesDeps
-  /** By view and position. */
+  /** By position, which begins with its view. */
   readonly #shared = new BoundedCache<string, Update>(missedFramesMax)
   #sharedRoot = ''
 
@@ -67,7 +67,8 @@ export class Updates {
     const root = this.#deps.recent.current()
     if (root !== this.#sharedRoot) this.#shared.clear()
     this.#sharedRoot = root
-    const name = `${content.view} ${position}`
+    // Thousands of streams share the text of their position. Positions of other views all need the same update.
+    const name = position.startsWith(content.view) ? position : `other than ${content.view}`
     const known = this.#shared.get(name)
     if (known) return known
     const update = this.#decide(content, parsePosition(position))
