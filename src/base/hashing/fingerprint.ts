@@ -1,5 +1,13 @@
-import { murmur32 } from './hash.ts'
+import { charCodeAt, finish, mix } from './hash.ts'
 
+/** Two hashes with different steps, so that they do not collide together. */
+interface State {
+  high: number
+  low: number
+}
+
+/** Keep values with the same characters apart. */
+const kinds = { string: -1, scalar: -2, array: -3, object: -4 }
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 
 /**
@@ -7,7 +15,9 @@ const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_
  * which would take longer than a simple evaluation. The sender of a value can cause collisions.
  */
 export function fingerprint(value: unknown): string {
-  return textOf(hashOf(value, 1)) + textOf(hashOf(value, 2))
+  const state = { high: 1, low: 2 }
+  addValue(state, value)
+  return textOf(finish(state.high)) + textOf(finish(state.low))
 }
 
 function textOf(hash: number): string {
@@ -15,11 +25,33 @@ function textOf(hash: number): string {
   return String.fromCharCode(digit(0), digit(1), digit(2), digit(3), digit(4), digit(5))
 }
 
-function hashOf(value: unknown, seed: number): number {
-  if (typeof value === 'string') return murmur32(value, seed) | 0
-  if (typeof value !== 'object' || value === null) return murmur32(String(value), ~seed) | 0
-  const members = value as Readonly<Record<string, unknown>>
-  let sum = ~seed
-  for (const name in members) sum = (sum + murmur32(name, hashOf(members[name], seed))) | 0
-  return murmur32(Array.isArray(value) ? '[' : '{', sum) | 0
+function addValue(state: State, value: unknown): void {
+  if (typeof value === 'string') addText(state, value, kinds.string)
+  else if (typeof value !== 'object' || value === null) addText(state, String(value), kinds.scalar)
+  else addMembers(state, value as Readonly<Record<string, unknown>>)
+}
+
+/** Sums the hashes of the members, each of which continues the current state. */
+function addMembers(state: State, members: Readonly<Record<string, unknown>>): void {
+  addText(state, '', Array.isArray(members) ? kinds.array : kinds.object)
+  const { high, low } = state
+  for (const name in members) {
+    const member = { high, low }
+    addText(member, name, kinds.string)
+    addValue(member, members[name])
+    state.high = (state.high + finish(member.high)) | 0
+    state.low = (state.low + finish(member.low)) | 0
+  }
+}
+
+function addText(state: State, text: string, kind: number): void {
+  let { high, low } = state
+  for (let i = 0, end = text.length; i < end; i++) {
+    const code = charCodeAt.call(text, i)
+    high = mix(high, code)
+    // FNV-1a.
+    low = Math.imul(low ^ code, 0x01000193)
+  }
+  state.high = mix(high, kind)
+  state.low = mix(low, kind)
 }

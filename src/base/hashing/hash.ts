@@ -1,4 +1,6 @@
 const encoder = new TextEncoder()
+/** V8 has many kinds of strings. A loop that receives all of them would look the method up for each character. */
+export const { charCodeAt } = String.prototype
 let scratch = new Uint8Array(512)
 
 /** Encodes `text` as UTF-8 into a buffer that the next call overwrites. */
@@ -114,7 +116,7 @@ function absorb(text: string, from: Progress, to: Progress): void {
   let { hash, block, seen, length } = from
   const end = text.length
   for (let i = 0; i < end; i++) {
-    const code = text.charCodeAt(i)
+    const code = charCodeAt.call(text, i)
     seen |= code
     block |= code << ((length & 3) << 3)
     length++
@@ -128,7 +130,8 @@ function absorb(text: string, from: Progress, to: Progress): void {
   to.length = length
 }
 
-function mix(hash: number, block: number): number {
+/** Adds a block of 32 bits to the state of murmur3. */
+export function mix(hash: number, block: number): number {
   const mixed = hash ^ scramble(block)
   return (Math.imul((mixed << 13) | (mixed >>> 19), 5) + 0xe6546b64) | 0
 }
@@ -138,7 +141,8 @@ function scramble(block: number): number {
   return Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593)
 }
 
-function finish(value: number): number {
+/** The last step of murmur3, after which each bit depends on all bits of the state. */
+export function finish(value: number): number {
   let hash = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
   return (hash ^ (hash >>> 16)) >>> 0
