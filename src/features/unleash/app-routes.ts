@@ -48,8 +48,9 @@ export const unleashAppRoutes: readonly ClientRoute[] = frontendPrefixes.flatMap
  * determines the environment of the flags.
  */
 export function withEnvironmentAsField(query: Query): Query {
+  if (query.environment === undefined) return query
   const { environment, ...others } = query
-  return environment === undefined ? query : { ...others, 'properties[environment]': environment }
+  return { ...others, 'properties[environment]': environment }
 }
 
 function formatFor(all: Ruleset, { caller, scope }: ClientRequest, wantsAll: boolean): EvaluatedDocument {
@@ -83,30 +84,34 @@ export function toggleOf(name: string, evaluation: Evaluation, tags: readonly st
 export function contextIn(request: ClientRequest): EvaluationContext {
   const { address, caller, scope, query } = request
   const sent = request.body as z.infer<typeof body>
+  const fields = fieldsIn(query as Query)
+  fields.remoteAddress ??= address
   // As in Unleash, a key for an environment overrides this field of the query.
-  const ofKey = caller?.environments && { environment: scope.environment }
-  return checkContext(
-    contextOf({ remoteAddress: address, ...fromQuery(query as object), ...ofKey, ...(sent?.context ?? sent) }),
-  )
+  if (caller?.environments) fields.environment = scope.environment
+  return checkContext(contextOf(Object.assign(fields, sent?.context ?? sent)))
 }
 
 /**
  * Parses a query such as `userId=7&properties[plan]=pro` to the context of an SDK. Other parameters are attributes too.
  */
-function fromQuery(query: object): object {
-  const context: Record<string, unknown> = Object.create(null)
-  for (const [name, value] of Object.entries(query)) {
-    if (name === 'namespace') continue
-    const [, property] = /^properties\[(.+)\]$/.exec(name) ?? []
-    context[property ?? name] = value
+function fieldsIn(query: Query): Record<string, unknown> {
+  const fields: Record<string, unknown> = {}
+  for (const parameter in query) {
+    const name = /^properties\[(.+)\]$/.exec(parameter)?.[1] ?? parameter
+    // An assignment would change the prototype. Bodies omit this name too.
+    if (parameter !== 'namespace' && name !== '__proto__') fields[name] = query[parameter]
   }
-  return context
+  return fields
 }
 
 /** Converts the context of an SDK: properties become attributes, and the user becomes the subject. */
-function contextOf({ userId, properties, ...fields }: Record<string, unknown>): EvaluationContext {
-  const known = Object.entries(fields).filter(([, value]) => value !== undefined && value !== null)
-  const own = typeof properties === 'object' ? properties : {}
-  const subject = userId === undefined || userId === null ? {} : { targetingKey: String(userId) }
-  return { ...own, ...Object.fromEntries(known), ...subject }
+function contextOf(fields: Record<string, unknown>): EvaluationContext {
+  const { userId, properties } = fields
+  const context: Record<string, unknown> = typeof properties === 'object' ? { ...properties } : {}
+  for (const name in fields) {
+    const value = fields[name]
+    if (name !== 'userId' && name !== 'properties' && value !== undefined && value !== null) context[name] = value
+  }
+  if (userId !== undefined && userId !== null) context.targetingKey = String(userId)
+  return context
 }
