@@ -7,7 +7,8 @@ export type Query = Readonly<Record<string, string | readonly string[]>>
 
 /** The header in which OpenFeature providers send the namespace or the environment. */
 export function scopeHeader(headers: IncomingHttpHeaders, name: keyof Scope): string | undefined {
-  const value = headers[`flags-${name}`]
+  // Literals, because V8 would look up a joined name for each request.
+  const value = name === 'namespace' ? headers['flags-namespace'] : headers['flags-environment']
   return typeof value === 'string' ? value : undefined
 }
 

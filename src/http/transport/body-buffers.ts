@@ -4,10 +4,13 @@
  */
 
 const lent = new WeakSet<ArrayBufferLike>()
+const smallBytes = 2_048
 let spare: ArrayBufferLike | undefined
 
 /** Returns a buffer with arbitrary content. */
 export function borrowBuffer(length: number): Buffer {
+  // Node.js has a pool for small buffers. They would only displace the spare one.
+  if (length < smallBytes) return Buffer.allocUnsafe(length)
   // A slow reader must not keep much more memory than its response has.
   const fits = spare !== undefined && spare.byteLength >= length && spare.byteLength <= 2 * length
   const memory = spare && fits ? spare : Buffer.allocUnsafeSlow(Math.ceil(1.25 * length)).buffer
@@ -16,7 +19,7 @@ export function borrowBuffer(length: number): Buffer {
   return Buffer.from(memory, 0, length)
 }
 
-/** True for a result of `borrowBuffer`, which belongs to one response. */
+/** True for a large result of `borrowBuffer`, which belongs to one response. */
 export function isBorrowed({ buffer }: Buffer): boolean {
   return lent.has(buffer)
 }

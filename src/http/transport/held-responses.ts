@@ -54,7 +54,7 @@ export class HeldResponses {
   }
 
   sendAll(): void {
-    for (const socket of this.#sockets.drain()) this.send(socket)
+    for (let socket = this.#sockets.shift(); socket; socket = this.#sockets.shift()) this.send(socket)
   }
 }
 

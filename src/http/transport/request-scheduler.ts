@@ -81,7 +81,7 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
   let hadAccepted = false
   const waiting = new Queue<readonly [Socket, () => void]>()
   const burst = new Queue<readonly [Socket, () => void]>()
-  const queues = [waiting, burst]
+  let isTurnOfBurst = false
   const input = new InputTurn()
   /** Waiting requests that this iteration has processed, and immediates scheduled for the others. */
   let taken = 0
@@ -120,16 +120,16 @@ export function takeTurns(handler: RequestListener, onCut: () => void): RequestS
     set--
     // Long work can have run since the end of the last iteration, and must not use up the time of requests.
     if (taken === 0) startedMs = performance.now()
-    const next = isOver()
-      ? undefined
-      : queues
-          .reverse()
-          .find((queue) => queue.length > 0)
-          ?.shift()
+    const next = isOver() ? undefined : shiftInTurns()
     if (next) taken++
     else if (!isEndSet) setEnd()
     setNext()
     if (next && !next[0].destroyed) input.process(...next)
+  }
+
+  function shiftInTurns(): readonly [Socket, () => void] | undefined {
+    isTurnOfBurst = !isTurnOfBurst
+    return isTurnOfBurst ? (burst.shift() ?? waiting.shift()) : (waiting.shift() ?? burst.shift())
   }
 
   function onRequest(request: IncomingMessage, response: ServerResponse): void {

@@ -118,6 +118,12 @@ export class MemberTable {
     return [...this.#gone.values()].filter((known) => known.state === 'dead').map((known) => known.address)
   }
 
+  /** Each evaluation at a single node calls this. */
+  hasDead(): boolean {
+    for (const { state } of this.#gone.values()) if (state === 'dead') return true
+    return false
+  }
+
   /** Returns the dead members with this id. A node has several after it has changed its address. */
   deadWith(id: NodeId): readonly Known[] {
     return [...this.#gone.values()].filter((known) => known.state === 'dead' && known.id === id)

@@ -204,7 +204,7 @@ export class SwimMembership implements Membership {
 
   /** True if all peers have disappeared and at least one did not leave in order. This node may be isolated. */
   isolated(): boolean {
-    return this.liveCount === 0 && this.#known.dead().length > 0
+    return this.liveCount === 0 && this.#known.hasDead()
   }
 
   /**

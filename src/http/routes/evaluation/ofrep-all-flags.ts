@@ -56,7 +56,8 @@ function evaluateAllFlags(request: ClientRequest<BulkQuery>, deps: ClientDeps): 
   if (keepsPosition(request.headers)) return pollResults(request)
   const { catalog } = deps
   const context = ofrepContext(request.body)
-  const [root, question] = eventIn(request.query.flagConfigEtag)
+  const { flagConfigEtag } = request.query
+  const [root, question] = flagConfigEtag ? eventIn(flagConfigEtag) : ['']
   const respond = () =>
     whenCompiled(catalog.ruleset, request.scope, () => evaluateNow(request, deps, context, question))
   if (root === '' || root === catalog.root()) return respond()
@@ -107,7 +108,7 @@ function evaluateNow(
  * Returns the root and the question in the parameter `flagConfigEtag`. Clients send it as in the event, or as an entity
  * tag.
  */
-function eventIn(flagConfigEtag = ''): ReturnType<typeof questionIn> {
+function eventIn(flagConfigEtag: string): ReturnType<typeof questionIn> {
   return questionIn(flagConfigEtag.replace(/^(?:W\/)?"(.*)"$/, '$1'))
 }
 
