@@ -1,4 +1,4 @@
-import { charCodeAt, finish, mix } from './hash.ts'
+import { finish, mix } from './hash.ts'
 
 /** Two hashes with different steps, so that they do not collide together. */
 interface State {
@@ -47,7 +47,7 @@ function addMembers(state: State, members: Readonly<Record<string, unknown>>): v
 function addText(state: State, text: string, kind: number): void {
   let { high, low } = state
   for (let i = 0, end = text.length; i < end; i++) {
-    const code = charCodeAt.call(text, i)
+    const code = String.prototype.charCodeAt.call(text, i)
     high = mix(high, code)
     // FNV-1a.
     low = Math.imul(low ^ code, 0x01000193)

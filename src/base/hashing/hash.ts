@@ -1,6 +1,4 @@
 const encoder = new TextEncoder()
-/** V8 has many kinds of strings. A loop that receives all of them would look the method up for each character. */
-export const { charCodeAt } = String.prototype
 let scratch = new Uint8Array(512)
 
 /** Encodes `text` as UTF-8 into a buffer that the next call overwrites. */
@@ -116,7 +114,8 @@ function absorb(text: string, from: Progress, to: Progress): void {
   let { hash, block, seen, length } = from
   const end = text.length
   for (let i = 0; i < end; i++) {
-    const code = charCodeAt.call(text, i)
+    // V8 has many kinds of strings. With all of them, it would look the method up for each character.
+    const code = String.prototype.charCodeAt.call(text, i)
     seen |= code
     block |= code << ((length & 3) << 3)
     length++
