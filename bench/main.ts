@@ -62,7 +62,7 @@ for (const name of names) {
   if (!programs.has(name)) rejectUsage(`There is no benchmark "${name}".`)
   if (compare && !comparing.includes(name)) rejectUsage(`The benchmark "${name}" cannot compare revisions.`)
 }
-if (compare && save) rejectUsage('A comparison cannot be saved.')
+if (compare && save && names.includes('small')) rejectUsage('A comparison of "small" cannot be saved.')
 
 const options = [...(compare ? ['--compare', compare] : []), ...process.argv.slice(separator + 1)]
 const stopped = new AbortController()

@@ -13,7 +13,7 @@ import { RequestSender } from './support/send-requests.ts'
 /**
  * Measures the processor time per request for the shapes of requests that production sends, with the flags of the
  * generated company and keys in force. All servers run on core 0, also those with two workers, and take turns.
- * `--compare REV` adds the nodes of that revision to the turns, and stores nothing. `--profile N` prints where each
+ * `--compare REV` adds the nodes of that revision to the turns; a saved result needs it. `--profile N` prints where each
  * shape spends its time, with the N most expensive functions. It needs `perf`.
  * `node bench/shapes.ts [NAME...] [--rounds 31] [--turn-ms 150] [--compare REV] [--profile 20]`
  */
@@ -64,7 +64,7 @@ const results = Object.fromEntries(names.map((name) => [name, resultOf(name)]))
 console.table(results, ['us', 'mainUs', 'bytes', 'times', 'of', 'goal', ...(otherRoot ? ['ofRevision'] : [])])
 console.log(`medians of ${rounds} rounds in turn, 64 connections, ${machine()}`)
 if (values.profile !== undefined) for (const name of names) await printProfile(name, Number(values.profile))
-else if (positionals.length === 0 && !otherRoot) keep('shapes', { rounds, turnMs, results })
+else if (positionals.length === 0 && otherRoot) keep('shapes', { rounds, turnMs, revision: values.compare, results })
 const missed = Object.entries(results).filter(([, { times = 0, goal = 0 }]) => goal > 0 && times > goal)
 if (missed.length > 0) console.log(`above the goal: ${missed.map(([name]) => name).join(', ')}`)
 process.exit()
@@ -132,7 +132,8 @@ async function loadOf(shape: Shape, server: Running): Promise<{ sender: Pick<Req
   const { request, namespace = 'shop', status = 200, reconnects } = shape
   if (typeof request === 'string') {
     const readers = new StreamReaders(server as CompanyNode, namespace, request)
-    return { sender: await readers.open(streamsCount), unit: streamsCount }
+    // A turn of reconnections must be long enough to contain its share of full garbage collections.
+    return { sender: await readers.open(streamsCount), unit: streamsCount * (request === 'reconnection' ? 5 : 1) }
   }
   const requests = (await requestsOf(shape, users.map(request), server)).map(bytesOf)
   return { sender: new RequestSender({ origin: server.url, requests, status, reconnects }), unit: 1 }
