@@ -170,6 +170,20 @@ test.each(['an alert', 'a person'])('an undo keeps the later switch-off of %s th
   expect(await bed.read()).toMatchObject({ enabled: false })
 })
 
+test.each([
+  { from: 5, to: 100, status: 200, result: 'reduces' },
+  { from: 50, to: 5, status: 412, result: 'does not increase' },
+])('an undo $result the percentage of a held flag, which stays off', async ({ from, to, status }) => {
+  const bed = await withFlag({ ...file, fallthrough: { variation: 'on' } })
+  const rollout = (percentage: number) => bed.call('POST', '/flags/pay/rollout?environment=production', { percentage })
+  await rollout(from)
+  const { version } = await rollout(to)
+  await bed.alert('off')
+  expect(await bed.as(adminKey, 'POST', '/undo', { version })).toMatchObject({ status })
+  expect(await bed.read()).toMatchObject({ enabled: false, fallthrough: { rollout: { weights: split(500) } } })
+  expect((await bed.call('GET', '/stops')).stops).toMatchObject([{ held: true }])
+})
+
 test('an undo of a plain switch-off turns the flag on without a warning', async () => {
   const bed = await withFlag()
   const { version } = await bed.call('PATCH', '/flags/pay?environment=production', { enabled: false })

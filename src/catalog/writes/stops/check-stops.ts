@@ -71,7 +71,7 @@ function respecting(
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
     }
     if (!stop.held || !before || intent?.isDirect) continue
-    const kept = withFormerPercentages(before, flag, name)
+    const kept = withFormerPercentages(before, flag, name, { mayReduce: stop.action === 'off' && intent?.mayReduce })
     if (kept !== flag) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
     flag = kept
   }

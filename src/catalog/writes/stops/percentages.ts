@@ -3,10 +3,11 @@ import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { isOnAt, weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { isForExisting } from '../../../evaluation/model/existing-users.ts'
-import type { FlagDefinition, Rule, Serve } from '../../../evaluation/model/model.ts'
+import type { FlagDefinition, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import type { SwitchIntent } from './intent.ts'
 
 /**
  * Returns the flag in which the rollouts of an environment keep their current weights. Environments that stay on keep
@@ -63,6 +64,7 @@ export function withFormerPercentages(
   before: FlagDefinition,
   after: FlagDefinition,
   environment: string,
+  { mayReduce }: Pick<SwitchIntent, 'mayReduce'> = {},
 ): FlagDefinition {
   const former = settingsIn(before, environment).targeting
   const next = settingsIn(after, environment).targeting
@@ -70,7 +72,8 @@ export function withFormerPercentages(
     held !== undefined &&
     'rollout' in held &&
     held.rollout.weights.every(({ variation }) => Object.hasOwn(after.variations, variation)) &&
-    !sameJson(sharesOf(held), sharesOf(serve))
+    !sameJson(sharesOf(held), sharesOf(serve)) &&
+    !(mayReduce && isReduction(held.rollout, serve, next.offVariation))
   let result = after
   if (isKept(former.fallthrough, next.fallthrough))
     result = withSettingsIn(result, environment, { fallthrough: keptFallthrough(former.fallthrough, next.fallthrough) })
@@ -82,6 +85,17 @@ export function withFormerPercentages(
   })
   const hasKeptRule = next.rules?.some((rule, index) => rule !== rules?.[index])
   return hasKeptRule ? withSettingsIn(result, environment, { rules }) : result
+}
+
+/** True if only the off variation gains users, now and later. */
+function isReduction(held: Rollout, next: Serve | undefined, offVariation: string | undefined): boolean {
+  if (!next || !('rollout' in next)) return false
+  const { weights } = next.rollout
+  const heldWeight = (name: string) => held.weights.find(({ variation }) => variation === name)?.weight ?? 0
+  return (
+    sameJson(sharesOf({ rollout: { ...held, weights } }), sharesOf(next)) &&
+    weights.every(({ variation, weight }) => variation === offVariation || weight <= heldWeight(variation))
+  )
 }
 
 /** Takes the guards of the new fallthrough, which change no percentage. */
