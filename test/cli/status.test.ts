@@ -32,3 +32,11 @@ test('a key for one namespace learns nothing of the others', async () => {
   expect(status.out).toContain('shop/cart')
   expect(status.out + missing.err).not.toContain('billing')
 })
+
+test('status lists a proposal as waiting, and not among the changes', async () => {
+  const { run } = await createMesh(...twoTeams, 'protect production')
+  await run('on pay -n billing -e production')
+  const { proposals, changes } = JSON.parse((await run('status --json')).out)
+  expect(proposals).toHaveLength(1)
+  expect(changes[0]).toMatchObject({ kind: 'protection' })
+})

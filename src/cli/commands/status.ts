@@ -29,9 +29,11 @@ export function addStatusCommand(program: Command, start: Start): void {
       const [company, { proposals }, { entries }, mesh] = await Promise.all([
         read<CompanyStatus>('/status', { namespace }),
         read<{ readonly proposals: readonly ApiResponse<'proposal'>[] }>('/proposals', { namespace }),
-        read<ApiResponse<'audit'>>('/audit', { namespace, limit: String(changesMax) }),
+        // An approved change has further entries for its proposal and the approvals.
+        read<ApiResponse<'audit'>>('/audit', { namespace, limit: String(5 * changesMax) }),
         read<ApiResponse<'mesh'>>('/mesh'),
       ])
+      const changes = entries.filter(({ kind }) => kind !== 'proposal').slice(0, changesMax)
       const sections = () => [
         section(
           'Stopped flags',
@@ -42,11 +44,11 @@ export function addStatusCommand(program: Command, start: Start): void {
           company.releases.map((one) => [nameOf(one), one.environment, one.now, one.next ?? '']),
         ),
         section('Waiting proposals', proposals.map(proposalRow)),
-        section('Last changes', entries.map(changeRow)),
+        section('Last changes', changes.map(changeRow)),
         section('Nodes', nodeRows(mesh)),
         `Namespaces: ${company.namespaces.join(', ') || 'none'}\n`,
       ]
-      await print({ ...company, proposals, changes: entries, mesh }, () => sections().join('\n'))
+      await print({ ...company, proposals, changes, mesh }, () => sections().join('\n'))
     }),
   )
 }
