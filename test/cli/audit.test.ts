@@ -142,7 +142,7 @@ test('audit lists the requested number of changes over several pages', async () 
 test('a key is created, listed and revoked, and only its secret is written to the output', async () => {
   const { run, beds } = await createMeshToAsk()
   const [{ as }] = beds as [(typeof beds)[number]]
-  const made = await run('keys', 'create', 'ci', '--role', 'write', '--namespace', 'a', 'b', '--rate-limit', '5')
+  const made = await run('keys', 'create', 'ci', '--role', 'write', '-n', 'a', 'b', '--rate-limit', '5')
   expect(made.code).toBe(0)
   const secret = made.out.trim()
   expect((await as(secret, 'GET', '/flags?namespace=a')).status).toBe(200)

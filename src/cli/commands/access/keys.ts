@@ -47,8 +47,8 @@ export function addKeyCommands(program: Command, start: Start): void {
         .default('off'),
     )
     .option('--browser', 'for browser apps, whose visitors can read the key; it does not reveal user ids')
-    .option('--namespace <names...>', 'restrict the key to these namespaces (default with --browser: default)')
-    .option('--environment <names...>', 'restrict the key to these environments (default with --browser: default)')
+    .option('-n, --namespace <names...>', 'restrict the key to these namespaces (default with --browser: default)')
+    .option('-e, --environment <names...>', 'restrict the key to these environments (default with --browser: default)')
     .option('--all-scopes', 'with --browser: valid for all namespaces and environments')
     .option('--rate-limit <number>', 'requests per minute at each node; 0 for no limit', parseCount)
     .option('--reviewed', 'changes need no approval, because they are reviewed elsewhere, such as in pull requests')
