@@ -47,6 +47,7 @@ async function main(): Promise<void> {
   const mesh = await PageMesh.start(5, adminKey)
   try {
     await mesh.importShop()
+    await mesh.call(0, 'POST', '/init', { environments: ['staging', 'production'] })
     const secrets = new Map<string, string>()
     for (const name of ['jonas', 'mira', 'amara', 'you'])
       secrets.set(name, String((await mesh.call(0, 'POST', '/keys', { name, role: 'admin' })).secret))
@@ -56,8 +57,8 @@ async function main(): Promise<void> {
     const key = secrets.get('you') as string
     await drawDesktop(await openWith(mesh, key, desktop))
     await drawStale(mesh, await openWith(mesh, key, desktop))
-    await drawPhone(await openWith(mesh, key, phone))
     await startReleases(mesh)
+    await drawPhone(await openWith(mesh, key, phone))
     await drawReleases(await openWith(mesh, key, desktop))
   } finally {
     await mesh.stop()
