@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { signIn, signInMeshKeyring } from '../http/signed-in.ts'
+import { createMeshToAsk } from './mesh-to-ask.ts'
 import { createMesh, failure } from './scripted-mesh.ts'
 
 const twoTeams = [
@@ -34,9 +36,10 @@ test('a key for one namespace learns nothing of the others', async () => {
 })
 
 test('status lists a proposal as waiting, and not among the changes', async () => {
-  const { run } = await createMesh(...twoTeams, 'protect production')
-  await run('on pay -n billing -e production')
-  const { proposals, changes } = JSON.parse((await run('status --json')).out)
+  const { run } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  for (const line of [...twoTeams, 'protect production', 'on pay -n billing -e production'])
+    await run(...line.split(' '))
+  const { proposals, changes } = JSON.parse((await run('status', '--json')).out)
   expect(proposals).toHaveLength(1)
   expect(changes[0]).toMatchObject({ kind: 'protection' })
 })
