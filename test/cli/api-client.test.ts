@@ -1,7 +1,10 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { expect, onTestFinished, test } from 'vitest'
+import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { createApiClient } from '../../src/cli/connection/api-client.ts'
+import { collectGarbage } from '../support/collect-garbage.ts'
 import { startFakeNode } from './fake-node.ts'
 
 /** Starts a node that accepts connections and never responds. */
@@ -42,4 +45,17 @@ test('a request continues at the next node if the first one is not ready, but no
   await expect(createApiClient({ urls: starting.url }).request({ method: 'GET', path: '/export' })).rejects.toThrow(
     'waiting for discovery',
   )
+})
+
+test('a body stays readable while a command opens its file, also after a garbage collection', async () => {
+  const { url } = await startFakeNode(200, { flags: [] })
+  const bodyOf = ({ body }: Response) => body as ReadableStream<Uint8Array>
+  const body = await createApiClient({ urls: url }).open({ method: 'GET', path: '/backup' }).then(bodyOf)
+  // Shows when `fetch` has canceled the bodies of collected responses.
+  const unprotected = await fetch(url).then(bodyOf)
+  await vi.waitFor(() => {
+    collectGarbage()
+    expect(Readable.isDisturbed(unprotected as never)).toBe(true)
+  }, 10_000)
+  expect(await text(body)).toBe('{"flags":[]}')
 })

@@ -63,6 +63,11 @@ export function credentialsOf({ apiKey }: Access): Record<string, string> {
 }
 
 const sentChunkBytes = 64 * 1024
+/**
+ * Keeps each response as long as its body. When the garbage collector takes a response, `fetch` cancels its unread
+ * body, which then looks complete and empty.
+ */
+const responses = new WeakMap<ReadableStream, Response>()
 
 export function createApiClient(access: Access): ApiClient {
   const { urls = 'http://127.0.0.1:8080', apiKey, onWarning, onWrite, silentMs = 5_000 } = access
@@ -95,6 +100,7 @@ export function createApiClient(access: Access): ApiClient {
     })
     const sending = { path: `/api/v1${path}${search}`, isRead: method === 'GET', request, onWarning, silentMs }
     const response = await sendToFirst(nodes, sending)
+    if (response.body) responses.set(response.body, response)
     const warning = response.headers.get('flags-warning')
     if (warning) onWarning?.(warning)
     if (response.ok && method !== 'GET') onWrite?.(asked, response.headers)

@@ -9,13 +9,13 @@ type Body = ReadableStream<Uint8Array> | AsyncIterable<Uint8Array> | null | unde
 export function chunksOf(response: Response): AsyncIterable<Uint8Array> | undefined {
   const body = response.body as Body
   if (!body) return undefined
-  if ('getReader' in body) return read(body)
+  // Without a reader, Node.js cancels the body when the garbage collector takes the response.
+  if ('getReader' in body) return read(body.getReader())
   return Symbol.asyncIterator in body ? body : undefined
 }
 
 /** Some browsers cannot iterate over a web stream. */
-async function* read(body: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const reader = body.getReader()
+async function* read(reader: ReadableStreamDefaultReader<Uint8Array>): AsyncGenerator<Uint8Array> {
   for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value
 }
 
