@@ -58,7 +58,8 @@ export class SdkUses {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, namespace, asked = ''] = use.split('|')
       if (namespace !== flag.namespace) return []
-      const isNamed = Object.hasOwn(flag.environments ?? {}, asked)
+      // A change can create or remove the environment.
+      const isNamed = [flag, former].some(({ environments = {} }) => Object.hasOwn(environments, asked))
       const environment = isNamed ? asked : this.#ruleset.environment(namespace, asked)
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known || !view.seesEnvironment(environment)) return []

@@ -98,3 +98,11 @@ test('SDKs in any number of unknown environments cause one warning, for the sett
   const message = expect.stringContaining('SDKs of LaunchDarkly will not receive pay in default')
   expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({ warnings: [{ message }] })
 })
+
+test('the write that removes the last settings of an environment warns if its SDKs then lose the flag', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', rolloutPercentage: 20, environments: { staging: { enabled: false } } })
+  await send('GET', '/ld/sdk/latest-all?environment=staging')
+  const { json } = await send('PATCH', '/flags/pay', { environments: null })
+  expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
+})
