@@ -15,7 +15,7 @@ import type { Translations } from './translations.ts'
 type Format = Exclude<DocumentFormat, 'flags'>
 
 /** Clients can invent scopes. A node records this many that do not exist yet, each until a week without a request. */
-const futureScopesMax = 100
+const futureScopesMax = 20
 const futureScopeMs = 7 * 86_400_000
 
 /** The environments whose flags SDKs of other servers fetch, at any node. */
@@ -56,13 +56,10 @@ export class SdkUses {
    */
   readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
-      const [, format, namespace, asked = ''] = use.split('|')
-      if (namespace !== flag.namespace) return []
-      // A change can create or remove the environment.
-      const isNamed = [flag, former].some(({ environments = {} }) => Object.hasOwn(environments, asked))
-      const environment = isNamed ? asked : this.#ruleset.environment(namespace, asked)
+      const [, format, namespace, environment = ''] = use.split('|')
+      if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
-      if (!known || !view.seesEnvironment(environment)) return []
+      if (!known) return []
       const reasonAgainst = (one: FlagDefinition) =>
         this.#translations.in(known).reasonAgainst(one, environment, result)
       return { ...known, environment, reasonAgainst }
@@ -116,7 +113,7 @@ function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] 
 }
 
 function serversOf(sdks: readonly Sdks[]): string {
-  return [...new Set(sdks.map(({ server }) => server))].join(' and ')
+  return sdks.map(({ server }) => server).join(' and ')
 }
 
 function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {

@@ -91,12 +91,14 @@ test.each([
   expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
 })
 
-test('SDKs in any number of unknown environments cause one warning, for the settings that they receive', async () => {
+test('beyond 20 unknown environments, SDKs count for the settings that they receive', async () => {
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'pay', enabled: true })
-  for (let i = 0; i < 110; i++) await send('GET', `/ld/sdk/latest-all?environment=pr-${i}`)
+  for (let i = 0; i < 30; i++) await send('GET', `/ld/sdk/latest-all?environment=pr-${i}`)
   const message = expect.stringContaining('SDKs of LaunchDarkly will not receive pay in default')
-  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({ warnings: [{ message }] })
+  expect((await send('POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({
+    warnings: [...Array(20).fill({}), { message }],
+  })
 })
 
 test('the write that removes the last settings of an environment warns if its SDKs then lose the flag', async () => {
