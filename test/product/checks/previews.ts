@@ -22,7 +22,12 @@ interface Report {
   readonly plan?: string
   readonly approvals?: readonly object[]
   readonly warnings?: readonly { readonly code: string }[]
-  readonly changes?: readonly { readonly kind?: string; readonly key: string; readonly after?: object }[]
+  readonly changes?: readonly {
+    readonly kind?: string
+    readonly key: string
+    readonly change: string
+    readonly after?: object
+  }[]
   readonly results?: readonly { readonly after: { readonly variation?: string } }[]
 }
 
@@ -130,11 +135,12 @@ function* compare(name: string, preview: Outcome, { world, step, outcome }: Tran
   const { namespace = '' } = (step as Request).query ?? {}
   // Restricted keys see only a part of a definition.
   if (step.caller !== 'owner') return
-  for (const { kind = 'flag', key, after = {} } of reportOf(preview).changes ?? []) {
-    if (kind !== 'flag') continue
+  for (const { kind = 'flag', key, change, after } of reportOf(preview).changes ?? []) {
+    // A large preview has the whole definitions only for its first changes.
+    if (kind !== 'flag' || (!after && change !== 'deleted')) continue
     const flag = world.bed.catalog.ruleset.flag(namespace, key)
     const stored = JSON.parse(JSON.stringify(flag ? withoutProvenance(flag) : {}))
-    if (!isDeepStrictEqual(stored, after))
+    if (!isDeepStrictEqual(stored, after ?? {}))
       yield `stores another flag than ${name}: ${JSON.stringify(stored)} and ${JSON.stringify(after)}`
   }
 }
