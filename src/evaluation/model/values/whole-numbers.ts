@@ -12,13 +12,10 @@ import { withoutCollection } from './without-collection.ts'
 
 /** Finds candidates for such numbers. */
 const longNumber = /(?:^|[:[,\s])-?\d{16}/
-/** Rules out most texts three times as fast, because V8 skips ahead in a pattern without repetitions. */
-const manyDigits = new RegExp('\\d'.repeat(16))
-const mayHaveLongNumber = (text: string) => manyDigits.test(text) && longNumber.test(text)
 
 /** Like `JSON.parse`, but returns a `bigint` for integers that a double cannot represent. */
 export function parseExactly(text: string): unknown {
-  return mayHaveLongNumber(text) ? parseJson(text, exactly) : parseJson(text)
+  return longNumber.test(text) ? parseJson(text, exactly) : parseJson(text)
 }
 
 /**
@@ -39,7 +36,7 @@ export function parseDefinition(text: string, warn?: (warning: string) => void):
 
 /** Like `parseExactly`, but returns their digits as text, for contexts and other data that is not stored. */
 export function parseDigits(text: string): unknown {
-  return mayHaveLongNumber(text) ? parseJson(JSON.stringify(parseJson(text, exactly), digitsOf)) : parseJson(text)
+  return longNumber.test(text) ? parseJson(JSON.stringify(parseJson(text, exactly), digitsOf)) : parseJson(text)
 }
 
 /** Older versions of Node.js do not pass the source text. */
