@@ -29,21 +29,24 @@ export function createComparisonData(deps: ComparisonDataDeps): ComparisonData {
   let found: Promise<readonly MissingData[]> = Promise.resolve([])
   let foundMs = Number.NEGATIVE_INFINITY
 
+  function isOn({ namespace, key }: Pick<Flag, 'namespace' | 'key'>, environment: string): boolean {
+    return ruleset.find(namespace, environment, key)?.isOn(nodeTime.wallMs()) === true
+  }
+
   function find(compared: readonly { readonly flag: Flag; readonly environment: string }[]) {
-    const now = nodeTime.now()
-    const isOn = ({ flag: { namespace, key }, environment }: (typeof compared)[number]) =>
-      ruleset.find(namespace, environment, key)?.isOn(now.wallMs) === true
-    return yieldEvery(findMissingData(compared.filter(isOn), deps, now))
+    const running = compared.filter(({ flag, environment }) => isOn(flag, environment))
+    return yieldEvery(findMissingData(running, deps, nodeTime.now()))
   }
 
   return {
-    missing() {
+    async missing() {
       const nowMs = performance.now()
       if (nowMs - foundMs >= validMs) {
         foundMs = nowMs
         found = find(inForce.at(root(), nodeTime.wallMs()).compared)
       }
-      return found
+      // A guard can have stopped a flag since then.
+      return (await found).filter((one) => isOn(one, one.environment))
     },
     missingOf: (flag, environment) => find([{ flag, environment }]),
   }

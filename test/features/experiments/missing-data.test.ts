@@ -57,6 +57,8 @@ test('clients that evaluate but do not report who got what are named', async () 
   ])
   expect(metrics).toHaveLength(2)
   expect(metrics[1]).toContain('kind="guards",missing="exposures",flag="checkout"')
+  await bed.send('PATCH', '/flags/checkout', { enabled: false })
+  expect(await warningsOf(bed), 'after a switch-off').toMatchObject({ hints: [], metrics: [] })
 })
 
 test('an event that arrives for a flag without evaluations is named', async () => {
