@@ -1,3 +1,4 @@
+import { renamedTo } from '../../src/evaluation/model/former-key.ts'
 import type { Evaluation, Flag } from '../../src/evaluation/model/model.ts'
 import type { Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { contexts, environments, namespaces } from '../support/generators/names.ts'
@@ -73,6 +74,8 @@ export function writtenBetween(earlier: State, later: State): readonly string[] 
   return [...names].filter((name) => earlier.versions.get(name) !== later.versions.get(name))
 }
 
-export function isOff({ evaluations }: Served): boolean {
+export function isOff({ flag, evaluations }: Served): boolean {
+  // The former key of a flag without an off variation forwards with rules, and then serves nothing.
+  if (renamedTo(flag) && evaluations.every(({ variation }) => variation === undefined)) return true
   return evaluations.every(({ reason }) => reason === 'DISABLED')
 }
