@@ -37,7 +37,7 @@ const profiledTurns = 8
 const warm = new Set<Running>()
 const otherRoot = values.compare === undefined ? undefined : checkOut(values.compare)
 /** Two revisions with 2,000 streams for each shape would need more than 20,000 open files. */
-const streamsCount = otherRoot ? 1_000 : 2_000
+const streamsCount = 1_000
 // The certificate of the servers with TLS is that of the tests.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
 if (values.profile !== undefined) prepareProfiles()

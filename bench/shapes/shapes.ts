@@ -105,7 +105,7 @@ function features({ targetingKey }: User): Request {
 
 export const shapes: Readonly<Record<string, Shape>> = {
   bare: { label: 'One flag from bare `node:http`', server: 'http', request: one },
-  bareThreads: { label: 'The same, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
+  bareThreads: { label: 'One flag from bare `node:http`, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
   one: { label: 'One flag', request: one, goal: [1, 'bare'] },
   workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
   get: { label: '`GET /flags/:key/evaluate`', request: byGet, goal: [1.5, 'one'] },
@@ -134,15 +134,15 @@ export const shapes: Readonly<Record<string, Shape>> = {
   plain1000: plain(1_000),
   plain1001: plain(1_001, [1.2, 'plain1000']),
   plain10000: plain(10_000, [11, 'plain1000']),
-  plainFeatures: { ...plain(5, [1.3, 'plain5']), label: '5 of them from `/features`', request: features },
-  plainUnleash: { ...plain(5, [1.3, 'plain5']), label: '5 of them for an app of Unleash', request: fromUnleash },
+  plainFeatures: { ...plain(5, [1.3, 'plain5']), label: '5 plain percentages from `/features`', request: features },
+  plainUnleash: { ...plain(5, [1.3, 'plain5']), label: '5 plain percentages for an app of Unleash', request: fromUnleash },
   plainLaunchDarkly: {
     ...plain(5, [1.3, 'plain5']),
-    label: '5 of them for an app of LaunchDarkly',
+    label: '5 plain percentages for an app of LaunchDarkly',
     request: fromLaunchDarkly,
   },
   bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
-  bareAllThreads: { label: 'The same, two threads', server: 'httpThreads', request: all, goal: [undefined, 'bareAll'] },
+  bareAllThreads: { label: '350 flags from bare `node:http`, two threads', server: 'httpThreads', request: all, goal: [undefined, 'bareAll'] },
   all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
   allWorkers: { label: '350 flags, two workers', server: 'workers', request: all, goal: [1.2, 'all'] },
   allIsolated: { label: '350 flags, a node without peers', server: 'isolated', request: all, goal: [1.2, 'all'] },
@@ -157,7 +157,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
   gzip: { label: 'The same with gzip', ...browser, request: to(ofrep, gzip), goal: [1.3, 'all'] },
   poll: { label: 'A browser polls without a change', ...polling },
   pollWorkers: { label: 'The same, two workers', ...polling, server: 'workers', goal: [1.2, 'poll'] },
-  event: { label: 'A change, for each of 2,000 streams', server: 'streams', request: 'event' },
+  event: { label: 'A change, for each of 1,000 streams', server: 'streams', request: 'event' },
   eventWorkers: { label: 'The same, two workers', server: 'streamsWorkers', request: 'event', goal: [1.2, 'event'] },
   reconnection: {
     label: 'All clients reconnect together, for each',

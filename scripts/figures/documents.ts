@@ -5,9 +5,10 @@ import { faultsTable } from './faults.ts'
 import { growthTables, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
 import { meshCostsTable, meshTimesTable } from './mesh.ts'
-import { latencyTable, nodeTable, nodeTimesTable, peersTable, shapesTable } from './performance.ts'
+import { latencyTable, nodeTable, nodeTimesTable, peersTable } from './performance.ts'
 import { readmeFigures } from './readme.ts'
 import { crowdTable, regionsTable, scaleTable } from './scale.ts'
+import { shapesTable, sizesTable } from './shapes.ts'
 import { smallTable, wearTable } from './small.ts'
 import { testedClientsTable } from './tested-clients.ts'
 import { turnsTable } from './turns.ts'
@@ -23,13 +24,14 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'client times', text: clientTimesTable },
   { path: 'docs/reference/performance.md', name: 'client costs', text: clientCostsTable },
   { path: 'docs/reference/performance.md', name: 'latency', text: latencyTable },
-  { path: 'docs/reference/performance.md', name: 'shapes', text: shapesTable },
+  { path: 'docs/reference/performance.md', name: 'sizes', text: sizesTable },
+  { path: 'bench/details.md', name: 'shapes', text: shapesTable },
   { path: 'docs/reference/performance.md', name: 'peers', text: peersTable },
   { path: 'docs/reference/performance.md', name: 'node', text: nodeTable },
   { path: 'docs/reference/performance.md', name: 'artifacts', text: artifactsTable },
   { path: 'docs/reference/performance.md', name: 'crowd', text: crowdTable },
   { path: 'docs/reference/performance.md', name: 'sizing', text: sizingTable },
-  { path: 'docs/reference/performance.md', name: 'growth', text: growthTables },
+  { path: 'bench/details.md', name: 'growth', text: growthTables },
   { path: 'docs/reference/performance.md', name: 'scale', text: scaleTable },
   { path: 'docs/reference/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/reference/performance.md', name: 'client sizes', text: clientSizesTable },

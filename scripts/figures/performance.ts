@@ -1,6 +1,5 @@
 import halfLoad from '../../bench/results/half-load.json' with { type: 'json' }
 import peers from '../../bench/results/peers.json' with { type: 'json' }
-import shapes from '../../bench/results/shapes.json' with { type: 'json' }
 import start from '../../bench/results/start.json' with { type: 'json' }
 import writes from '../../bench/results/writes.json' with { type: 'json' }
 import { count, durationsTable, figuresTable, megabytes, ms, tableOf } from './markdown.ts'
@@ -22,32 +21,6 @@ export function latencyTable(): string {
       const { most, p50Ms, p99Ms, bareP99Ms } = halfLoad.results[route]
       return [routes[route], count(Math.round(most / 2)), ...[p50Ms, p99Ms, bareP99Ms].map((value) => ms(value))]
     }),
-  ])
-}
-
-interface ShapeResult {
-  readonly label: string
-  readonly us: number
-  readonly mainUs: number
-  readonly threads: number
-  readonly bytes: number
-  readonly times?: number
-  readonly of?: string
-}
-
-/** Compares each shape of request with its reference. */
-export function shapesTable(): string {
-  const results: Readonly<Record<string, ShapeResult>> = shapes.results
-  return tableOf([
-    ['Request', 'CPU time', 'Of the main thread', 'Bytes of the body', 'Times', 'Compared with'],
-    ...Object.values(results).map(({ label, us, mainUs, threads, bytes, times, of = '' }) => [
-      label,
-      `${us} us`,
-      threads > 1 ? `${mainUs} us` : '',
-      count(bytes),
-      times?.toFixed(2) ?? '',
-      results[of]?.label ?? '',
-    ]),
   ])
 }
 
@@ -75,21 +48,23 @@ export function comparedServers(): string {
 export function shareOfBest(): string[] {
   return comparedRoutes.map((route) => {
     const best = Math.min(...peers.peers.map(({ name }) => rowOf(name, route).cpuUsPerRequest))
-    return String(Number((best / rowOf('a node', route).cpuUsPerRequest).toPrecision(2)))
+    return timesNode(best, route)
   })
+}
+
+function timesNode(us: number, route: (typeof comparedRoutes)[number]): string {
+  return String(Number((us / rowOf('a node', route).cpuUsPerRequest).toPrecision(2)))
 }
 
 /** Compares a node with other servers. One run measured all of them. */
 export function peersTable(): string {
   const row = (label: string, server: string) => [
     label,
-    ...comparedRoutes.map((route) => count(Math.round(1e6 / rowOf(server, route).cpuUsPerRequest))),
+    ...comparedRoutes.map((route) => `${timesNode(rowOf(server, route).cpuUsPerRequest, route)} times`),
   ]
   return tableOf([
-    ['Requests per CPU second', ...comparedRoutes.map((route) => routes[route])],
-    row('Flags', 'a node'),
+    ['Requests per CPU second, compared with', ...comparedRoutes.map((route) => routes[route])],
     ...peers.peers.map((peer) => row(nameOf(peer), peer.name)),
-    row('`node:http` that sends the same bytes', 'bare node:http'),
     row('`node:net` that sends the same bytes', 'bare node:net'),
     row('nginx that sends the same bytes', 'nginx with a file'),
   ])

@@ -11,7 +11,7 @@ export function readmeFigures(): string {
     ['Figure', 'Measured'],
     [`A write at one node is visible on all of ${propagation.nodes} nodes (median)`, ms(propagation.lastNodeMs.p50)],
     [`Requests for one flag per CPU second, compared with ${comparedServers()}`, `${single} times`],
-    ['Requests for 350 flags, compared with the same servers', `${bulk350} times`],
+    ['The same for 350 flags', `${bulk350} times`],
     ['Memory of a node with 1,000 flags, after its start', `${Math.round(start.bundle.rssMb)} MB`],
     [
       `Failed evaluations and lost writes in ${chaos.minutes} minutes of crashes, partitions and packet loss on ${chaos.nodes} nodes`,

@@ -1,0 +1,41 @@
+import shapes from '../../bench/results/shapes.json' with { type: 'json' }
+import { count, tableOf } from './markdown.ts'
+
+interface ShapeResult {
+  readonly label: string
+  readonly us: number
+  readonly mainUs: number
+  readonly threads: number
+  readonly bytes: number
+  readonly times?: number
+  readonly of?: string
+  readonly ofRevision?: number
+}
+
+const results: Readonly<Record<string, ShapeResult>> = shapes.results
+const isSize = (name: string) => /^(?:bare|one|bareAll|all|plain\d+)$/.test(name)
+
+/** Lists the cost of a request by its number of flags. */
+export function sizesTable(): string {
+  return tableWith(isSize)
+}
+
+/** Lists the cost of all other requests. */
+export function shapesTable(): string {
+  return tableWith((name) => !isSize(name))
+}
+
+function tableWith(isShown: (name: string) => boolean): string {
+  const shown = Object.entries(results).filter(([name]) => isShown(name))
+  return tableOf([
+    ['Request', 'CPU time', 'Bytes', `Times that of ${shapes.revision}`, 'Times', 'Compared with'],
+    ...shown.map(([, { label, us, mainUs, threads, bytes, times, of = '', ofRevision }]) => [
+      label,
+      threads > 1 ? `${us} us (main thread: ${mainUs})` : `${us} us`,
+      count(bytes),
+      ofRevision?.toFixed(2) ?? '',
+      times?.toFixed(2) ?? '',
+      results[of]?.label ?? '',
+    ]),
+  ])
+}
