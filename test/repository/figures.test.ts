@@ -39,5 +39,6 @@ test('each ratio comes from one run: it stays the same if another machine had tw
       scale(results, 0.5)
     }
   }
-  expect([...changed]).toContain('bench/results/peers.json')
+  expect([...changed]).toContain('bench/results/shapes.json')
+  expect([...changed], 'the comparison with other servers has only ratios').not.toContain('bench/results/peers.json')
 })

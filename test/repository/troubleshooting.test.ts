@@ -34,7 +34,7 @@ test('the manual explains every hint about missing peers', () => {
     logger: { warn: () => undefined },
   }
   const hints = [false, true].flatMap((isOffline) => new Hints({ ...deps, isOffline: () => isOffline }).list())
-  const explained = explainedIn('Hints').map((hint) => hint.split('…').map((part) => part.trim()))
+  const explained = explainedIn('Health warnings').map((hint) => hint.split('…').map((part) => part.trim()))
   expect(hints).toHaveLength(10)
   expect(hints.filter((hint) => !explained.some((parts) => parts.every((part) => hint.includes(part))))).toEqual([])
 })
