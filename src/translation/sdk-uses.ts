@@ -39,6 +39,7 @@ export class SdkUses {
     const inForce = this.#ruleset.isUsed(namespace) && this.#ruleset.environment(namespace, environment)
     const isFuture =
       inForce !== environment && [namespace, environment].every((name) => keySchema.safeParse(name).success)
+    if (!isFuture) this.#futureMs.delete(asked)
     if (isFuture && this.#reserve(asked, nowMs)) this.#keyUses.note(asked, nowMs)
     else if (inForce) this.#keyUses.note(sdkUse(format, namespace, inForce), nowMs)
   }

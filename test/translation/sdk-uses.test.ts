@@ -108,3 +108,14 @@ test('the write that removes the last settings of an environment warns if its SD
   const { json } = await send('PATCH', '/flags/pay', { environments: null })
   expect(JSON.stringify(json)).toContain('SDKs of LaunchDarkly will not receive pay in staging')
 })
+
+test('an environment that exists by now leaves its place to another unknown one', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'pay', enabled: true })
+  const poll = (environment: string) => send('GET', `/ld/sdk/latest-all?environment=${environment}`)
+  for (let i = 0; i < 20; i++) await poll(`pr-${i}`)
+  await send('PUT', '/environments/pr-0?inherit=true')
+  for (const environment of ['pr-0', 'staging']) await poll(environment)
+  const { json } = await send('POST', '/flags/pay/rollout?environment=staging', { percentage: 20 })
+  expect(JSON.stringify(json)).toContain('will not receive pay in staging')
+})
