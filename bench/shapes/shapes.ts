@@ -105,7 +105,12 @@ function features({ targetingKey }: User): Request {
 
 export const shapes: Readonly<Record<string, Shape>> = {
   bare: { label: 'One flag from bare `node:http`', server: 'http', request: one },
-  bareThreads: { label: 'One flag from bare `node:http`, two threads', server: 'httpThreads', request: one, goal: [undefined, 'bare'] },
+  bareThreads: {
+    label: 'One flag from bare `node:http`, two threads',
+    server: 'httpThreads',
+    request: one,
+    goal: [undefined, 'bare'],
+  },
   one: { label: 'One flag', request: one, goal: [1, 'bare'] },
   workers: { label: 'One flag, two workers', server: 'workers', request: one, goal: [1.2, 'one'] },
   get: { label: '`GET /flags/:key/evaluate`', request: byGet, goal: [1.5, 'one'] },
@@ -135,14 +140,23 @@ export const shapes: Readonly<Record<string, Shape>> = {
   plain1001: plain(1_001, [1.2, 'plain1000']),
   plain10000: plain(10_000, [11, 'plain1000']),
   plainFeatures: { ...plain(5, [1.3, 'plain5']), label: '5 plain percentages from `/features`', request: features },
-  plainUnleash: { ...plain(5, [1.3, 'plain5']), label: '5 plain percentages for an app of Unleash', request: fromUnleash },
+  plainUnleash: {
+    ...plain(5, [1.3, 'plain5']),
+    label: '5 plain percentages for an app of Unleash',
+    request: fromUnleash,
+  },
   plainLaunchDarkly: {
     ...plain(5, [1.3, 'plain5']),
     label: '5 plain percentages for an app of LaunchDarkly',
     request: fromLaunchDarkly,
   },
   bareAll: { label: '350 flags from bare `node:http`', server: 'http', request: all },
-  bareAllThreads: { label: '350 flags from bare `node:http`, two threads', server: 'httpThreads', request: all, goal: [undefined, 'bareAll'] },
+  bareAllThreads: {
+    label: '350 flags from bare `node:http`, two threads',
+    server: 'httpThreads',
+    request: all,
+    goal: [undefined, 'bareAll'],
+  },
   all: { label: '350 flags', request: all, goal: [2.5, 'bareAll'] },
   allWorkers: { label: '350 flags, two workers', server: 'workers', request: all, goal: [1.2, 'all'] },
   allIsolated: { label: '350 flags, a node without peers', server: 'isolated', request: all, goal: [1.2, 'all'] },
