@@ -57,7 +57,10 @@ export class SdkUses {
    */
   readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
-      const [, format, namespace, environment = ''] = use.split('|')
+      const [, format, namespace, asked = ''] = use.split('|')
+      // A caller who cannot see this environment still changes its flags through the settings that it inherits.
+      const inherits = !Object.hasOwn(flag.environments ?? {}, asked)
+      const environment = inherits && !view.seesEnvironment(asked) ? defaultEnvironment : asked
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
@@ -114,7 +117,7 @@ function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] 
 }
 
 function serversOf(sdks: readonly Sdks[]): string {
-  return sdks.map(({ server }) => server).join(' and ')
+  return [...new Set(sdks.map(({ server }) => server))].join(' and ')
 }
 
 function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { prepareFlagd } from '../../src/features/flagd/prepare-flagd.ts'
+import { adminKey, createGuardedTestbed } from '../http/access-keys.ts'
 import { createNewTestbed } from '../http/testbed.ts'
 
 const fetches = [
@@ -118,4 +119,15 @@ test('an environment that exists by now leaves its place to another unknown one'
   for (const environment of ['pr-0', 'staging']) await poll(environment)
   const { json } = await send('POST', '/flags/pay/rollout?environment=staging', { percentage: 20 })
   expect(JSON.stringify(json)).toContain('will not receive pay in staging')
+})
+
+test('a key for `default` gets one warning for SDKs that inherit its settings, without their environments', async () => {
+  const { as, makeKey } = await createGuardedTestbed()
+  await as(adminKey, 'POST', '/flags', { key: 'pay', enabled: true })
+  for (const name of ['pr-1', 'pr-2']) await as(adminKey, 'GET', `/ld/sdk/latest-all?environment=${name}`)
+  const key = await makeKey({ role: 'write', environments: ['default'] })
+  const message = expect.stringContaining('the SDKs of LaunchDarkly will not receive pay in default')
+  expect((await as(key, 'POST', '/flags/pay/rollout', { percentage: 20 })).json).toMatchObject({
+    warnings: [{ code: 'SDK_UNSUPPORTED', message }],
+  })
 })
