@@ -1,6 +1,5 @@
 import { cpSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { lastRelease } from '../../compatibility/recordings.ts'
 import { ask, convergence, flagKeysOf, metric } from '../../support/cluster/api.ts'
 import { MovedTime } from '../../support/cluster/moved-time.ts'
 import {
@@ -12,10 +11,13 @@ import {
 } from '../../support/cluster/node-process.ts'
 import { buildRelease } from './earlier-programs.ts'
 
+/** The last release that removes tombstones after 30 days. */
+const forgetsDeletions = 'a274a80'
+
 const tombstonesOf = (node: NodeProcess) => metric(node, 'flags_ruleset_tombstones')
 
 function createMesh() {
-  const [time, cluster, earlier] = [new MovedTime(), uniqueCluster(), buildRelease(lastRelease)]
+  const [time, cluster, earlier] = [new MovedTime(), uniqueCluster(), buildRelease(forgetsDeletions)]
   const start = (dataDir = makeDirectory(), program?: string) =>
     startNode({ dataDir, cluster, env: time.env, ...(program && { program }) })
   return { time, cluster, start, startEarlier: (dataDir?: string) => start(dataDir, earlier) }
