@@ -1,10 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { runCli } from '../../src/cli/cli.ts'
 import { createSeals } from '../../src/http/access/seals.ts'
-import { recordingTerminal } from '../cli/recording-terminal.ts'
 import { flags, foreign, segments } from './data-set.ts'
 import type { Recording } from './questions.ts'
 import { signIn } from './recordings.ts'
+import { runCommands } from './run-commands.ts'
 
 type Filled = Pick<Recording, 'keys' | 'at' | 'alerts'>
 
@@ -65,7 +64,7 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillDefaultAlgorithms(send)
   await fillEmergency(send)
   const alerts = await fillAlerts(send)
-  await fillRenames(send, { FLAGS_URL: url, FLAGS_API_KEY: admin })
+  await fillRenames(send, url, admin)
   return { keys, at, alerts }
 }
 
@@ -255,7 +254,7 @@ async function fillAlerts(send: Send): Promise<Readonly<Record<string, string>>>
 }
 
 /** Renames two flags and removes a user, with the command line. */
-async function fillRenames(send: Send, env: NodeJS.ProcessEnv): Promise<void> {
+async function fillRenames(send: Send, url: string, admin: string): Promise<void> {
   const create = (flag: object) => send('POST', '/flags?namespace=renamed', { enabled: true, ...flag })
   await create({
     key: 'old-name',
@@ -272,9 +271,33 @@ async function fillRenames(send: Send, env: NodeJS.ProcessEnv): Promise<void> {
     fallthrough: { rollout: { weights: Object.entries(shares).map(([variation, weight]) => ({ variation, weight })) } },
   })
   await send('POST', '/segments?namespace=renamed', { key: 'people', included: ['user-1', 'leaver'] })
-  for (const command of ['rename old-name new-name', 'rename old-colors new-colors', 'user leaver --remove --yes']) {
-    const { terminal, output } = recordingTerminal()
-    const code = await runCli([...command.split(' '), '-n', 'renamed'], env, async () => undefined, terminal)
-    if (code !== 0) throw new Error(`flags-mesh ${command} returned ${code}: ${output.err}`)
-  }
+  const commands = ['rename old-name new-name', 'rename old-colors new-colors', 'user leaver --remove --yes']
+  await runCommands(
+    url,
+    admin,
+    commands.map((command) => `${command} -n renamed`.split(' ')),
+  )
+}
+
+/** Fills a mesh of its own, because declared environments change the rules for writes in all namespaces. */
+export async function fillDeclared(url: string, admin: string): Promise<void> {
+  const commands = [
+    'create before --on -n shop',
+    'rollout before 30 -n shop',
+    'init staging production --yes',
+    'environments create pr-1 --inherit -n shop',
+    'create waiting -n shop',
+    'release waiting --steps 5,25,100 --every 1h --guard error --min-users 1000 -e production -n shop --yes',
+    'create held -n shop',
+    'on held -e production -n shop',
+    'off held --hold --reason outage -e production -n shop',
+    'keys create orders --role evaluate -e production -n shop',
+    'protect production',
+    'freeze staging --until 2099-01-01T00:00:00Z',
+  ]
+  await runCommands(
+    url,
+    admin,
+    commands.map((command) => command.split(' ')),
+  )
 }

@@ -20,3 +20,15 @@ export function openData(release: string, atMs: number, whenOver: WhenOver = onT
   const dataDir = unpack(release, 'data.tar.gz', whenOver)
   return startNode({ dataDir, cluster: 'promises', args: ['--multicast', 'off'], env }, whenOver)
 }
+
+/** Starts the current program from the backup of a release, at the time of the recording. */
+export function restoreBackup(release: string): Promise<NodeProcess> {
+  const { openedAt, admin } = recordingOf(release)
+  const args = ['--multicast', 'off', '--restore', join(unpack(release, 'files.tar.gz'), 'backup')]
+  return startNode({
+    dataDir: makeDirectory(),
+    cluster: 'promises',
+    args,
+    env: settingsAt(Date.parse(openedAt), admin),
+  })
+}

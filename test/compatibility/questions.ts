@@ -88,6 +88,13 @@ export async function askStored(url: string, recording: Recording): Promise<Resp
   return questioner.answers
 }
 
+/** Sends a node the questions about the data of `fillDeclared`. */
+export async function askDeclared(url: string, recording: Recording): Promise<Responses> {
+  const questioner = new Questioner(url, recording)
+  await questioner.askDeclared()
+  return questioner.answers
+}
+
 class Questioner {
   readonly answers: Responses = {}
   readonly #url: string
@@ -342,6 +349,19 @@ class Questioner {
       await this.#write(`the alert ${name}`, { method: 'POST', path: `/alerts/${alerts[name]}`, body, headers: {} })
     }
     await this.#evaluateIn('watched', 'production', ['off', 'back'], ' after the alerts')
+  }
+
+  /** Checks a release that waits for users, and that the rules of the whole mesh cover a new namespace. */
+  async askDeclared(): Promise<void> {
+    for (const path of ['/keys', '/protections', '/freezes', '/audit']) await this.#get(path)
+    for (const route of ['export', 'environments', 'stops']) await this.#get(`/${route}?namespace=shop`)
+    for (const environment of ['staging', 'production', 'pr-1'])
+      await this.#evaluateIn('shop', environment, ['before', 'waiting', 'held'])
+    await this.#write('a flag of a new team', { method: 'POST', path: '/flags?namespace=new', body: { key: 'first' } })
+    for (const query of ['', '&environment=prod', '&environment=staging', '&environment=production']) {
+      const path = `/flags/first?namespace=new${query}`
+      await this.#write(`PATCH ${path}`, { method: 'PATCH', path, body: { enabled: true } })
+    }
   }
 
   async #evaluateIn(namespace: string, environment: string, keys: readonly string[], when = ''): Promise<void> {

@@ -5,10 +5,11 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { runCli } from '../../src/cli/cli.ts'
 import { listCommandLine } from './command-line.ts'
-import { fill } from './fill.ts'
+import { fill, fillDeclared } from './fill.ts'
 import { responseInputs } from './inputs.ts'
-import { askAll, type Recording } from './questions.ts'
+import { askAll, askDeclared, type Recording } from './questions.ts'
 import { releasesFolder, withNode } from './recordings.ts'
+import { runCommands } from './run-commands.ts'
 
 /*
  * `npm run promises`: records the current commit as a release in `releases/`, so that later ones are compared with it.
@@ -28,17 +29,26 @@ if (git('status', '--porcelain') !== '') {
 }
 const out = join(releasesFolder, git('rev-parse', '--short=7', 'HEAD'))
 const work = mkdtempSync(join(tmpdir(), 'flags-promises-'))
-mkdirSync(out, { recursive: true })
+const files = join(work, 'files')
+for (const folder of [out, files]) mkdirSync(folder, { recursive: true })
 
 const place = { dataDir: join(work, 'data'), admin }
 console.log('Storing flags, segments, keys, history and outcomes ...')
 const filled = await withNode(place, async ({ url }) => {
   const made = await fill(url, admin)
+  writeFileSync(join(files, 'export.yaml'), await runCommands(url, admin, [['export', '-o', 'yaml']]))
+  await runCommands(url, admin, [['audit', 'export', join(files, 'audit.jsonl')]])
   await new Promise((resolve) => setTimeout(resolve, countersMs))
   return made
 })
 for (const path of ['flags.pid', 'usage/flags.pid']) rmSync(join(place.dataDir, path), { force: true })
 archive('data.tar.gz', place.dataDir)
+const backup = join(files, 'backup')
+await withNode({ dataDir: join(work, 'declared'), admin }, async ({ url }) => {
+  await fillDeclared(url, admin)
+  await runCommands(url, admin, [['backup', backup]])
+})
+archive('files.tar.gz', files)
 
 console.log('Recording the answers and the contract ...')
 const recording: Recording = { ...filled, admin, first: false, openedAt: new Date().toISOString() }
@@ -50,6 +60,9 @@ await withNode({ ...place, atMs: Date.parse(recording.openedAt) }, async ({ url 
   const types = [...(await read('/metrics')).matchAll(/^# TYPE (flags_.*)$/gm)].map(([, metric]) => metric)
   write('metrics.txt', `${types.sort().join('\n')}\n`)
 })
+await withNode({ dataDir: join(work, 'restored'), admin, args: ['--restore', backup] }, async ({ url }) =>
+  write('restored.json.gz', JSON.stringify(await askDeclared(url, recording))),
+)
 const inputs = { dataDir: join(work, 'inputs'), admin }
 await withNode(inputs, async ({ url }) =>
   write('inputs.json.gz', JSON.stringify(await responseInputs({ runCli, url, admin, home: work }))),

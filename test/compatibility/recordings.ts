@@ -63,13 +63,14 @@ interface Place {
   readonly admin: string
   /** When the clock of the node begins. Default: now. */
   readonly atMs?: number
+  readonly args?: readonly string[]
 }
 
 /** Runs the current program on a data directory during `ask`. For scripts. Tests use `openData`. */
 export async function withNode<T>(place: Place, ask: (node: NodeProcess) => Promise<T>): Promise<T> {
   const alone = ['--host', '127.0.0.1', '--port', '0', '--mesh-port', '0', '--multicast', 'off']
   const env = settingsAt(place.atMs ?? Date.now(), place.admin)
-  const args = [...alone, '--data-dir', place.dataDir, '--cluster', 'promises']
+  const args = [...alone, '--data-dir', place.dataDir, '--cluster', 'promises', ...(place.args ?? [])]
   const node = await whenReady(spawnMain(args, { env }))
   try {
     return await ask(node)

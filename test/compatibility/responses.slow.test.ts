@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest'
 import { changedResponses } from './compare.ts'
-import { openData } from './open-data.ts'
-import { askAll, askStored } from './questions.ts'
-import { readRecorded, recordingOf, releases, responsesOf } from './recordings.ts'
+import { openData, restoreBackup } from './open-data.ts'
+import { askAll, askDeclared, askStored } from './questions.ts'
+import { readRecorded, recordingOf, releases, releasesWith, responsesOf } from './recordings.ts'
 
 const yearMs = 365 * 86_400_000
 
@@ -34,4 +34,10 @@ test.concurrent.each(nodes)('a node has each metric of $release', async ({ relea
   const recorded = readRecorded(release, 'metrics.txt').trim().split('\n')
   expect(recorded.length).toBeGreaterThan(50)
   expect(recorded.filter((metric) => !metrics.includes(`# TYPE ${metric}\n`))).toEqual([])
+})
+
+test.each(releasesWith('restored.json.gz'))('a backup of %s starts the same mesh', async (release) => {
+  const recorded = JSON.parse(readRecorded(release, 'restored.json.gz'))
+  const { url } = await restoreBackup(release)
+  expect(changedResponses(recorded, await askDeclared(url, recordingOf(release)))).toEqual([])
 })
