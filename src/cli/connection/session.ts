@@ -45,14 +45,18 @@ You can separate several URLs with commas: if a node is down, the command uses t
 The API key is that of --profile, FLAGS_API_KEY, or that of the profile of flags-mesh login.
 FLAGS_NAMESPACE and FLAGS_ENVIRONMENT take precedence over all profiles.`
 
-/** Adds the common options. `scope` selects those that identify flags. */
-export function talking(
-  command: Command,
-  ...scope: readonly ('namespace' | 'environment' | 'environments')[]
-): Command {
-  if (scope.includes('namespace')) command.option('-n, --namespace <name>', 'namespace (default: default)')
-  if (scope.includes('environment')) command.option('-e, --environment <name>', 'environment (default: default)')
-  if (scope.includes('environments')) command.option('-e, --environment <name>', 'environment (default: all)')
+/** The options that identify flags, by what a command covers without them. */
+const scopeHelp = {
+  namespace: ['-n, --namespace <name>', 'namespace (default: default)'],
+  namespaces: ['-n, --namespace <name>', 'namespace (default: all)'],
+  mesh: ['-n, --namespace <name>', 'namespace (default: all; without init: default)'],
+  environment: ['-e, --environment <name>', 'environment (default: default; after init, changes need one)'],
+  environments: ['-e, --environment <name>', 'environment (default: all)'],
+} as const
+
+/** Adds the common options, and those of `scope`. */
+export function talking(command: Command, ...scope: readonly (keyof typeof scopeHelp)[]): Command {
+  for (const [flags, description] of scope.map((name) => scopeHelp[name])) command.option(flags, description)
   return command
     .option('--url <urls>', 'URLs of nodes')
     .option('--profile <name>', 'a mesh stored by flags-mesh login')

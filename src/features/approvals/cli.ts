@@ -36,7 +36,7 @@ export function addProtectCommand(program: Command, start: Start): void {
     .option('--approvals <number>', 'people who must approve, in addition to the author (default: 1)', parseCount)
     .addOption(new Option('--remove', 'allow changes without approval').conflicts('approvals'))
     .addOption(reasonOption())
-  talking(protect, 'namespace').action(
+  talking(protect, 'mesh').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: ProtectOptions) => {
       const { approvals, remove, reason } = options
       if (environment === undefined) {
@@ -63,7 +63,7 @@ export function addProtectCommand(program: Command, start: Start): void {
 export function addProposalCommands(program: Command, start: Start): void {
   const proposals = program.command('proposals').description('changes that wait for approval')
 
-  talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespace').action(
+  talking(proposals.command('list', { isDefault: true }).description('list the open proposals'), 'namespaces').action(
     start(async ({ api, print, namespace }) => {
       const response = await api.request({ method: 'GET', path: '/proposals', query: { namespace } })
       await print(response, () => proposalsTable((response as { proposals: readonly Proposal[] }).proposals))

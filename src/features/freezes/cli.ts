@@ -23,7 +23,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
     .option('--from <time>', 'start (default: now)', absoluteTime)
     .option('--remove', 'allow changes again')
     .addOption(reasonOption())
-  talking(command, 'namespace').action(
+  talking(command, 'mesh').action(
     start(async ({ api, print, namespace }, environment: string | undefined, options: FreezeOptions) => {
       const { from, until, remove, reason } = options
       if (environment === undefined) {

@@ -34,7 +34,7 @@ export function addUserCommand(program: Command, start: Start): void {
     )
     .option('--yes', 'skip the confirmation')
     .addOption(reasonOption().default('Remove a user'))
-  talking(command, 'namespace').action(
+  talking(command, 'namespaces').action(
     start(async (session, id: string, { remove, attribute, yes, reason }: UserOptions) => {
       const { api, namespace, print, terminal } = session
       const user = { id, attributes: attribute?.flatMap(parseList) }

@@ -42,7 +42,7 @@ export function addAuditCommands(program: Command, start: Start): void {
     .option('--from <time>', 'start time, such as 2026-01-31T00:00:00Z')
     .option('--to <time>', 'end time')
     .option('--limit <number>', 'maximum number of entries', '100')
-  talking(audit, 'namespace').action(
+  talking(audit, 'namespaces').action(
     start(async (session, options: AuditOptions) => {
       const { api, namespace, print, warn, terminal } = session
       // Only the option selects an environment. Scripts that set FLAGS_ENVIRONMENT have always received all changes.

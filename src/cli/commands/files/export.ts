@@ -20,7 +20,7 @@ export function addExportCommand(program: Command, start: Start): void {
     .argument('[file]', 'output file, in YAML if the name ends with .yaml; - is standard output, the default')
     .description('write all flags and segments to a document for import and apply')
   command.option('--at <time>', 'the state at this time, such as 2027-01-31T14:00:00Z, from the audit log')
-  talking(command, 'namespace').action(
+  talking(command, 'namespaces').action(
     start(async ({ api, namespace, print, terminal }, file: string | undefined, { output, at }: ExportOptions) => {
       const query = { namespace, at }
       const document = (await api.request({ method: 'GET', path: '/export', query })) as RulesetDocument

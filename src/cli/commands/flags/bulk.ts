@@ -74,7 +74,7 @@ export function addBulkCommands(program: Command, start: Start): void {
     .description('undo a change, or a whole import, and keep later changes')
     .option('--dry-run', 'show the effect without changing anything')
     .addOption(reasonOption())
-  talking(undone, 'namespace').action(
+  talking(undone, 'namespaces').action(
     start(async (session, version: string, { dryRun, reason }: Reasoned & { readonly dryRun?: boolean }) => {
       const report = await undo(session, { version, dryRun, reason }).catch((error) =>
         explainKey(error, session, version),

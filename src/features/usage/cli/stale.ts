@@ -32,7 +32,7 @@ export function addStaleCommand(program: Command, start: Start): void {
     .option('--days <number>', 'length of the period without evaluations', '30')
     .option('--source <folders...>', 'list the lines of source code that contain the flag')
     .option('--fail', 'exit with code 1 if there are stale flags')
-  talking(command, 'namespace').action(
+  talking(command, 'namespaces').action(
     start(async ({ api, namespace, print }, { days, source, fail }: StaleOptions) => {
       const stale = (await api.request({
         method: 'GET',
