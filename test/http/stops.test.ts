@@ -184,6 +184,23 @@ test.each([
   expect((await bed.call('GET', '/stops')).stops).toMatchObject([{ held: true }])
 })
 
+test.each([
+  { variation: 'off', time: 'before', status: 200 },
+  { variation: 'on', time: 'before', status: 412 },
+  { variation: 'on', time: 'after', status: 200 },
+])(
+  'an undo to "$variation" of a percentage from $time a held stop returns $status',
+  async ({ variation, time, status }) => {
+    const bed = await withFlag({ ...file, fallthrough: { variation } })
+    if (time === 'after') await bed.alert('off')
+    const { version } = await bed.call('POST', '/flags/pay/rollout?environment=production', { percentage: 20 })
+    if (time === 'before') await bed.alert('off')
+    expect(await bed.as(adminKey, 'POST', '/undo', { version })).toMatchObject({ status })
+    const fallthrough = status === 200 ? { variation } : { rollout: { weights: split(2_000) } }
+    expect(await bed.read()).toMatchObject({ enabled: false, fallthrough })
+  },
+)
+
 test('an undo of a plain switch-off turns the flag on without a warning', async () => {
   const bed = await withFlag()
   const { version } = await bed.call('PATCH', '/flags/pay?environment=production', { enabled: false })

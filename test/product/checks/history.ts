@@ -9,8 +9,8 @@ import { differencesOf, placeOf, type State, stateOf, writtenBetween } from '../
 import type { Transition } from '../transition.ts'
 import { settler, type World } from '../world.ts'
 
-/** Checks that an undo of the step restores all evaluations. A stop that holds is the exception. */
-export async function* checkUndo({ world, before, after }: Transition): AsyncIterable<string> {
+/** Checks that an undo of the step restores all evaluations. It cannot end a stop that holds. */
+export async function* checkUndo({ world, step, before, after }: Transition): AsyncIterable<string> {
   if (writtenBetween(before, after).length === 0) return
   const { entries } = world.bed.catalog.log.query({ fromMs: after.atMs, limit: 100 })
   // Undo covers flags and segments, not the list of environments.
@@ -27,7 +27,7 @@ export async function* checkUndo({ world, before, after }: Transition): AsyncIte
   await world.settle()
   const left = differencesOf(before, world.observe(before.atMs))
   const isHeld = ({ namespace }: { readonly namespace: string }) =>
-    [...world.held.keys(), ...world.heldPercentages.keys()].some((place) => place.startsWith(namespace))
+    step.effect?.holds || world.heldPercentages.values().some((place) => place.startsWith(namespace))
   const unexplained = left.filter((one) => !isHeld(one))
   if (unexplained.length > 0)
     yield `is not undone: ${unexplained.map(placeOf)} ${JSON.stringify([unexplained[0]?.before?.flag, unexplained[0]?.after?.flag])}`

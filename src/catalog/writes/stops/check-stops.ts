@@ -71,7 +71,10 @@ function respecting(
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
     }
     if (!stop.held || !before || intent?.isDirect) continue
-    const kept = withFormerPercentages(before, flag, name, { mayReduce: stop.action === 'off' && intent?.mayReduce })
+    // While the flag stays off, an undo may restore percentages from after the stop, and lower ones from before it.
+    const undone = stop.action === 'off' ? intent?.undoes : undefined
+    if (undone !== undefined && undone > stop.stamp) continue
+    const kept = withFormerPercentages(before, flag, name, { mayReduce: undone !== undefined })
     if (kept !== flag) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
     flag = kept
   }

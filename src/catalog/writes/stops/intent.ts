@@ -24,8 +24,8 @@ export interface SwitchIntent {
   readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
   /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
   readonly isDirect?: boolean
-  /** True if the write may reduce the percentages of a flag that a stop keeps off. */
-  readonly mayReduce?: boolean
+  /** The version that the write undoes. */
+  readonly undoes?: string
   /** Missing if the write restores or repairs a flag. See `declared-environments.ts`. */
   readonly named?: Named | undefined
   /** True to store all switches as off that stops override. */

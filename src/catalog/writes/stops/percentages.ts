@@ -7,7 +7,6 @@ import type { FlagDefinition, Rollout, Rule, Serve } from '../../../evaluation/m
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
-import type { SwitchIntent } from './intent.ts'
 
 /**
  * Returns the flag in which the rollouts of an environment keep their current weights. Environments that stay on keep
@@ -64,7 +63,7 @@ export function withFormerPercentages(
   before: FlagDefinition,
   after: FlagDefinition,
   environment: string,
-  { mayReduce }: Pick<SwitchIntent, 'mayReduce'> = {},
+  { mayReduce = false } = {},
 ): FlagDefinition {
   const former = settingsIn(before, environment).targeting
   const next = settingsIn(after, environment).targeting
@@ -89,7 +88,8 @@ export function withFormerPercentages(
 
 /** True if only the off variation gains users, now and later. */
 function isReduction(held: Rollout, next: Serve | undefined, offVariation: string | undefined): boolean {
-  if (!next || !('rollout' in next)) return false
+  if (!next) return false
+  if (!('rollout' in next)) return 'variation' in next && next.variation === offVariation
   const { weights } = next.rollout
   const heldWeight = (name: string) => held.weights.find(({ variation }) => variation === name)?.weight ?? 0
   return (
