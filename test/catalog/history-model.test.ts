@@ -104,9 +104,13 @@ async function undo({ catalog, ...node }: TestNode, key: string, choice: number)
   if (history.length === 0) return
   const entry = pick(history, choice)
   const held = catalog.flags.get(ns, key)
+  const partsOf = (one: typeof entry) =>
+    changedParts(catalog.log.definitionBefore(one) as object | null, one.after as object | null)
+  // A switch-off that only repeats the one before it is the same change.
+  const earlier = catalog.flags.history(ns, key).slice(history.indexOf(entry))
+  const first = earlier.find((one) => !one.stops?.length || partsOf(one).length > 0)
+  const mayChange = new Set(partsOf(first?.stops?.length ? first : entry).map(({ path }) => path))
   await catalog.undo({ version: entry.version, kind: 'flag', key }, node)
-  const before = catalog.log.definitionBefore(entry) as object | null
-  const mayChange = new Set(changedParts(before, entry.after as object | null).map(({ path }) => path))
   const changed = changedParts(held ?? null, catalog.flags.get(ns, key) ?? null).map(({ path }) => path)
   expect(changed.filter((path) => !mayChange.has(path))).toEqual([])
 }
