@@ -18,6 +18,9 @@ const generatedTests = globSync('test/**/*.test.ts', { cwd: root, exclude: ['tes
   /env\.FLAGS_(FUZZ_RUNS|PRODUCT_MINUTES)/.test(readFileSync(join(root, path), 'utf8')),
 )
 
+/** The timeout of unit tests is enough for 100 inputs of a property. */
+const inputFactor = Math.min(100, Math.ceil(Number(process.env.FLAGS_FUZZ_RUNS ?? 100) / 100))
+
 type Options = NonNullable<TestProjectInlineConfiguration['test']>
 
 const shared: Options = {
@@ -47,7 +50,10 @@ export default defineConfig({
     cache: false,
     expect: { poll: { timeout: minute } },
     projects: [
-      project('unit', 10 * minute, { include: ['test/**/*.test.ts'], exclude: [slowTests, 'test/e2e/**'] }),
+      project('unit', 10 * minute * inputFactor, {
+        include: ['test/**/*.test.ts'],
+        exclude: [slowTests, 'test/e2e/**'],
+      }),
       project('nodes', 10 * minute, { include: [slowTests, 'test/e2e/*.test.ts', oneServerTests] }),
       // Each folder has a step of `.ci/run`, which installs the programs that it needs.
       project('e2e', 20 * minute, {
