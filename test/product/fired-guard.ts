@@ -1,10 +1,11 @@
 import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
 import { pendingSteps } from '../../src/evaluation/model/pending-steps.ts'
+import { flagReferences } from '../../src/evaluation/model/references.ts'
 import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Outcome } from '../support/generators/driver.ts'
 import type { Effect, Request } from '../support/generators/steps.ts'
 import { experimentsOf } from '../support/in-memory/features.ts'
-import { placeOf, type Served } from './state.ts'
+import { placeOf, type Served, type State } from './state.ts'
 import type { Transition } from './transition.ts'
 import type { World } from './world.ts'
 
@@ -27,9 +28,19 @@ function exposedIn({ bed: { catalog } }: World, { flag, namespace, environment, 
   return Math.min(feature.length, control.length) >= groupMin ? feature : undefined
 }
 
+/** The guard of a prerequisite sees the same errors among other users, so a step cannot know whether it acts too. */
+function needsGuarded(served: Served, state: State): boolean {
+  const { flags } = flagReferences(settingsIn(served.flag, served.environment).targeting)
+  return flags.keys().some((key) => {
+    const needed = state.served.get(placeOf({ ...served, key }))
+    return needed && (rolloutIn(needed.flag, needed.environment)?.guards || needsGuarded(needed, state))
+  })
+}
+
 /** Selects a guarded rollout, and returns a step in which its users report errors. Returns undefined without one. */
 export function firedGuard(world: World, pick: Transition['pick']) {
-  const served = pick([...world.observe().served.values()].filter((one) => exposedIn(world, one)))
+  const state = world.observe()
+  const served = pick([...state.served.values()].filter((one) => exposedIn(world, one) && !needsGuarded(one, state)))
   if (!served) return undefined
   const { flag, namespace, environment, key } = served
   const rollout = rolloutIn(flag, environment)
