@@ -128,8 +128,10 @@ test('writes to a disk that does not respond return 503, and take effect once on
   await until('the disk responds', async () => ((await ask(node, 'GET', '/health'))?.status === 200 ? true : null))
   await until('the write is visible', async () => ((await flagKeysOf(node)).has('late') ? true : null))
   expect(await ask(node, 'POST', '/flags', { key: 'late' })).toMatchObject({ status: 409 })
+  // The pending writes take their turns in any order.
+  await expect.poll(() => flagKeysOf(peer)).toEqual(new Set(['held', 'late', 'acknowledged', 'imported']))
+  await expect.poll(async () => (await ask(peer, 'GET', '/flags/held'))?.body.description).toBe('late')
   await convergence([node, peer])
-  expect(await flagKeysOf(peer)).toEqual(new Set(['held', 'late', 'acknowledged', 'imported']))
   for (const one of [node, peer]) {
     const history = await ask(one, 'GET', '/flags/held/history')
     expect(history?.body.versions).toMatchObject([{ change: 'updated' }, { version: created?.body.version }])
