@@ -58,9 +58,8 @@ export class SdkUses {
   readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
     const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
       const [, format, namespace, asked = ''] = use.split('|')
-      // A caller who cannot see this environment still changes its flags through the settings that it inherits.
-      const inherits = !Object.hasOwn(flag.environments ?? {}, asked)
-      const environment = inherits && !view.seesEnvironment(asked) ? defaultEnvironment : asked
+      // A hidden environment can inherit from `default`. The warning must not reveal whether it does.
+      const environment = view.seesEnvironment(asked) ? asked : defaultEnvironment
       if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
