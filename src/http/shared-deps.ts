@@ -14,6 +14,7 @@ import { ConnectedClients } from '../receipts/connected-clients.ts'
 import { FlagTimes } from '../receipts/flag-times.ts'
 import { receiptHere } from '../receipts/receipt.ts'
 import { SdkUses } from '../translation/sdk-uses.ts'
+import { dependentSdkWarnings, sdkWarnings } from '../translation/sdk-warnings.ts'
 import { createTranslations } from '../translation/translations.ts'
 import { type Callers, createCallers, type RateLimitOf } from './access/callers.ts'
 import { createLogins } from './access/logins.ts'
@@ -138,9 +139,10 @@ export function createSharedDeps(
       yieldEvery,
       ofFeatures: features.flatMap(({ warnings }) => warnings ?? []),
       ofClients: (flag, view, result, former) => [
-        ...sdkUses.warningsOf(flag, view, result, former),
+        ...sdkWarnings(sdkUses.connected(flag.namespace, view), flag, result, former),
         ...anonymous.warningsOf(flag, view),
       ],
+      ofUnwritten: (write, view) => dependentSdkWarnings(sdkUses, write, view),
     }),
     version,
     isAdmitted: admission(callers, deps),

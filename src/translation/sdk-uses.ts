@@ -1,18 +1,23 @@
-import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
 import { nodeTime } from '../base/node-time.ts'
 import type { Scope } from '../base/scope.ts'
-import type { WarnOfClients } from '../catalog/warnings/change-warnings.ts'
+import type { Permissions } from '../catalog/audit-log/permissions.ts'
 import { type KeyUses, sdkUse } from '../counters/key-uses.ts'
-import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
-import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
+import type { Existing } from '../evaluation/compile/check/check-references.ts'
+import { defaultEnvironment } from '../evaluation/model/effective-settings.ts'
+import type { FlagDefinition } from '../evaluation/model/model.ts'
 import { keySchema } from '../evaluation/model/schema.ts'
-import { servedIn } from '../evaluation/model/served.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import type { SdkFormat } from './sdk-format.ts'
 import type { Translations } from './translations.ts'
 
 type Format = Exclude<DocumentFormat, 'flags'>
+
+/** The SDKs of one server in one environment. */
+export interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
+  /** Returns why they do not receive a flag. `definitions` has the flags and segments that it refers to. */
+  readonly reasonAgainst: (flag: FlagDefinition, definitions: Existing) => string | undefined
+}
 
 /** Clients can invent scopes. A node records this many that do not exist yet, each until a week without a request. */
 const futureScopesMax = 20
@@ -51,76 +56,19 @@ export class SdkUses {
     return true
   }
 
-  /**
-   * Warns that these SDKs do not receive a flag. Their programs would get their own default, without another sign of
-   * the mistake.
-   */
-  readonly warningsOf: WarnOfClients = (flag, view, result, former = flag) => {
-    const connected = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
-      const [, format, namespace, asked = ''] = use.split('|')
-      // A hidden environment can inherit from `default`. The warning must not reveal whether it does.
+  /** Returns the SDKs that fetch a namespace, by environment. */
+  connected(namespace: string, view: Permissions): ReadonlyMap<string, readonly Sdks[]> {
+    const all = this.#keyUses.startingWith(sdkUse()).flatMap((use) => {
+      const [, format, fetched, asked = ''] = use.split('|')
+      // A hidden environment can inherit from `default`. A warning must not reveal whether it does.
       const environment = view.seesEnvironment(asked) ? asked : defaultEnvironment
-      if (namespace !== flag.namespace || !view.seesEnvironment(environment)) return []
+      if (fetched !== namespace || !view.seesEnvironment(environment)) return []
       const known = this.#translations.formats.find(({ name }) => name === format)
       if (!known) return []
-      const reasonAgainst = (one: FlagDefinition) =>
-        this.#translations.in(known).reasonAgainst(one, environment, result)
+      const reasonAgainst: Sdks['reasonAgainst'] = (flag, definitions) =>
+        this.#translations.in(known).reasonAgainst(flag, environment, definitions)
       return { ...known, environment, reasonAgainst }
     })
-    const byEnvironment = Map.groupBy(connected, ({ environment }) => environment)
-    return [...byEnvironment].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks, former))
+    return Map.groupBy(all, ({ environment }) => environment)
   }
-}
-
-interface Sdks extends Pick<SdkFormat, 'server' | 'algorithms'> {
-  readonly reasonAgainst: (flag: FlagDefinition) => string | undefined
-}
-
-/** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
-function warningOf(
-  flag: FlagDefinition,
-  environment: string,
-  connected: readonly Sdks[],
-  former: FlagDefinition,
-): readonly Warning[] {
-  // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
-  const isOn = changed(flag, environment, { enabled: true })
-  const failing = connected.filter(({ reasonAgainst }) => reasonAgainst(isOn) !== undefined)
-  const [first] = failing
-  if (!first) return []
-  const { targeting, pathOf } = settingsIn(flag, environment)
-  const { fallthrough } = targeting
-  const isServed = ({ reasonAgainst }: Sdks, algorithm: RolloutAlgorithm) => {
-    if (!fallthrough || !('rollout' in fallthrough)) return false
-    const rollout = { ...fallthrough.rollout, algorithm }
-    return reasonAgainst(changed(isOn, environment, { fallthrough: { rollout } })) === undefined
-  }
-  const algorithm = first.algorithms.find((one) => connected.every((sdks) => isServed(sdks, one)))
-  const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
-  const advice =
-    algorithm !== undefined
-      ? `To fix this, use the algorithm "${algorithm}", which assigns users again. ${settingAdvice(flag, first)}`
-      : isConflict
-        ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
-        : `The reason: ${first.reasonAgainst(isOn)}.`
-  // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
-  const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
-  const start = isOnNow(flag) && !isOnNow(former) ? 'The flag goes on. ' : ''
-  const message = `${start}Services with the SDKs of ${serversOf(failing)} will not receive ${flag.key} in ${environment}, and will use the default in their code. ${advice}`
-  return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
-}
-
-function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {
-  const place = namespace === 'default' ? '' : ` -n ${namespace}`
-  return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
-}
-
-function serversOf(sdks: readonly Sdks[]): string {
-  return [...new Set(sdks.map(({ server }) => server))].join(' and ')
-}
-
-function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {
-  if (environment === defaultEnvironment) return { ...flag, ...settings } as FlagDefinition
-  const { environments = {} } = flag
-  return { ...flag, environments: { ...environments, [environment]: { ...environments[environment], ...settings } } }
 }

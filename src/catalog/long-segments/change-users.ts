@@ -1,7 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import type { Segment } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
-import { type Revision, withoutProvenance } from '../model/resource-change.ts'
+import { type ResourceChange, type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
 import { newListsMax, type UsersChange, withUsers } from '../model/user-lists.ts'
 import type { Catalog, WriteOptions, Written } from '../ports.ts'
@@ -18,6 +18,7 @@ interface Named {
 /** `isWhole` is false if the value lacks the users, because joining the parts of a long list takes long. */
 export interface ChangedUsers extends Written<Segment> {
   readonly isWhole: boolean
+  readonly changes: readonly ResourceChange[]
 }
 
 /**
@@ -48,7 +49,9 @@ export async function changeUsers(
   const next = ({ included = [], ...rest }: Segment) => {
     return { ...rest, included: [...new Set([...included, ...change.add]).difference(new Set(change.remove))] }
   }
-  return { ...(await deps.segments.revise(namespace, key, next, options)), isWhole: true }
+  const written = await deps.segments.revise(namespace, key, next, options)
+  const { former: before = null, value: after } = written
+  return { ...written, isWhole: true, changes: [{ kind: 'segment', ...named, before, after }] }
 }
 
 /** Returns undefined if other writes have changed the segment so much that the locks do not cover its parts. */
@@ -81,16 +84,16 @@ async function changeParts(
   })
   const written = await registers.applyBatch(revisions, { ...withoutPreconditions(options), change: 'updated' })
   if (!bodies) return undefined
-  const { value: report, changes: _, ...replication } = written
+  const { value: report, changes, ...replication } = written
   const held = read(key)
   if (!held) throw new FlagsError('NOT_FOUND', `Another write has deleted the segment "${key}".`)
   const withoutUsers = (name: string) => {
     const part = read(name)
     return part && { ...part, included: [] }
   }
-  const { included: __, ...rest } = joinParts(held, withoutUsers)
+  const { included: _, ...rest } = joinParts(held, withoutUsers)
   const value = { ...rest, version: versionOf() }
-  return { value, created: false, ignored: report.warnings, isWhole: false, ...replication }
+  return { value, created: false, ignored: report.warnings, isWhole: false, changes, ...replication }
 }
 
 /** Returns the parts that change, and the segment if it gets more parts. */

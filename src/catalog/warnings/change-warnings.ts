@@ -3,9 +3,9 @@ import { scheduleWarnings } from '../../authoring/warnings/schedule-warnings.ts'
 import { newWarnings } from '../../authoring/warnings/warning.ts'
 import { othersAfter, segmentWarningsOf, type Warning, warningsOf } from '../../authoring/warnings/warnings.ts'
 import { warningsOfCodeMax } from '../../base/limits.ts'
-import type { YieldEvery } from '../../base/pauses/steps.ts'
+import type { Steps, YieldEvery } from '../../base/pauses/steps.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
-import type { Others } from '../../evaluation/model/dependents.ts'
+import type { DefinitionSource, Others } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
@@ -25,9 +25,31 @@ export type WarnOfClients = (
   former?: FlagDefinition,
 ) => readonly Warning[]
 
+/** The flags and segments around a write, which can be stored already. */
+export interface Surroundings {
+  readonly changes: readonly ResourceChange[]
+  readonly unwritten: DefinitionSource
+  readonly before: Existing
+  readonly after: Existing
+}
+
+/** Returns warnings about flags that a write affects without changing them. */
+export type WarnOfDependents = (write: Surroundings, view: Permissions) => Steps<readonly Warning[]>
+
+/** Returns the warnings that a write of one resource causes. */
+export type WarnOfWrite<T> = (
+  written: { readonly value: T; readonly former?: T | undefined },
+  view: Permissions,
+) => Promise<readonly Warning[]>
+
 /** The warnings of all writes, drafts and proposals. */
 export interface WarningCollector {
-  readonly ofFlag: Warn<FlagDefinition>
+  /** Returns all warnings of a draft, including those that the stored flag has too. */
+  readonly ofDraft: WarnOfWrite<FlagDefinition>
+  readonly ofFlag: WarnOfWrite<FlagDefinition>
+  readonly ofSegment: WarnOfWrite<SegmentDefinition>
+  /** Returns only the warnings about flags that depend on the changed flags and segments. */
+  ofDependents(changes: readonly ResourceChange[], view: Permissions): Promise<readonly Warning[]>
   /**
    * Returns the warnings that the changed flags and segments did not have. Paths start with the key, as in
    * `flags.KEY.fallthrough`. The changes can be stored already.
@@ -44,6 +66,7 @@ export interface WarningCollectorDeps {
   readonly yieldEvery: YieldEvery
   readonly ofFeatures: readonly Warn<FlagDefinition>[]
   readonly ofClients: WarnOfClients
+  readonly ofUnwritten: WarnOfDependents
 }
 
 export function createWarningCollector({
@@ -52,6 +75,7 @@ export function createWarningCollector({
   yieldEvery,
   ofFeatures,
   ofClients,
+  ofUnwritten,
 }: WarningCollectorDeps): WarningCollector {
   const ofOne = (
     flag: FlagDefinition,
@@ -73,7 +97,7 @@ export function createWarningCollector({
   const ofTurnOff: Warn<FlagDefinition> = (flag, view, former) =>
     former ? turnOffWarnings(ruleset, view, { before: former, after: flag }) : []
 
-  function* steps(changes: readonly ResourceChange[], view: Permissions): Generator<undefined, readonly Warning[]> {
+  function* steps(changes: readonly ResourceChange[], view: Permissions): Steps<readonly Warning[]> {
     const found = [...brokenByAll(ruleset, changes, view)]
     const written = new Map<string, ReadonlyMap<string, FlagDefinition | null>>()
     const ofChange = (after: FlagDefinition, before: FlagDefinition) => [
@@ -84,7 +108,7 @@ export function createWarningCollector({
         : turnOffWarnings(ruleset, view, { before, after }, written.get(after.namespace))),
     ]
     yield
-    const result = resultOf({ changes, others: untouched(ruleset, new Set(changes.map(idOf))) })
+    const write = surroundingsOf(ruleset, changes)
     yield
     const others = new Map<string, Others>()
     for (const [name, own = []] of Object.entries(Object.groupBy(changes, ({ namespace }) => namespace))) {
@@ -98,13 +122,13 @@ export function createWarningCollector({
       if (after === null) continue
       yield
       const around = others.get(namespace) ?? ruleset.others(namespace)
-      const warn = (definition: object) =>
+      const warn = (definition: object, existing: Existing) =>
         kind === 'flag'
           ? ofOne(
               view.flag(definition as FlagDefinition),
               view,
               around,
-              result,
+              existing,
               (before ?? undefined) as FlagDefinition | undefined,
             )
           : segmentWarningsOf(definition as SegmentDefinition)
@@ -114,20 +138,55 @@ export function createWarningCollector({
         ...placed(
           `${kind}s`,
           key,
-          newWarnings(warn(after), () => (before ? warn(before) : [])),
+          newWarnings(warn(after, write.after), () => (before ? warn(before, write.before) : [])),
         ),
       )
     }
-    return found
+    return [...found, ...(yield* ofUnwritten(write, view))]
+  }
+
+  const ownOfFlag: Warn<FlagDefinition> = (flag, view, former) => [
+    ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset, former),
+    ...ofRollouts(flag, view, former),
+    ...ofTurnOff(flag, view, former),
+  ]
+
+  const ofDependents: WarningCollector['ofDependents'] = (changes, view) =>
+    yieldEvery(ofUnwritten(surroundingsOf(ruleset, changes), view))
+
+  function withDependents<T extends FlagDefinition | SegmentDefinition>(
+    kind: ResourceChange['kind'],
+    warn: Warn<T>,
+  ): WarnOfWrite<T> {
+    return async ({ value, former }, view) => {
+      const { namespace, key } = value
+      const own = warn(view.flag(value), view, former)
+      return [...own, ...(await ofDependents([{ kind, namespace, key, before: former ?? null, after: value }], view))]
+    }
   }
 
   return {
-    ofFlag: (flag, view, former) => [
-      ...ofOne(flag, view, ruleset.others(flag.namespace), ruleset, former),
-      ...ofRollouts(flag, view, former),
-      ...ofTurnOff(flag, view, former),
-    ],
+    ofDraft: withDependents('flag', ownOfFlag),
+    ofFlag: withDependents('flag', onlyNew(ownOfFlag)),
+    ofSegment: withDependents('segment', onlyNew(segmentWarningsOf)),
+    ofDependents,
     ofChanges: (changes, view) => yieldEvery(steps(changes, view)),
+  }
+}
+
+function onlyNew<T extends object>(warn: Warn<T>): Warn<T> {
+  return (resource, view, former) =>
+    newWarnings(warn(resource, view, former), () => (former ? warn(view.flag(former), view) : []))
+}
+
+function surroundingsOf(ruleset: Ruleset, changes: readonly ResourceChange[]): Surroundings {
+  const others = untouched(ruleset, new Set(changes.map(idOf)))
+  const reverse = changes.flatMap((change) => (change.before ? { ...change, after: change.before } : []))
+  return {
+    changes,
+    unwritten: others,
+    before: resultOf({ changes: reverse, others }),
+    after: resultOf({ changes, others }),
   }
 }
 

@@ -1,4 +1,5 @@
 import type { InputIssue } from '../../base/errors.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
 import { defaultEnvironment, settingsIn } from './effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from './model.ts'
 import { flagReferences, type References, reachableFrom, segmentReferences } from './references.ts'
@@ -24,6 +25,27 @@ export function flagDependents(source: DefinitionSource, namespace: string, key:
 export function flagsThatName(source: DefinitionSource, namespace: string, key: string): readonly FlagDefinition[] {
   const names = (flag: FlagDefinition) => referencesOfFlag(flag).some(({ flags }) => flags.has(key))
   return source.flags(namespace).filter((flag) => flag.key !== key && names(flag))
+}
+
+/** Returns the flags of `source` that are among `needed`, or that depend on them, directly or through others. */
+export function* flagsThatNeed(
+  source: DefinitionSource,
+  namespace: string,
+  needed: readonly { readonly kind: 'flag' | 'segment'; readonly key: string }[],
+): Steps<readonly FlagDefinition[]> {
+  const reached = { flag: new Set<string>(), segment: new Set<string>() }
+  for (const { kind, key } of needed) reached[kind].add(key)
+  const namesReached = ({ flags, segments }: References) =>
+    !reached.flag.isDisjointFrom(flags) || !reached.segment.isDisjointFrom(segments)
+  const [flags, segments] = [source.flags(namespace), source.segments(namespace)]
+  let count = 0
+  while (count < reached.flag.size + reached.segment.size) {
+    count = reached.flag.size + reached.segment.size
+    yield
+    for (const one of segments) if (referencesOfSegment(one).some(namesReached)) reached.segment.add(one.key)
+    for (const one of flags) if (referencesOfFlag(one).some(namesReached)) reached.flag.add(one.key)
+  }
+  return flags.filter(({ key }) => reached.flag.has(key))
 }
 
 /** Returns an issue for each reference to a segment. */

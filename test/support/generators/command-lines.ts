@@ -208,7 +208,11 @@ function settingSegment(...command: readonly string[]) {
       ({ key, change, users, ...drawn }) =>
         write(drawn, [...command, key, change, ...users], { segments: [key], users }),
     ),
-    steps(shape, ({ key, ...drawn }) => write(drawn, [...command, key, '--if', 'country eq DE'], { segments: [key] })),
+    // The SDKs of other servers cannot evaluate a relative date.
+    steps(
+      { ...shape, condition: fc.constantFrom('country eq DE', 'joined after -30d') },
+      ({ key, condition, ...drawn }) => write(drawn, [...command, key, '--if', condition], { segments: [key] }),
+    ),
     steps(shape, (drawn) => write(drawn, [...command, drawn.key, '--delete'])),
   )
 }

@@ -1,5 +1,4 @@
 import { z } from 'zod'
-import { segmentWarningsOf } from '../../../authoring/warnings/warnings.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { pageEntriesMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
@@ -7,7 +6,7 @@ import type { LogEntry } from '../../../catalog/audit-log/log-entry.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { withScheduled } from '../../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog, ResourceStore } from '../../../catalog/ports.ts'
-import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
+import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
 import { readingShared, writing } from '../../access/access.ts'
 import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { keyParams, namespace, reason, writeQuery } from '../../schemas.ts'
@@ -33,16 +32,16 @@ interface Resource {
 /** Adds `…/history` and `…/rollback` for flags and segments. */
 export function historyRoutes(
   app: App,
-  { catalog, warningCollector: { ofFlag: warn } }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
+  { catalog, warningCollector: { ofFlag, ofSegment } }: Pick<RouteServices, 'catalog' | 'warningCollector'>,
 ): void {
-  historyRoutesOf(app, 'flag', { resources: catalog.flags, log: catalog.log, warn })
-  historyRoutesOf(app, 'segment', { resources: catalog.segments, log: catalog.log, warn: segmentWarningsOf })
+  historyRoutesOf(app, 'flag', { resources: catalog.flags, log: catalog.log, warn: ofFlag })
+  historyRoutesOf(app, 'segment', { resources: catalog.segments, log: catalog.log, warn: ofSegment })
 }
 
 interface HistoryDeps<T> {
   readonly resources: ResourceStore<T>
   readonly log: Catalog['log']
-  readonly warn: Warn<T>
+  readonly warn: WarnOfWrite<T>
 }
 
 function historyRoutesOf<T extends Resource>(

@@ -4,7 +4,7 @@ import { isObject } from '../../../base/is-object.ts'
 import { environmentPatch, environmentReplaced, viewedIn } from '../../../catalog/model/environment-writes.ts'
 import { findNewKey } from '../../../catalog/model/former-definition.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
-import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
+import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
 import {
   environmentOfWrite,
   namedByDefinition,
@@ -42,7 +42,7 @@ export const flagPatchQuery = flagWriteQuery.extend({
 
 export interface FlagWriteDeps {
   readonly catalog: Catalog
-  readonly warn: Warn<FlagDefinition>
+  readonly warn: WarnOfWrite<FlagDefinition>
 }
 
 /** Adds the routes that replace or change a flag, whole or in one environment. */

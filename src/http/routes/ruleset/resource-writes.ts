@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
 import { segmentBodyBytesMax } from '../../../base/limits.ts'
 import type { ResourceStore } from '../../../catalog/ports.ts'
-import type { Warn } from '../../../catalog/warnings/change-warnings.ts'
+import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
 import { flagDocumentSchema, segmentDocumentSchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
@@ -28,7 +28,7 @@ export function createAndDeleteRoutes<T extends Resource>(
   app: App,
   kind: keyof typeof kinds,
   resources: ResourceStore<T>,
-  warn: Warn<T>,
+  warn: WarnOfWrite<T>,
 ): void {
   const { tag, body, example } = kinds[kind]
 

@@ -3,13 +3,13 @@ import { segmentWarningsOf } from '../../../authoring/warnings/warnings.ts'
 import { FlagsError } from '../../../base/errors.ts'
 import { segmentBodyBytesMax } from '../../../base/limits.ts'
 import { changeUsers } from '../../../catalog/long-segments/change-users.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
 import type { Segment } from '../../../evaluation/model/model.ts'
 import { keySchema, segmentDocumentSchema } from '../../../evaluation/model/schema.ts'
 import { readingShared, writing } from '../../access/access.ts'
 import * as examples from '../../openapi/examples.ts'
 import { ifMatch, ifNoneMatch, invalid, missing, patchBody, stale } from '../../openapi/operation.ts'
 import { keyParams, namespace, pageFields, writeQuery } from '../../schemas.ts'
+import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { sendRead, sendWritten, writeOptions } from '../../writes/writing.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
@@ -21,8 +21,10 @@ const usersBody = z.strictObject({ add: users, remove: users })
 /** RFC 7240, section 4.2. */
 const minimal = /\breturn ?= ?"?minimal\b/i
 
+type SegmentDeps = Pick<RouteServices, 'catalog' | 'warningCollector'>
+
 /** Adds `/segments`, with the same routes as `/flags`. */
-export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void {
+export function segmentRoutes(app: App, { catalog, warningCollector }: SegmentDeps): void {
   app.route({
     method: 'GET',
     url: '/segments',
@@ -59,11 +61,11 @@ export function segmentRoutes(app: App, { catalog }: { catalog: Catalog }): void
     },
   })
 
-  createAndDeleteRoutes(app, 'segment', catalog.segments, segmentWarningsOf)
-  changeRoutes(app, catalog)
+  createAndDeleteRoutes(app, 'segment', catalog.segments, warningCollector.ofSegment)
+  changeRoutes(app, { catalog, warningCollector })
 }
 
-function changeRoutes(app: App, catalog: Catalog): void {
+function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): void {
   const schema = { params: keyParams, querystring: writeQuery, body: z.unknown() }
 
   app.route({
@@ -87,7 +89,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
     async handler(request, reply) {
       const options = writeOptions(request, request.query)
       const written = await catalog.segments.put(request.query.namespace, request.params.key, request.body, options)
-      return sendWritten(reply, written, segmentWarningsOf)
+      return sendWritten(reply, written, warningCollector.ofSegment)
     },
   })
 
@@ -111,7 +113,7 @@ function changeRoutes(app: App, catalog: Catalog): void {
     async handler(request, reply) {
       const options = writeOptions(request, request.query)
       const written = await catalog.segments.patch(request.query.namespace, request.params.key, request.body, options)
-      return sendWritten(reply, written, segmentWarningsOf)
+      return sendWritten(reply, written, warningCollector.ofSegment)
     },
   })
 
@@ -135,15 +137,18 @@ function changeRoutes(app: App, catalog: Catalog): void {
     async handler(request, reply) {
       const { query, params, body } = request
       const named = { namespace: query.namespace, key: params.key }
-      const { isWhole, ...written } = await changeUsers(catalog, named, body, writeOptions(request, query))
+      const { isWhole, changes, ...written } = await changeUsers(catalog, named, body, writeOptions(request, query))
       const isMinimal = minimal.test(String(request.headers.prefer))
-      if (isWhole && !isMinimal) return sendWritten(reply, written, segmentWarningsOf)
+      if (isWhole && !isMinimal) return sendWritten(reply, written, warningCollector.ofSegment)
       // Checks only the new users. Their path is that of the list, without a position.
-      const warn = () => (body.add.length > 0 ? segmentWarningsOf({ ...named, included: body.add }) : [])
+      const warn = async () => [
+        ...(body.add.length > 0 ? segmentWarningsOf({ ...named, included: body.add }) : []),
+        ...(await warningCollector.ofDependents(changes, request.view)),
+      ]
       const { included: _, ...rest } = written.value
       if (isMinimal) reply.header('preference-applied', 'return=minimal')
       const value: Segment = isMinimal ? rest : (catalog.segments.get(named.namespace, named.key) ?? rest)
-      return sendWritten(reply, { ...written, value, former: undefined }, warn)
+      return sendWritten(reply, { ...written, value }, warn)
     },
   })
 }

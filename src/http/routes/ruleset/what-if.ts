@@ -127,7 +127,7 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
         ...preview.warnings,
         ...(held ? brokenBy(ruleset, held, definition, request.view) : []),
         ...ignored.filter(({ path }) => request.view.seesPath(path)),
-        ...newWarnings(warningCollector.ofFlag(request.view.flag(adjusted), request.view, held), () => known),
+        ...newWarnings(await warningCollector.ofDraft({ value: adjusted, former: held }, request.view), () => known),
       ]
       const rest = JSON.stringify({
         key: definition.key,

@@ -1,0 +1,125 @@
+import type { Warning } from '../authoring/warnings/warning.ts'
+import { nodeTime } from '../base/node-time.ts'
+import type { Steps } from '../base/pauses/steps.ts'
+import { firstNames } from '../base/text/list-text.ts'
+import type { Permissions } from '../catalog/audit-log/permissions.ts'
+import type { Surroundings } from '../catalog/warnings/change-warnings.ts'
+import type { Existing } from '../evaluation/compile/check/check-references.ts'
+import { flagsThatNeed } from '../evaluation/model/dependents.ts'
+import { defaultEnvironment, settingsIn } from '../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../evaluation/model/former-key.ts'
+import type { EnvironmentSettings, FlagDefinition, RolloutAlgorithm } from '../evaluation/model/model.ts'
+import { servedIn } from '../evaluation/model/served.ts'
+import type { Sdks, SdkUses } from './sdk-uses.ts'
+
+/** Flags that a warning names. */
+const dependentsNamed = 5
+
+/**
+ * Warns that the SDKs of an environment do not receive a flag. Their programs would get their own default, without
+ * another sign of the mistake.
+ */
+export function sdkWarnings(
+  connected: ReadonlyMap<string, readonly Sdks[]>,
+  flag: FlagDefinition,
+  result: Existing,
+  former: FlagDefinition = flag,
+): readonly Warning[] {
+  return [...connected].flatMap(([environment, sdks]) => warningOf(flag, environment, sdks, result, former))
+}
+
+/** Warns that SDKs lose flags because a write changes a flag or segment on which these depend. */
+export function* dependentSdkWarnings(
+  uses: SdkUses,
+  write: Surroundings,
+  view: Permissions,
+): Steps<readonly Warning[]> {
+  const warnings: Warning[] = []
+  const updates = write.changes.filter(({ before }) => before !== null)
+  for (const [namespace, changes] of Map.groupBy(updates, (change) => change.namespace)) {
+    const connected = uses.connected(namespace, view)
+    if (connected.size === 0) continue
+    const dependents = yield* flagsThatNeed(write.unwritten, namespace, changes)
+    const flags = dependents.filter((flag) => renamedTo(flag) === undefined)
+    for (const [environment, all] of connected) {
+      // Hidden environments all count as `default`.
+      const distinct = new Map(all.map((sdks) => [sdks.server, sdks]))
+      for (const sdks of distinct.values()) warnings.push(...(yield* lossesAmong(flags, environment, sdks, write)))
+    }
+  }
+  return warnings
+}
+
+function* lossesAmong(
+  flags: readonly FlagDefinition[],
+  environment: string,
+  sdks: Sdks,
+  { before, after }: Surroundings,
+): Steps<readonly Warning[]> {
+  const reasons = new Map<string, string>()
+  for (const flag of flags) {
+    yield
+    const isOn = changed(flag, environment, { enabled: true })
+    const reason = sdks.reasonAgainst(isOn, after)
+    if (reason !== undefined && sdks.reasonAgainst(isOn, before) === undefined) reasons.set(flag.key, reason)
+  }
+  const [first] = reasons
+  if (!first) return []
+  const [key, reason] = first
+  const loss = lossText([sdks], firstNames([...reasons.keys()], dependentsNamed), environment)
+  return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${reason}.` }]
+}
+
+/** Returns one warning for all SDKs of an environment, because a rollout has only one algorithm. */
+function warningOf(
+  flag: FlagDefinition,
+  environment: string,
+  connected: readonly Sdks[],
+  result: Existing,
+  former: FlagDefinition,
+): readonly Warning[] {
+  // SDKs receive every flag that is off. The mistake would show only after a user turns the flag on.
+  const isOn = changed(flag, environment, { enabled: true })
+  const failing = connected.filter(({ reasonAgainst }) => reasonAgainst(isOn, result) !== undefined)
+  const [first] = failing
+  if (!first) return []
+  const { targeting, pathOf } = settingsIn(flag, environment)
+  const { fallthrough } = targeting
+  const isServed = ({ reasonAgainst }: Sdks, algorithm: RolloutAlgorithm) => {
+    if (!fallthrough || !('rollout' in fallthrough)) return false
+    const rollout = { ...fallthrough.rollout, algorithm }
+    return reasonAgainst(changed(isOn, environment, { fallthrough: { rollout } }), result) === undefined
+  }
+  const algorithm = first.algorithms.find((one) => connected.every((sdks) => isServed(sdks, one)))
+  const isConflict = failing.every((sdks) => sdks.algorithms.some((one) => isServed(sdks, one)))
+  const advice =
+    algorithm !== undefined
+      ? `To fix this, use the algorithm "${algorithm}", which assigns users again. ${settingAdvice(flag, first)}`
+      : isConflict
+        ? `No algorithm for percentages serves the SDKs of ${serversOf(connected)} together.`
+        : `The reason: ${first.reasonAgainst(isOn, result)}.`
+  // Responses omit the warnings that a flag already had, so this one must differ when it takes effect.
+  const isOnNow = (one: FlagDefinition) => servedIn(one, environment, nodeTime.wallMs()).enabled
+  const start = isOnNow(flag) && !isOnNow(former) ? 'The flag goes on. ' : ''
+  const message = `${start}${lossText(failing, flag.key, environment)} ${advice}`
+  return [{ code: 'SDK_UNSUPPORTED', path: pathOf('fallthrough'), message, ...(algorithm && { algorithm }) }]
+}
+
+function lossText(sdks: readonly Sdks[], flags: string, environment: string): string {
+  return `Services with the SDKs of ${serversOf(sdks)} will not receive ${flags} in ${environment}, and will use the default in their code.`
+}
+
+function settingAdvice({ namespace }: FlagDefinition, { algorithms: [algorithm] }: Sdks): string {
+  const place = namespace === 'default' ? '' : ` -n ${namespace}`
+  return `To select it for all new percentages, run: flags-mesh default-algorithm ${algorithm}${place}`
+}
+
+function serversOf(sdks: readonly Sdks[]): string {
+  return [...new Set(sdks.map(({ server }) => server))].join(' and ')
+}
+
+function changed(flag: FlagDefinition, environment: string, settings: EnvironmentSettings): FlagDefinition {
+  if (environment === defaultEnvironment) return { ...flag, ...settings } as FlagDefinition
+  const { environments = {} } = flag
+  return { ...flag, environments: { ...environments, [environment]: { ...environments[environment], ...settings } } }
+}
