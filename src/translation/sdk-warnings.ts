@@ -35,11 +35,10 @@ export function* dependentSdkWarnings(
   view: Permissions,
 ): Steps<readonly Warning[]> {
   const warnings: Warning[] = []
-  const updates = write.changes.filter(({ before }) => before !== null)
-  for (const [namespace, changes] of Map.groupBy(updates, (change) => change.namespace)) {
+  for (const [namespace, changes] of Map.groupBy(write.changes, (change) => change.namespace)) {
     const connected = uses.connected(namespace, view)
-    if (connected.size === 0) continue
-    const dependents = yield* flagsThatNeed(write.unwritten, namespace, changes)
+    if (connected.size === 0 || changes.every(({ before }) => before === null)) continue
+    const dependents = yield* flagsThatNeed(write.stored, namespace, changes)
     const flags = dependents.filter((flag) => renamedTo(flag) === undefined)
     for (const [environment, all] of connected) {
       // Hidden environments all count as `default`.
@@ -56,17 +55,23 @@ function* lossesAmong(
   sdks: Sdks,
   { before, after }: Surroundings,
 ): Steps<readonly Warning[]> {
-  const reasons = new Map<string, string>()
+  const reasons = new Map<FlagDefinition, string>()
   for (const flag of flags) {
     yield
     const isOn = changed(flag, environment, { enabled: true })
     const reason = sdks.reasonAgainst(isOn, after)
-    if (reason !== undefined && sdks.reasonAgainst(isOn, before) === undefined) reasons.set(flag.key, reason)
+    if (reason !== undefined) reasons.set(isOn, reason)
+  }
+  // A second pass, because only one version of a long segment is cached.
+  for (const flag of reasons.keys()) {
+    yield
+    if (sdks.reasonAgainst(flag, before) !== undefined) reasons.delete(flag)
   }
   const [first] = reasons
   if (!first) return []
-  const [key, reason] = first
-  const loss = lossText([sdks], firstNames([...reasons.keys()], dependentsNamed), environment)
+  const [{ key }, reason] = first
+  const keys = Array.from(reasons.keys(), (flag) => flag.key)
+  const loss = lossText([sdks], firstNames(keys, dependentsNamed), environment)
   return [{ code: 'SDK_UNSUPPORTED', path: '', message: `${loss} The reason for ${key}: ${reason}.` }]
 }
 

@@ -28,7 +28,7 @@ export type WarnOfClients = (
 /** The flags and segments around a write, which can be stored already. */
 export interface Surroundings {
   readonly changes: readonly ResourceChange[]
-  readonly unwritten: DefinitionSource
+  readonly stored: DefinitionSource
   readonly before: Existing
   readonly after: Existing
 }
@@ -184,7 +184,7 @@ function surroundingsOf(ruleset: Ruleset, changes: readonly ResourceChange[]): S
   const reverse = changes.flatMap((change) => (change.before ? { ...change, after: change.before } : []))
   return {
     changes,
-    unwritten: others,
+    stored: ruleset,
     before: resultOf({ changes: reverse, others }),
     after: resultOf({ changes, others }),
   }

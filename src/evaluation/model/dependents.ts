@@ -27,7 +27,7 @@ export function flagsThatName(source: DefinitionSource, namespace: string, key: 
   return source.flags(namespace).filter((flag) => flag.key !== key && names(flag))
 }
 
-/** Returns the flags of `source` that are among `needed`, or that depend on them, directly or through others. */
+/** Returns the other flags that depend on one of these flags or segments, directly or indirectly. */
 export function* flagsThatNeed(
   source: DefinitionSource,
   namespace: string,
@@ -36,16 +36,21 @@ export function* flagsThatNeed(
   const reached = { flag: new Set<string>(), segment: new Set<string>() }
   for (const { kind, key } of needed) reached[kind].add(key)
   const namesReached = ({ flags, segments }: References) =>
-    !reached.flag.isDisjointFrom(flags) || !reached.segment.isDisjointFrom(segments)
-  const [flags, segments] = [source.flags(namespace), source.segments(namespace)]
+    flags.size + segments.size > 0 && !(reached.flag.isDisjointFrom(flags) && reached.segment.isDisjointFrom(segments))
+  const found: FlagDefinition[] = []
   let count = 0
   while (count < reached.flag.size + reached.segment.size) {
     count = reached.flag.size + reached.segment.size
     yield
-    for (const one of segments) if (referencesOfSegment(one).some(namesReached)) reached.segment.add(one.key)
-    for (const one of flags) if (referencesOfFlag(one).some(namesReached)) reached.flag.add(one.key)
+    for (const segment of source.segments(namespace))
+      if (referencesOfSegment(segment).some(namesReached)) reached.segment.add(segment.key)
+    for (const flag of source.flags(namespace)) {
+      if (!referencesOfFlag(flag).some(namesReached) || reached.flag.has(flag.key)) continue
+      reached.flag.add(flag.key)
+      found.push(flag)
+    }
   }
-  return flags.filter(({ key }) => reached.flag.has(key))
+  return found
 }
 
 /** Returns an issue for each reference to a segment. */
