@@ -4,16 +4,9 @@ import { flags, foreign, segments } from './data-set.ts'
 import type { Recording } from './questions.ts'
 import { signIn } from './recordings.ts'
 import { runCommands } from './run-commands.ts'
+import { createSend, type Send } from './send.ts'
 
 type Filled = Pick<Recording, 'keys' | 'at' | 'alerts'>
-
-interface Reply {
-  readonly key?: string
-  readonly id?: string
-  readonly secret?: string
-  readonly value?: unknown
-  readonly versions?: readonly { readonly version: string }[]
-}
 
 /** Keys of every role, each with a different restriction. */
 const apiKeys: Readonly<Record<string, object>> = {
@@ -31,17 +24,7 @@ const apartMs = 20
 
 /** Stores everything that users can store in a node. Throws if the node rejects a request. */
 export async function fill(url: string, admin: string): Promise<Filled> {
-  async function send(method: string, path: string, body?: unknown, key = admin): Promise<Reply> {
-    const response = await fetch(url + path, {
-      method,
-      headers: { 'x-api-key': key, ...(body !== undefined && { 'content-type': 'application/json' }) },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
-    })
-    const text = await response.text()
-    if (!response.ok) throw new Error(`${method} ${path} returned ${response.status}: ${text}`)
-    return text === '' ? {} : JSON.parse(text)
-  }
-
+  const send = createSend(url, admin)
   await fillDefinitions(send)
   const keys: Record<string, string> = {}
   for (const [name, restrictions] of Object.entries(apiKeys)) {
@@ -67,8 +50,6 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillRenames(send, url, admin)
   return { keys, at, alerts }
 }
-
-type Send = (method: string, path: string, body?: unknown, key?: string) => Promise<Reply>
 
 async function fillDefinitions(send: Send): Promise<void> {
   for (const segment of segments) await send('POST', '/segments', segment)
