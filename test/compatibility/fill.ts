@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createSeals } from '../../src/http/access/seals.ts'
 import { flags, foreign, segments } from './data-set.ts'
+import { fillReleases } from './fill-releases.ts'
 import type { Recording } from './questions.ts'
 import { signIn } from './recordings.ts'
 import { runCommands } from './run-commands.ts'
@@ -48,6 +49,7 @@ export async function fill(url: string, admin: string): Promise<Filled> {
   await fillEmergency(send)
   const alerts = await fillAlerts(send)
   await fillRenames(send, url, admin)
+  await fillReleases(url, admin)
   return { keys, at, alerts }
 }
 
@@ -189,9 +191,9 @@ async function fillFreezes(send: Send): Promise<void> {
 
 /** Creates a percentage before the setting, and another after it. */
 async function fillDefaultAlgorithms(send: Send): Promise<void> {
-  await send('POST', '/flags?namespace=hashed', { key: 'before', rolloutPercentage: 25 })
+  await send('POST', '/flags?namespace=hashed', { key: 'before', enabled: true, rolloutPercentage: 25 })
   await send('PUT', '/default-algorithms/hashed', { algorithm: 'launchdarkly' })
-  await send('POST', '/flags?namespace=hashed', { key: 'after', rolloutPercentage: 25 })
+  await send('POST', '/flags?namespace=hashed', { key: 'after', enabled: true, rolloutPercentage: 25 })
 }
 
 /** Creates a flag that is held off in production, and an environment that inherits. */

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from 'vitest'
 import { changedResponses } from './compare.ts'
 import { openData, restoreBackup } from './open-data.ts'
 import { askAll, askDeclared, askStored } from './questions.ts'
-import { readRecorded, recordingOf, releases, releasesWith, responsesOf } from './recordings.ts'
+import { lastRelease, readRecorded, recordingOf, releases, releasesWith, responsesOf } from './recordings.ts'
 
 const yearMs = 365 * 86_400_000
 
@@ -40,4 +40,13 @@ test.each(releasesWith('restored.json.gz'))('a backup of %s starts the same mesh
   const recorded = JSON.parse(readRecorded(release, 'restored.json.gz'))
   const { url } = await restoreBackup(release)
   expect(changedResponses(recorded, await askDeclared(url, recordingOf(release)))).toEqual([])
+})
+
+// Questions skip data that a release lacks, so they would not notice a feature that the recorder omits.
+test('the last recording evaluates the flags of all features that earlier recordings have', () => {
+  const evaluated = (release: string) =>
+    Object.keys(responsesOf(release)).filter((question) => /^200 people in \S+ of /.test(question))
+  const last = new Set(evaluated(lastRelease))
+  expect(last.size).toBeGreaterThan(0)
+  expect(new Set(releases.flatMap(evaluated)).difference(last)).toEqual(new Set())
 })
