@@ -13,7 +13,7 @@ import (
 )
 
 // Version is the release of Flags to which this client belongs.
-const Version = "0.5.0-dev"
+const Version = "0.5.0"
 
 // Options is the configuration of a client. Only URLs is required.
 type Options struct {
