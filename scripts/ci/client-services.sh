@@ -7,6 +7,6 @@ install_client_services() {
   export CLIENT_SERVICES="$work"
   python_with "$1"
   go -C test/e2e/clients/service build -buildvcs=false -o "$work/go-service" .
-  { have javac && have mvn; } || install_packages default-jdk-headless maven
+  need_java
   build_with_java_client test/e2e/clients/service/java
 }

@@ -76,6 +76,10 @@ check_java() {
   local project lint=(spotless:check org.apache.maven.plugins:maven-pmd-plugin:3.28.0:check -Dpmd.printFailingErrors)
   check with_vectors maven clients/java test -Dmaven.compiler.failOnWarning "${lint[@]}"
   for project in test/e2e/clients/service/java bench/languages/java; do check maven "$project" "${lint[@]}" compile; done
+  mkdir -p "$work/recorded/src/main/java"
+  cp clients/java/pom.xml "$work/recorded"
+  cp --parents test/compatibility/releases/*/Program.java "$work/recorded/src/main/java"
+  check maven "$work/recorded" "${lint[@]}"
   check within "$work" install_as_documented '^(curl .*clients/java|mvn .*install)'
 }
 

@@ -20,6 +20,8 @@ write_classpath() {
   maven "$@" "$plugin" -Dmdep.outputFile="$work/classpath"
 }
 
+need_java() { { have javac && have mvn; } || install_packages default-jdk-headless maven; }
+
 maven() { mvn --batch-mode --quiet --file "$@"; }
 
 # build_with_java_client FOLDER: compiles a project with our client. `java @$work/java-options` runs it.

@@ -5,6 +5,7 @@
 
 need_history
 need_programs python3 go
+need_java
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 python_with clients/python/requirements.txt

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { copyFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, test } from 'vitest'
@@ -27,9 +27,21 @@ function runGo(program: string, root: string, args: readonly string[]) {
   return run('go', ['run', '-mod=mod', '.', ...args], { cwd })
 }
 
+async function runJava(program: string, root: string, args: readonly string[]) {
+  const cwd = makeDirectory()
+  for (const path of ['pom.xml', 'src/main'])
+    cpSync(join(root, 'clients/java', path), join(cwd, path), { recursive: true })
+  copyFileSync(program, join(cwd, 'src/main/java/Program.java'))
+  const listJars = 'org.apache.maven.plugins:maven-dependency-plugin:2.8:build-classpath'
+  await run('mvn', ['--batch-mode', '--quiet', 'compile', listJars, '-Dmdep.outputFile=jars'], { cwd })
+  const classPath = `target/classes:${readFileSync(join(cwd, 'jars'), 'utf8')}`
+  return run('java', ['-cp', classPath, 'Program', ...args], { cwd })
+}
+
 describe.each([
   ['program.py', runPython],
   ['program.go', runGo],
+  ['Program.java', runJava],
 ])('%s', (file, runProgram) => {
   test.each(releasesWith(file))(
     'of %s works with its client, and with the current one on the same cache',
