@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { createDurableWrites } from '../../../src/catalog/writes/durable-writes.ts'
 import { ServingPeers } from '../../../src/catalog/writes/serving-peers.ts'
 import type { Stamp } from '../../../src/crdt/stamp.ts'
@@ -16,7 +16,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   const collection = {
     peers: () => peers,
     root: () => 'own',
-    write: () => ({ id: ++id, stamp }),
+    write: vi.fn(() => ({ id: ++id, stamp })),
   } as unknown as Collection
   const servingPeers = new ServingPeers(collection, () => ({ monotonicMs: nowMs, wallMs: nowMs }))
   const writes = createDurableWrites({
@@ -50,7 +50,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
     servingPeers.onEvent(event)
     await pass(50)
   }
-  return { writes, write, pass, report }
+  return { collection, writes, write, pass, report }
 }
 
 test('all writes are unconfirmed after ten silent seconds, and others rejected until the disk has stored them', async () => {
@@ -105,6 +105,17 @@ test('a write that waits for one peer ends with its acknowledgement, long before
   expect(results).toEqual([])
   await report({ type: 'acknowledged', stamp, by: '10.0.0.2:7946' })
   expect(results).toEqual([{ nodes: 2, of: 3 }])
+})
+
+test.each([
+  [1, {}, 2_001],
+  [12_000, {}, 14_000],
+  [12_000, { timeoutMs: 60_000 }, 60_000],
+])('peers have more time to serve a larger write: %i registers, %j', (length, ack, servedWithinMs) => {
+  const { collection, writes } = createWrites([''])
+  const changes = Array.from({ length }, (_, i) => ({ key: `k${i}`, value: null }))
+  void writes.write(changes, ack)
+  expect(vi.mocked(collection.write).mock.lastCall?.[2]).toMatchObject({ servedWithinMs })
 })
 
 test('a write that fails after the response no longer blocks others', async () => {
