@@ -3,14 +3,9 @@ import { adminKey, call, cutOff, startService } from './testbed.ts'
 
 test('every node serves a large import when its response arrives, also with workers', async () => {
   const { mesh } = await startService({ args: ['--workers', '2'] })
-  // On an overloaded machine, nine threads need longer for 3,000 flags than the default limit allows.
-  const imports = [
-    { count: 30, path: '/import' },
-    { count: 3_000, path: '/import?timeoutMs=60000' },
-  ]
-  for (const [index, { count, path }] of imports.entries()) {
+  for (const [index, count] of [30, 3_000].entries()) {
     const flags = Array.from({ length: count }, (_, i) => ({ key: `f${i}`, enabled: true }))
-    const { headers } = await call(mesh.node(index), 'POST', path, { flags })
+    const { headers } = await call(mesh.node(index), 'POST', '/import', { flags })
     const read = await Promise.all(
       mesh.nodes.map((node) => call(node, 'GET', `/flags/f${count - 1}/evaluate?user_id=u`)),
     )
