@@ -22,9 +22,9 @@ export function openData(release: string, atMs: number, whenOver: WhenOver = onT
 }
 
 /** Starts the current program from the backup of a release, at the time of the recording. */
-export function restoreBackup(release: string): Promise<NodeProcess> {
+export function restoreBackup(release: string, backup: string): Promise<NodeProcess> {
   const { openedAt, admin } = recordingOf(release)
-  const args = ['--multicast', 'off', '--restore', join(unpack(release, 'files.tar.gz'), 'backup')]
+  const args = ['--multicast', 'off', '--restore', backup]
   return startNode({
     dataDir: makeDirectory(),
     cluster: 'promises',

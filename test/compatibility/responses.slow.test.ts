@@ -1,8 +1,12 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { changedResponses } from './compare.ts'
-import { openData, restoreBackup } from './open-data.ts'
+import { openData, restoreBackup, unpack } from './open-data.ts'
 import { askAll, askDeclared, askStored } from './questions.ts'
 import { lastRelease, readRecorded, recordingOf, releases, releasesWith, responsesOf } from './recordings.ts'
+import { runCommands } from './run-commands.ts'
 
 const yearMs = 365 * 86_400_000
 
@@ -38,8 +42,17 @@ test.concurrent.each(nodes)('a node has each metric of $release', async ({ relea
 
 test.each(releasesWith('restored.json.gz'))('a backup of %s starts the same mesh', async (release) => {
   const recorded = JSON.parse(readRecorded(release, 'restored.json.gz'))
-  const { url } = await restoreBackup(release)
+  const { url } = await restoreBackup(release, join(unpack(release, 'files.tar.gz'), 'backup'))
   expect(changedResponses(recorded, await askDeclared(url, recordingOf(release)))).toEqual([])
+})
+
+test.each(releasesWith('full-backup.tar.gz'))('a backup of %s restores every flag and segment', async (release) => {
+  const folder = unpack(release, 'full-backup.tar.gz')
+  const { url } = await restoreBackup(release, join(folder, 'flags.backup'))
+  const exported = await runCommands(url, recordingOf(release).admin, [['export', '-o', 'yaml']])
+  const { flags, segments } = parse(readFileSync(join(folder, 'export.yaml'), 'utf8'))
+  expect(flags.length).toBeGreaterThan(100)
+  expect(parse(exported)).toMatchObject({ flags, segments })
 })
 
 // Questions skip data that a release lacks, so they would not notice a feature that the recorder omits.
