@@ -27,6 +27,11 @@ if [ -z "$node" ]; then
   node="$work/package/bin/node"
 fi
 install -D "$node" "$home/bin/node"
+node_modules/.bin/node --input-type=module --eval "
+  import { nodeLicense } from './scripts/pack/licenses.ts'
+  process.stdout.write(nodeLicense('.', process.argv[1]))" "$node" >"$home/NODE-LICENSE.txt"
+mkdir -p "$stage/usr/share/doc/flags-mesh"
+(cd "$home" && tail -n +1 LICENSE THIRD-PARTY-LICENSES.txt NODE-LICENSE.txt) >"$stage/usr/share/doc/flags-mesh/copyright"
 # Removes the symbol table, which takes 33 MB, if this machine has the tools for the architecture.
 "$([ "$architecture" = arm64 ] && echo aarch64 || echo x86_64)-linux-gnu-strip" "$home/bin/node" 2>/dev/null || true
 

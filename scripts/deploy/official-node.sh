@@ -14,6 +14,6 @@ get signed.txt "https://nodejs.org/dist/$version/SHASUMS256.txt.asc"
 get "$name.tar.xz" "https://nodejs.org/dist/$version/$name.tar.xz"
 gpgv --keyring "$work/keys.kbx" --output "$work/SHASUMS256.txt" "$work/signed.txt"
 (cd "$work" && grep -F " $name.tar.xz" SHASUMS256.txt | sha256sum --check --strict) >&2
-mkdir -p "dist/$name"
-tar -xJf "$work/$name.tar.xz" --strip-components 2 -C "dist/$name" "$name/bin/node"
-echo "dist/$name/node"
+mkdir -p dist
+tar -xJf "$work/$name.tar.xz" -C dist "$name/bin/node" "$name/LICENSE"
+echo "dist/$name/bin/node"

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { build, type Plugin, type Rolldown } from 'vite'
-import { licencesOf } from './licences.ts'
+import { bundledLicenses, licensesFile } from './licenses.ts'
 import { type Manifest, readJson, writeManifest } from './manifest.ts'
 
 /** The exports of the package and their files in `src/sdk/`. */
@@ -36,7 +36,7 @@ export async function writeClientPackage({ root, dist, compiled }: ClientPackage
   writeDeclarations(join(compiled, 'src'), join(folder, 'cjs/types'))
   // Makes Node.js and TypeScript read the files in this folder as CommonJS.
   writeFileSync(join(folder, 'cjs/package.json'), '{ "type": "commonjs" }\n')
-  writeFileSync(join(folder, 'THIRD-PARTY-LICENSES.txt'), licencesOf(root, chunks))
+  writeFileSync(join(folder, licensesFile), bundledLicenses(root, chunks))
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
   const {
     version,
@@ -79,7 +79,7 @@ export async function writeClientPackage({ root, dist, compiled }: ClientPackage
     },
     peerDependencies: Object.fromEntries(peers.map((name) => [name, `^${devDependencies[name]}`])),
     peerDependenciesMeta: Object.fromEntries(peers.map((name) => [name, { optional: true }])),
-    files: ['lib', 'types', 'cjs', 'THIRD-PARTY-LICENSES.txt'],
+    files: ['lib', 'types', 'cjs', licensesFile],
   })
   return folder
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { constants, zstdCompressSync } from 'node:zlib'
 import { build } from 'vite'
 import { nodeOptions } from '../runtime.ts'
+import { nodeLicense } from './licenses.ts'
 import { run } from './run.ts'
 
 /** The packed files in the order of their content, with their lengths. `id` is the hash of the content. */
@@ -22,7 +23,7 @@ export async function writeExecutable(root: string, cpu: string, node: string): 
   const output = join(root, `dist/flags-mesh-linux-${cpu}`)
   const work = mkdtempSync(join(tmpdir(), 'flags-executable-'))
   try {
-    const files = packFiles(join(root, 'dist/flags-mesh'), work)
+    const files = packFiles(join(root, 'dist/flags-mesh'), nodeLicense(root, node), work)
     await bundleStart(work)
     const config = {
       main: join(work, 'executable-start.cjs'),
@@ -41,11 +42,13 @@ export async function writeExecutable(root: string, cpu: string, node: string): 
 }
 
 /** Writes the list of the files and their compressed content. Source maps are used only with a Node.js option. */
-function packFiles(folder: string, work: string): Readonly<Record<'list' | 'content', string>> {
+function packFiles(folder: string, runtimeLicense: Buffer, work: string): Readonly<Record<'list' | 'content', string>> {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => !name.endsWith('.map') && statSync(join(folder, name)).isFile())
     .sort()
   const contents = names.map((name) => readFileSync(join(folder, name)))
+  names.push('NODE-LICENSE.txt')
+  contents.push(runtimeLicense)
   const content = Buffer.concat(contents)
   const list: FileList = {
     id: createHash('sha256').update(JSON.stringify(names)).update(content).digest('hex').slice(0, 16),

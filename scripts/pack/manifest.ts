@@ -7,6 +7,7 @@ export interface Manifest {
   readonly version: string
   readonly description?: string
   readonly license?: string
+  readonly author?: string | object
   /** Set by the release workflow. npm compares it with the repository that built the package. */
   readonly repository?: object
   readonly homepage?: string

@@ -57,7 +57,7 @@ function withImports(id: string, context: Rolldown.ChunkingContext): ReadonlySet
 const unusedOf = {
   swim: /^(msgpack|farmhash)$/,
   fastify: /^(node:https|node:http2|@fastify\/(ajv|fast-json-stringify)-compiler)$/,
-  'prom-client': /^\.\/lib\/(cluster|pushgateway)$/,
+  '@prometheus-io/client': /^\.\/lib\/(cluster|pushgateway|worker)$/,
 } as const
 
 const unused: Plugin = {

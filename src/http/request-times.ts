@@ -1,5 +1,5 @@
+import { Counter, type Registry } from '@prometheus-io/client'
 import type { FastifyContextConfig } from 'fastify'
-import { Counter, type Registry } from 'prom-client'
 import { ResponseHistogram } from './response-histogram.ts'
 import type { App } from './types.ts'
 

@@ -1,4 +1,4 @@
-import type { Metric, Registry } from 'prom-client'
+import type { Metric, Registry } from '@prometheus-io/client'
 
 const metricName = 'flags_http_request_seconds'
 /** Upper limits in seconds. */
@@ -21,7 +21,7 @@ function noResponses(): Responses {
   return { counts: new Array(buckets.length + 1).fill(0), seconds: 0 }
 }
 
-/** Histogram of response times. That of prom-client takes ten times as long per request, 3 % of an evaluation. */
+/** Histogram of response times. The library's own takes ten times as long per request, 3 % of an evaluation. */
 export class ResponseHistogram {
   readonly #routes = new Map<string, Route>()
 

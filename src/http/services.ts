@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises'
+import type { Registry } from '@prometheus-io/client'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Logger } from 'pino'
-import type { Registry } from 'prom-client'
 import type { Scope } from '../base/scope.ts'
 import type { Catalog } from '../catalog/ports.ts'
 import type { Warn, WarningCollector } from '../catalog/warnings/change-warnings.ts'

@@ -1,8 +1,8 @@
-import { Histogram, Registry } from 'prom-client'
+import { Histogram, Registry } from '@prometheus-io/client'
 import { expect, test } from 'vitest'
 import { ResponseHistogram } from '../../src/http/response-histogram.ts'
 
-test('the histogram of response times has the output of prom-client', async () => {
+test('the histogram of response times has the output of the Prometheus client', async () => {
   const [own, theirs] = [new Registry(), new Registry()]
   const histogram = new ResponseHistogram(own)
   const expected = new Histogram({

@@ -1,4 +1,4 @@
-import { Gauge, type Registry } from 'prom-client'
+import { Gauge, type Registry } from '@prometheus-io/client'
 import type { ComparisonData } from './comparison-data.ts'
 import type { KnownGuard } from './model/guard-checker.ts'
 

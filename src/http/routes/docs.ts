@@ -98,7 +98,7 @@ export function docsRoutes(
       if (asset === 'start.js') return reply.header('content-type', 'text/javascript; charset=utf-8').send(startScript)
       const type = Object.hasOwn(assets, asset) ? assets[asset] : undefined
       if (type === undefined) throw new FlagsError('NOT_FOUND', `The documentation has no file "${asset}".`)
-      const path = createRequire(import.meta.url).resolve(`@fastify/swagger-ui/static/${asset}`)
+      const path = createRequire(import.meta.url).resolve(`swagger-ui-dist/${asset}`)
       return reply.header('content-type', type).send(await readFile(path))
     },
   })

@@ -1,4 +1,4 @@
-import { type Counter, collectDefaultMetrics, Registry } from 'prom-client'
+import { type Counter, collectDefaultMetrics, Registry } from '@prometheus-io/client'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -44,13 +44,16 @@ let registry: Registry | undefined
 
 /**
  * Returns the metrics of the process. They begin with the first call, because measuring the lag of the event loop wakes
- * an idle node 20 times per second. All servers of a process share them, because prom-client never stops measuring.
+ * an idle node 20 times per second. All servers of a process share them, because the library never stops measuring.
  */
 function processMetrics(): Registry {
   if (registry) return registry
   registry = new Registry()
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 50 })
-  // prom-client counts only the processor time from now on.
+  // Sampling event loop utilization would wake the node ten more times per second, and has no off switch.
+  const sampling = { eventLoopMonitoringPrecision: 50, eventLoopUtilizationTimeout: 2 ** 31 - 1 }
+  collectDefaultMetrics({ register: registry, ...sampling })
+  for (const type of ['summary', 'histogram']) registry.removeSingleMetric(`nodejs_eventloop_utilization_${type}`)
+  // The library only counts CPU time from now on.
   const { user, system } = process.cpuUsage()
   for (const [name, micros] of Object.entries({ cpu_user: user, cpu_system: system, cpu: user + system }))
     (registry.getSingleMetric(`process_${name}_seconds_total`) as Counter).inc(micros / 1e6)

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
+import { nodeLicense } from '../../../scripts/pack/licenses.ts'
 import { makeDirectory } from '../../support/cluster/node-process.ts'
 import { testWith } from '../../support/test-with.ts'
 
@@ -17,6 +18,7 @@ function mirror() {
   cpSync(join(import.meta.dirname, '../../..', script), join(root, script))
   writeFileSync(join(root, '.nvmrc'), '1.2.3\n')
   writeFileSync(join(root, 'package/node-v1.2.3-linux-x64/bin/node'), 'the program')
+  writeFileSync(join(root, 'package/node-v1.2.3-linux-x64/LICENSE'), 'its license')
   // The last argument is the URL, and the one before it the file to write.
   writeFileSync(
     join(root, 'bin/curl'),
@@ -42,6 +44,7 @@ testWith('gpg and xz', hasTools)('a release contains only a Node.js that its mak
   const { status, stdout, stderr } = download()
   expect(status, stderr).toBe(0)
   expect(readFileSync(join(root, stdout.trim()), 'utf8')).toBe('the program')
+  expect(String(nodeLicense(root, join(root, stdout.trim())))).toBe('its license')
 
   writeFileSync(join(served, 'node-v1.2.3-linux-x64.tar.xz'), 'another program')
   expect(download().status).not.toBe(0)
