@@ -1,9 +1,9 @@
-# Runs for tags such as v1.2.3. Tests, and then builds, signs and publishes the image, the packages and the executables.
+# Runs for tags such as v1.2.3. Tests, and then builds, signs and publishes the image, packages, executables and chart.
 # CONTRIBUTING.md lists what an owner does once before the first release.
 name: release
 
 on:
-  push: { tags: ['v*.*.*'] }
+  push: { tags: ['v[0-9]+.[0-9]+.[0-9]+'] }
 
 permissions: { contents: read }
 
@@ -67,12 +67,17 @@ jobs:
       - run: npm run pack
       - name: Publish under the scope of the project, whose names nobody else can register
         run: |
-          publish() { (cd "dist/$1" && npm pkg set "name=$2" && npm publish --access public); }
+          publish() {
+            # npm accepts each version once, so a rerun of this job skips what it has already published.
+            if [ -n "$(npm view "$2@${GITHUB_REF_NAME#v}" version 2>/dev/null)" ]; then return; fi
+            (cd "dist/$1" && npm pkg set "name=$2" && npm publish --access public)
+          }
           publish flags-mesh @flags-mesh/server
           publish flags-mesh-client @flags-mesh/client
 
+  # The chart refers to the image, so the image is published first.
   downloads:
-    needs: test
+    needs: image
     runs-on: ubuntu-24.04
     permissions: { contents: write, id-token: write }
     steps:
@@ -89,8 +94,20 @@ jobs:
             node="$(scripts/deploy/official-node.sh "$cpu")"
             scripts/deploy/build-deb.sh "${cpu/x64/amd64}" "$node"
             node scripts/pack/server.ts "$cpu" "$node"
-            tar --directory dist --owner 0 --group 0 --transform 's/-linux-.*//' -cJf "dist/flags-mesh-linux-$cpu.tar.xz" "flags-mesh-linux-$cpu"
+            folder="$(mktemp -d)"
+            cp "dist/flags-mesh-linux-$cpu" "$folder/flags-mesh"
+            cp "${node%/bin/node}/LICENSE" "$folder/NODE-LICENSE.txt"
+            cp dist/flags-mesh/{LICENSE,THIRD-PARTY-LICENSES.txt} "$folder"
+            (cd "$folder" && tar --owner 0 --group 0 -cJf - -- *) > "dist/flags-mesh-linux-$cpu.tar.xz"
           done
+      - name: Package the Helm chart with the published image as its default
+        run: |
+          chart=scripts/deploy/helm/flags-mesh
+          sed -i "s|^  repository: .*|  repository: ghcr.io/${GITHUB_REPOSITORY,,}|" "$chart/values.yaml"
+          cp LICENSE "$chart"
+          helm package "$chart" --destination dist/chart
+          # Helm's file name is the same as that of the npm package.
+          mv dist/chart/*.tgz "dist/flags-mesh-chart-${GITHUB_REF_NAME#v}.tgz"
       - name: Sign the checksums
         working-directory: dist
         run: |

@@ -52,7 +52,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nginx haproxy caddy
       - run: node scripts/ensure-installed.mjs
       - run: scripts/ci/rehearsal.sh ${{ matrix.proxy }}
