@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 
 const root = join(import.meta.dirname, '../..')
 /** Not in node_modules, where Node.js refuses to run TypeScript. */
@@ -22,8 +22,7 @@ export function checkOut(revision: string): string {
     const archive = git('archive', commit, '--', '.', ':!test', ':!bench', ':!docs/images', ':!biome.json')
     execFileSync('tar', ['-x', '-C', draft], { input: archive })
     if (sharesPackages) symlinkSync('../../../node_modules', join(draft, 'node_modules'))
-    // `npm ci` rejects the lock file of the first release, in which an override has a range.
-    else execFileSync('npm', ['install', '--omit=dev', '--omit=optional', '--ignore-scripts'], { cwd: draft })
+    else installPackages(draft)
     renameSync(draft, folder)
   } catch (error) {
     rmSync(draft, { recursive: true, force: true })
@@ -31,6 +30,16 @@ export function checkOut(revision: string): string {
     if (!existsSync(folder)) throw error
   }
   return folder
+}
+
+function installPackages(folder: string): void {
+  // `npm ci` rejects the lock file of the first release, in which an override has a range.
+  execFileSync('npm', ['install', '--omit=dev', '--omit=optional', '--ignore-scripts'], { cwd: folder })
+  // Imports find our development packages further up, but the build scripts run these two by path.
+  for (const tool of ['node_modules/vite', 'node_modules/.bin/tsc']) {
+    const link = join(folder, tool)
+    if (!existsSync(link)) symlinkSync(relative(dirname(link), join(root, tool)), link)
+  }
 }
 
 function resolveCommit(revision: string): string {
