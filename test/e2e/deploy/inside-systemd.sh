@@ -46,6 +46,7 @@ restarted() { [ "$(property NRestarts)" -ge 1 ] && [ "$(property ActiveState)" =
 within_a_minute restarted 'the watchdog restarts the node'
 api /flags/kept >/dev/null || fail 'the restart by the watchdog lost a flag'
 
+for bundled in '^preact$' '^Node.js is licensed'; do grep -q "$bundled" /usr/share/doc/flags-mesh/copyright; done
 dpkg --remove flags-mesh
 dpkg --install /root/flags-mesh.deb
 [ "$(property ActiveState) $(property UnitFileState)" = 'active enabled' ] || fail 'the node does not run after a reinstallation'
