@@ -15,17 +15,26 @@ const slowTests = 'test/**/*.slow.test.ts'
 
 /** The tests whose number of inputs or duration a variable sets. */
 const generatedTests = globSync('test/**/*.test.ts', { cwd: root, exclude: ['test/e2e/**'] }).filter((path) =>
-  /env\.FLAGS_(FUZZ_RUNS|PRODUCT_MINUTES)/.test(readFileSync(join(root, path), 'utf8')),
+  /inputCount\(|env\.FLAGS_PRODUCT_MINUTES/.test(readFileSync(join(root, path), 'utf8')),
 )
 
+/** By default, `npm test` skips the tests tagged `heavy` and draws a tenth of the random inputs. */
+const isFullRun = Boolean(process.env.FLAGS_ALL_TESTS)
+const unitInputs = process.env.FLAGS_FUZZ_RUNS ?? (isFullRun ? '100' : '10')
+const heavy = { name: 'heavy', description: 'Needs a lot of CPU time. Runs in CI, and with FLAGS_ALL_TESTS=1.' }
+
 /** The timeout of unit tests is enough for 100 inputs of a property. */
-const inputFactor = Math.min(100, Math.ceil(Number(process.env.FLAGS_FUZZ_RUNS ?? 100) / 100))
+const inputFactor = Math.min(100, Math.ceil(Number(unitInputs) / 100))
+
+/** With the default sizes, a worker spends an eighth of its CPU time on garbage collection. */
+const heapSizes = ['--min-semi-space-size=32', '--initial-old-space-size=512']
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>
 
 const shared: Options = {
   // Lets processes that tests start use the compile cache.
   env: { ...nodeEnv(root), FUZZ_SEED: process.env.FUZZ_SEED ?? '1' },
+  tags: [heavy],
   setupFiles: ['test/support/random-seed.ts'],
   // One worker more than the cores in CI, because some tests wait.
   maxWorkers: 3,
@@ -33,8 +42,7 @@ const shared: Options = {
   isolate: false,
   // Node.js loads the sources itself, as it does for users. This takes a fifth less processor time than Vite.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  // With its default sizes, the heap of a worker takes an eighth of the processor time for collections.
-  execArgv: ['--min-semi-space-size=32', '--initial-old-space-size=512'],
+  execArgv: heapSizes,
 }
 
 /** Timeouts end only tests that hang, so that no test depends on the speed of the machine. */
@@ -53,6 +61,10 @@ export default defineConfig({
       project('unit', 10 * minute * inputFactor, {
         include: ['test/**/*.test.ts'],
         exclude: [slowTests, 'test/e2e/**'],
+        tags: [{ ...heavy, skip: !isFullRun }],
+        env: { ...shared.env, FLAGS_FUZZ_RUNS: unitInputs },
+        // Every worker compiles the whole server, and short tests never earn back the top optimizing compiler's work.
+        ...(!isFullRun && { maxWorkers: 2, execArgv: [...heapSizes, '--max-opt=2', '--no-flush-bytecode'] }),
       }),
       project('nodes', 10 * minute, { include: [slowTests, 'test/e2e/*.test.ts', oneServerTests] }),
       // Each folder has a step of `.ci/run`, which installs the programs that it needs.

@@ -71,7 +71,7 @@ async function runTests(seed: number): Promise<Report> {
   try {
     const child = spawn(process.execPath, [vitest, ...options, ...positionals], {
       cwd: root,
-      env: { ...process.env, FUZZ_SEED: String(seed) },
+      env: { ...process.env, FLAGS_ALL_TESTS: '1', FUZZ_SEED: String(seed) },
       stdio: 'ignore',
       signal: ended.signal,
     })

@@ -7,6 +7,7 @@ export default defineConfig({
       'test/{crdt,replica,evaluation,http/access}/**/*.test.ts',
       'test/mesh/transport/{seal,replay-window}.test.ts',
     ],
+    tags: [{ name: 'heavy' }],
     setupFiles: ['test/support/random-seed.ts'],
     env: { FUZZ_SEED: '1' },
     testTimeout: 600_000,

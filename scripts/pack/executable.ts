@@ -46,7 +46,7 @@ function packFiles(folder: string, runtimeLicense: Buffer, work: string): Readon
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => !name.endsWith('.map') && statSync(join(folder, name)).isFile())
     .sort()
-  const contents = names.map((name) => readFileSync(join(folder, name)))
+  const contents: Buffer[] = names.map((name) => readFileSync(join(folder, name)))
   names.push('NODE-LICENSE.txt')
   contents.push(runtimeLicense)
   const content = Buffer.concat(contents)

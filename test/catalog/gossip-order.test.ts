@@ -9,9 +9,11 @@ import { type Collection, type CollectionEffects, noNotes, type Replica } from '
 import { createReplica } from '../../src/replica/replica.ts'
 import { context, documents, environmentNames } from '../evaluation/arbitraries.ts'
 import { created, createdSegment } from '../evaluation/testbed.ts'
+import { heavy } from '../support/heavy.ts'
+import { inputCount } from '../support/input-count.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 10)
+const numRuns = inputCount()
 const now: Now = { monotonicMs: 0, wallMs: Date.UTC(2026, 3, 1) }
 
 interface Node {
@@ -90,7 +92,7 @@ function responses({ ruleset }: Node, asked: EvaluationContext) {
   )
 }
 
-test('nodes that received flags by gossip evaluate alike, for every order of the rumors of two authors', () => {
+test('nodes that received flags by gossip evaluate alike, for every order of the rumors of two authors', heavy, () => {
   const draws = fc.array(fc.nat({ max: 1_000 }), { minLength: 8, maxLength: 8 })
   fc.assert(
     fc.property(documents, documents, context, draws, (one, other, asked, order) => {

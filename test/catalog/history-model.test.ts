@@ -1,9 +1,12 @@
+// @module-tag heavy
+
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { changedParts } from '../../src/authoring/edits/parts.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import type { DraftedChange } from '../../src/catalog/ports.ts'
 import type { CompiledFlag, Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
+import { inputCount } from '../support/input-count.ts'
 import { createTestMesh, type TestMesh, type TestNode } from './testbed.ts'
 
 /**
@@ -11,7 +14,7 @@ import { createTestMesh, type TestMesh, type TestNode } from './testbed.ts'
  * say of the past, of planned changes and in exports.
  */
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 5)
+const numRuns = inputCount()
 const ns = 'default'
 const startMs = Date.parse('2026-11-20T10:00:00Z')
 const keys = ['f', 'g']

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createTestMesh, type TestMesh, type TestNode } from './testbed.ts'
 
 const ns = 'default'
@@ -87,7 +88,7 @@ test('a flag whose segment another node deleted can be switched off', async () =
   expect(report.flags).toMatchObject({ updated: 0, unchanged: 1 })
 })
 
-test('a flag that grew too large, or got too many environments, by two edits can be switched off', async () => {
+test('a flag that grew too large, or got too many environments, by two edits can be switched off', heavy, async () => {
   const rules = (text: string) => [
     { if: { attribute: 'x', op: 'eq', values: [text.repeat(40_000)] }, serve: { variation: 'on' } },
   ]

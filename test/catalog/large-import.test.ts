@@ -1,6 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { registersAtOnceMax } from '../../src/base/limits.ts'
+import { heavy } from '../support/heavy.ts'
 import { createTestMesh } from './testbed.ts'
 
 /** Each flag has four registers: definition, switch, targeting, log. */
@@ -18,7 +19,7 @@ const documentOf = (value: string) => ({
   })),
 })
 
-test('a large import takes effect atomically, while other requests and writes proceed', async () => {
+test('a large import takes effect atomically, while other requests and writes proceed', heavy, async () => {
   const [{ catalog, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
   await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
 
@@ -47,22 +48,26 @@ test('a large import takes effect atomically, while other requests and writes pr
   expect(catalog.ruleset.find('default', 'default', 'urgent')).toBeDefined()
 })
 
-test('a change during the preparation of a large import is not lost, and the final root equals that of the rules', async () => {
-  const [{ catalog, rules, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
-  await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
-  const roots = new Set<string>()
-  const stop = catalog.onChange(({ root }) => roots.add(root))
-  const imported = catalog.importDocument(
-    { flags: documentOf('x').flags.map(({ key }) => ({ key: `other-${key}` })) },
-    'merge',
-    'default',
-    { actor },
-  )
-  for (let i = 0; i < 20; i++) await catalog.flags.patch('default', 'flag-0', { description: `edit ${i}` }, { actor })
-  await imported
-  stop()
-  expect(catalog.flags.get('default', 'flag-0')?.description).toBe('edit 19')
-  expect(catalog.ruleset.flags('default')).toHaveLength(2 * flagsImported)
-  expect(roots.size).toBe(21)
-  expect(catalog.root()).toBe(rules.root())
-})
+test(
+  'a change during the preparation of a large import is not lost, and the final root equals that of the rules',
+  heavy,
+  async () => {
+    const [{ catalog, rules, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
+    await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
+    const roots = new Set<string>()
+    const stop = catalog.onChange(({ root }) => roots.add(root))
+    const imported = catalog.importDocument(
+      { flags: documentOf('x').flags.map(({ key }) => ({ key: `other-${key}` })) },
+      'merge',
+      'default',
+      { actor },
+    )
+    for (let i = 0; i < 20; i++) await catalog.flags.patch('default', 'flag-0', { description: `edit ${i}` }, { actor })
+    await imported
+    stop()
+    expect(catalog.flags.get('default', 'flag-0')?.description).toBe('edit 19')
+    expect(catalog.ruleset.flags('default')).toHaveLength(2 * flagsImported)
+    expect(roots.size).toBe(21)
+    expect(catalog.root()).toBe(rules.root())
+  },
+)

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Actor, Catalog } from '../../src/catalog/ports.ts'
+import { heavy } from '../support/heavy.ts'
 import { pauseWith } from '../support/pause-with.ts'
 import type { TestNode } from './testbed.ts'
 import { createTestMesh } from './testbed.ts'
@@ -25,6 +26,7 @@ const several: Readonly<Record<string, (catalog: Catalog, actor: Actor) => Promi
 
 test.each(Object.entries(several))(
   '%s is complete or rejected if an unconfirmed write takes effect meanwhile',
+  heavy,
   async (_, write) => {
     const results = new Set<string>()
     for (let ticks = 0; ticks < 420; ticks += 14) {

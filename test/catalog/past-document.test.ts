@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { inputCount } from '../support/input-count.ts'
 
 const actor = { id: 'ada', name: 'ada', from: '127.0.0.1' }
 const startMs = Date.parse('2027-01-31T14:00:00Z')
@@ -12,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
+const numRuns = inputCount()
 
 const step = fc.record({
   kind: fc.constantFrom('flag', 'segment'),

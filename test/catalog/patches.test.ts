@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
 import { documents } from '../evaluation/arbitraries.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { inputCount } from '../support/input-count.ts'
 
 const ns = 'default'
 const by = { actor: { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' } }
@@ -144,5 +145,5 @@ test('reading returns everything that a write sent', async () => {
     for (const sent of flags) await create('flags', sent)
   })
   await fc.assert(property)
-  expect(accepted).toBeGreaterThan(20)
+  expect(accepted).toBeGreaterThan(inputCount() / 5)
 })

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { decodeReplaced, encodeReplaced } from '../../src/catalog/audit-log/replaced-definition.ts'

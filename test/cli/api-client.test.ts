@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createApiClient } from '../../src/cli/connection/api-client.ts'
 import { collectGarbage } from '../support/collect-garbage.ts'
+import { heavy } from '../support/heavy.ts'
 import { startFakeNode } from './fake-node.ts'
 
 /** Starts a node that accepts connections and never responds. */
@@ -47,7 +48,7 @@ test('a request continues at the next node if the first one is not ready, but no
   )
 })
 
-test('a body stays readable while a command opens its file, also after a garbage collection', async () => {
+test('a body stays readable while a command opens its file, also after a garbage collection', heavy, async () => {
   const { url } = await startFakeNode(200, { flags: [] })
   const bodyOf = ({ body }: Response) => body as ReadableStream<Uint8Array>
   const body = await createApiClient({ urls: url }).open({ method: 'GET', path: '/backup' }).then(bodyOf)
@@ -56,6 +57,6 @@ test('a body stays readable while a command opens its file, also after a garbage
   await vi.waitFor(() => {
     collectGarbage()
     expect(Readable.isDisturbed(unprotected as never)).toBe(true)
-  }, 10_000)
+  }, 60_000)
   expect(await text(body)).toBe('{"flags":[]}')
 })

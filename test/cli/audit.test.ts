@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { reworded } from '../catalog/audit-log/reworded.ts'
 import { adminKey } from '../http/access-keys.ts'
+import { heavy } from '../support/heavy.ts'
 import { livePeer } from '../support/in-memory/node-view.ts'
 import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
 import { temporaryFolder } from './temporary-folder.ts'
@@ -124,7 +125,7 @@ test('audit, history and rollback show and undo a change', async () => {
   expect((await run('rollback', 'f', 'nothing')).code).toBe(1)
 })
 
-test('audit lists the requested number of changes over several pages', async () => {
+test('audit lists the requested number of changes over several pages', heavy, async () => {
   const { run, beds } = await createMeshToAsk()
   const [{ as }] = beds as [(typeof beds)[number]]
   const flags = Array.from({ length: 450 }, (_, i) => ({ key: `f${i}` }))
@@ -156,7 +157,7 @@ test('a key is created, listed and revoked, and only its secret is written to th
   expect((await run('keys', 'create', 'ci', '--role', 'owner')).code).toBe(2)
 })
 
-test('the history says that it shows only the newest versions', async () => {
+test('the history says that it shows only the newest versions', heavy, async () => {
   const { run, as } = await createNodeToAsk()
   await run('create', 'f')
   for (let i = 0; i < 199; i++) await as(adminKey, 'PATCH', '/flags/f', { enabled: i % 2 === 0 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { adminKey } from '../http/access-keys.ts'
+import { heavy } from '../support/heavy.ts'
 import { testWith } from '../support/test-with.ts'
 import { startFakeNode, startFakeServer } from './fake-node.ts'
 import { createMeshToAsk, createNodeToAsk } from './mesh-to-ask.ts'
@@ -65,7 +66,7 @@ test('a string flag serves its first variation by default', async () => {
   expect(parse((await run('get', 'color')).out)).toMatchObject({ key: 'color', variations: { a: 'red', b: 'blue' } })
 })
 
-test('a segment gets its users from a file, and single users are added and removed', async () => {
+test('a segment gets its users from a file, and single users are added and removed', heavy, async () => {
   const { run } = await createNodeToAsk()
   const file = join(temporaryFolder(), 'users.csv')
   const users = Array.from({ length: 30_000 }, (_, at) => `00000000-0000-4000-8000-${String(at).padStart(12, '0')}`)

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { chmodSync, linkSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'

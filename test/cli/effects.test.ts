@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -16,7 +18,10 @@ test.each(['PUT', 'apply'])('%s with a former key changes the renamed flag, and 
   await send({ key: 'a', enabled: false })
   expect([await value('a'), await value('b')]).toEqual([false, false])
   await send({ key: 'a', enabled: true, rolloutPercentage: 50 })
-  expect((await call('GET', '/flags/b')).json).toMatchObject({ enabled: true, fallthrough: { rollout: { salt: 'a' } } })
+  expect((await call('GET', '/flags/b')).json).toMatchObject({
+    enabled: true,
+    fallthrough: { rollout: { salt: 'a' } },
+  })
 })
 
 test('the removal of a user fails while a place can still name them', async () => {

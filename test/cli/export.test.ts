@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-test('the export of an earlier time restores it, also after the deletion of flags', async () => {
+test('the export of an earlier time restores it, also after the deletion of flags', heavy, async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'checkout', '--on')
   await run('create', 'search')

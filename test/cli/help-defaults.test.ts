@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { signIn, signInMeshKeyring } from '../http/signed-in.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { yamlBytesMax } from '../../src/base/limits.ts'
 import { type ImportDocument, importParts } from '../../src/cli/input/import-parts.ts'
 import { adminKey } from '../http/access-keys.ts'
+import { heavy } from '../support/heavy.ts'
 import { startFakeServer } from './fake-node.ts'
 import { createMeshToAsk } from './mesh-to-ask.ts'
 import { temporaryFolder } from './temporary-folder.ts'
@@ -50,7 +51,7 @@ test.each([
     '{"$schema": "https://example.org/flag.json", "flags": [{"key": "a"}]}',
     ['a'],
   ],
-])('import reads %s', async (_what, name, content, keys) => {
+])('import reads %s', heavy, async (_what, name, content, keys) => {
   expect(await importing(name, content)).toMatchObject({ code: 0, err: '', keys })
 })
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createNodeToAsk } from './mesh-to-ask.ts'
 
 test('rollout --keep-existing adds a rule for existing users', async () => {
@@ -67,7 +68,7 @@ test('rollout takes a percentage for each variation, or for the one with the val
   )
 })
 
-test('rollout --by splits by company, and says what users without one get', async () => {
+test('rollout --by splits by company, and says what users without one get', heavy, async () => {
   const { run, flag } = await createNodeToAsk()
   await run('create', 'f', '--on')
   expect((await run('rollout', 'f', '10', '--by', 'company')).out).toBe(

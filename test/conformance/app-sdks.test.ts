@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { createGuardedTestbed } from '../http/access-keys.ts'
 import { createNewTestbed, createTestbed } from '../http/testbed.ts'

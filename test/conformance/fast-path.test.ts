@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { IncomingMessage } from 'node:http'
 import { OFREPApi } from '@openfeature/ofrep-core'

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { markReason } from '../../src/counters/evaluations/cells.ts'
 import { EvaluationCounter } from '../../src/counters/evaluations/evaluation-counter.ts'

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compareBytes, utf8Length, writeUtf8 } from '../../src/crdt/bytes.ts'
 import { anyCharacter } from '../base/any-character.ts'
+import { inputCount } from '../support/input-count.ts'
 
 const encoder = new TextEncoder()
 /** Texts of arbitrary UTF-16 code units, including lone surrogates and the units at the length boundaries of UTF-8. */
@@ -17,7 +18,7 @@ test('the calculated size of a text equals its encoded size', () => {
     fc.property(texts, (text) => {
       expect(utf8Length(text)).toBe(encoder.encode(text).length)
     }),
-    { numRuns: 2_000 },
+    { numRuns: inputCount(2_000) },
   )
 })
 

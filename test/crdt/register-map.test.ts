@@ -4,6 +4,7 @@ import { compareRecords } from '../../src/crdt/merge.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { makeStamp, noStamp } from '../../src/crdt/stamp.ts'
+import { inputCount } from '../support/input-count.ts'
 import { records } from './arbitraries.ts'
 
 const many = fc.array(records, { maxLength: 40 })
@@ -85,7 +86,7 @@ test('a range sums up the parts it splits into', () => {
         expect(xor).toBe(map.summarize({ bits: 8, prefix }).fingerprint.high)
       }
     }),
-    { numRuns: 20 },
+    { numRuns: inputCount(20) },
   )
 })
 

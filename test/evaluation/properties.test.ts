@@ -8,11 +8,12 @@ import { explanationOf } from '../../src/evaluation/compile/explain/explanation.
 import type { EvaluationContext, FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
+import { inputCount } from '../support/input-count.ts'
 import { context, documents, environmentNames } from './arbitraries.ts'
 import { created, createdSegment, stamp, stamped } from './testbed.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 25)
+const numRuns = inputCount()
 const nowMs = Date.UTC(2026, 3, 1)
 
 function registersOf({

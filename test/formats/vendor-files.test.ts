@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { createTestbed } from '../http/testbed.ts'
+import { heavy } from '../support/heavy.ts'
 
 /* Files in the formats of other servers, as people write them. */
 
@@ -228,7 +229,7 @@ test('a dry run writes nothing and returns the changes', async () => {
   expect((await send('GET', '/health')).json).toEqual(root)
 })
 
-test('a response to ten thousand errors contains the first hundred and the total', async () => {
+test('a response to ten thousand errors contains the first hundred and the total', heavy, async () => {
   const { importDocument, send } = await importing()
   const flags = Array.from({ length: 10_000 }, (_, i) => ({ key: `f${i}`, fallthrough: { variation: 'none' } }))
   const response = await importDocument({ flags })

@@ -11,9 +11,11 @@ import { rulesetOf } from '../evaluation/testbed.ts'
 import { expressions, flagdContext, variants } from '../features/flagd/model/flagd-arbitraries.ts'
 import { importFlagd } from '../features/flagd/model/flagd-twin.ts'
 import { createTestbed } from '../http/testbed.ts'
+import { heavy } from '../support/heavy.ts'
+import { inputCount } from '../support/input-count.ts'
 import { vendorToDocument } from '../support/vendor-to-document.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
+const numRuns = inputCount()
 
 function rejection(format: VendorFormat, body: unknown): unknown {
   try {
@@ -30,7 +32,7 @@ const flag = (more: object) => ({ flags: { 'new|cart': { state: 'ENABLED', varia
 const feature = (more: object) => ({
   features: [{ name: 'f', enabled: true, strategies: [{ name: 'default' }], ...more }],
 })
-const heavy = [
+const hugeWeights = [
   { name: 'a', weight: 9_000 },
   { name: 'b', weight: 9_000 },
 ]
@@ -93,13 +95,19 @@ test.each<[VendorFormat, what: string, body: unknown, code: string, fault: strin
     'INVALID',
     'features[0] (here key) must be',
   ],
-  ['unleash', 'weights beyond measure', feature({ variants: heavy }), 'INVALID', 'features[0].variants have weights'],
+  [
+    'unleash',
+    'weights beyond measure',
+    feature({ variants: hugeWeights }),
+    'INVALID',
+    'features[0].variants have weights',
+  ],
   ['unleash', 'nesting without end', JSON.parse('['.repeat(200) + ']'.repeat(200)), 'MALFORMED', '[0]'],
 ])('%s: %s is rejected, and the issue has its path in the document that was sent', (format, _, body, code, issue) => {
   expect(rejection(format, body)).toEqual([code, expect.stringContaining(issue)])
 })
 
-test('evaluators that double each other, or go on and on, cannot fill the memory or the stack', () => {
+test('evaluators that double each other, or go on and on, cannot fill the memory or the stack', heavy, () => {
   const doubling = (i: number) => ({ and: [{ $ref: `e${i + 1}` }, { $ref: `e${i + 1}` }] })
   const going = (i: number) => ({ '!': { $ref: `e${i + 1}` } })
   const rejected = (count: number, evaluator: (i: number) => object, last: object) => {
@@ -178,44 +186,48 @@ test('what was imported from Unleash is exported and imported again as it was', 
   )
 })
 
-test('a rule with 10,000 values becomes a segment in each format, with the same key in each import', async () => {
-  const { send } = await createTestbed()
-  const ids = Array.from({ length: 10_000 }, (_, index) => `user-${index}`)
-  const targeting = { if: [{ in: [{ var: 'targetingKey' }, ids] }, 'on', null] }
-  const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting }
-  const strategies = [{ name: 'userWithId', parameters: { userIds: ids.join(',') } }]
-  const unleash = { version: 2, features: [{ name: 'vip', enabled: true, strategies }] }
-  const goff = (query: string) => {
-    const rest = { variations: { on: true, off: false }, defaultRule: { variation: 'off' } }
-    return { vip: { ...rest, targeting: [{ query, variation: 'on' }] } }
-  }
-  const queries = [`targetingKey in ${JSON.stringify(ids)}`, JSON.stringify(targeting.if[0])]
-  const clauses = [{ attribute: 'key', op: 'in', values: ids, negate: false }]
-  const launchDarkly = {
-    flags: {
-      vip: {
-        key: 'vip',
-        version: 1,
-        on: true,
-        salt: 's',
-        variations: [true, false],
-        offVariation: 1,
-        fallthrough: { variation: 1 },
-        rules: [{ id: 'r', variation: 0, clauses }],
+test(
+  'a rule with 10,000 values becomes a segment in each format, with the same key in each import',
+  heavy,
+  async () => {
+    const { send } = await createTestbed()
+    const ids = Array.from({ length: 10_000 }, (_, index) => `user-${index}`)
+    const targeting = { if: [{ in: [{ var: 'targetingKey' }, ids] }, 'on', null] }
+    const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off', targeting }
+    const strategies = [{ name: 'userWithId', parameters: { userIds: ids.join(',') } }]
+    const unleash = { version: 2, features: [{ name: 'vip', enabled: true, strategies }] }
+    const goff = (query: string) => {
+      const rest = { variations: { on: true, off: false }, defaultRule: { variation: 'off' } }
+      return { vip: { ...rest, targeting: [{ query, variation: 'on' }] } }
+    }
+    const queries = [`targetingKey in ${JSON.stringify(ids)}`, JSON.stringify(targeting.if[0])]
+    const clauses = [{ attribute: 'key', op: 'in', values: ids, negate: false }]
+    const launchDarkly = {
+      flags: {
+        vip: {
+          key: 'vip',
+          version: 1,
+          on: true,
+          salt: 's',
+          variations: [true, false],
+          offVariation: 1,
+          fallthrough: { variation: 1 },
+          rules: [{ id: 'r', variation: 0, clauses }],
+        },
       },
-    },
-    segments: {},
-  }
-  for (const document of [{ flags: { vip: flag } }, unleash, ...queries.map(goff), launchDarkly]) {
-    expect((await send('POST', '/import?mode=replace', document)).json).toMatchObject({ flags: { deleted: 0 } })
-    expect((await send('POST', '/import', document)).json).toMatchObject({ segments: { unchanged: 1 } })
-    for (const [user, value] of [
-      ['user-9999', true],
-      ['user-10000', false],
-    ])
-      expect((await send('GET', `/flags/vip/evaluate?user_id=${user}`)).json).toMatchObject({ value })
-  }
-})
+      segments: {},
+    }
+    for (const document of [{ flags: { vip: flag } }, unleash, ...queries.map(goff), launchDarkly]) {
+      expect((await send('POST', '/import?mode=replace', document)).json).toMatchObject({ flags: { deleted: 0 } })
+      expect((await send('POST', '/import', document)).json).toMatchObject({ segments: { unchanged: 1 } })
+      for (const [user, value] of [
+        ['user-9999', true],
+        ['user-10000', false],
+      ])
+        expect((await send('GET', `/flags/vip/evaluate?user_id=${user}`)).json).toMatchObject({ value })
+    }
+  },
+)
 
 test('a large flag keeps its values, and the segment of its list gets a valid key', () => {
   const values = Array.from({ length: 5_000 }, (_, index) => `user-${index}@example.com`)

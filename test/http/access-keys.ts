@@ -22,7 +22,7 @@ export async function startGuardedTestbed(settings?: HttpSettings): Promise<Guar
   return withKeys(await startTestbed({ adminKey, ...settings }))
 }
 
-function withKeys<Bed extends Testbed>(bed: Bed): Bed & GuardedTestbed {
+export function withKeys<Bed extends Testbed>(bed: Bed): Bed & GuardedTestbed {
   return {
     ...bed,
     async makeKey(key) {

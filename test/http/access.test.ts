@@ -1,6 +1,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { roles } from '../../src/base/roles.ts'
 import type { Access } from '../../src/http/access/access.ts'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createNewTestbed } from './testbed.ts'
 
@@ -112,6 +113,7 @@ const confinements = [
 
 test.each(roles)(
   'a key with the role %s reaches the routes of its role in its namespaces and environments',
+  heavy,
   async (role) => {
     const { makeKey, as } = await createGuardedTestbed()
     for (const confinement of confinements) {

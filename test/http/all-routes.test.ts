@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createTestbed } from './testbed.ts'
 
 interface Operation {
@@ -16,7 +17,7 @@ async function listRoutes() {
   return { ...bed, routes }
 }
 
-test('a starting node answers only requests about itself', async () => {
+test('a starting node answers only requests about itself', heavy, async () => {
   const { send, node, routes } = await listRoutes()
   node.ready = 'waiting for discovery'
   const answered: string[] = []

@@ -1,9 +1,10 @@
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
 
-test('no response that depends on a key may be stored by a shared cache, rejected ones included', async () => {
+test('no response that depends on a key may be stored by a shared cache, rejected ones included', heavy, async () => {
   const { as, routes } = await createGuardedTestbed()
   await as(adminKey, 'PUT', '/flags/a', { enabled: true })
   await as(adminKey, 'PUT', '/segments/a', {})

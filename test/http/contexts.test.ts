@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createNewTestbed, createTestbed, type Testbed } from './testbed.ts'
 
 /* How the routes that evaluate read the values of a context, and what they say about a probable mistake. */
@@ -187,6 +188,7 @@ const evaluations: [name: string, ask: (bed: Testbed, query: string) => ReturnTy
 
 test.each(evaluations)(
   '%s uses the default environment if no flag has the requested one, and adds a warning',
+  heavy,
   async (_, ask) => {
     const bed = await createNewTestbed()
     await bed.send('POST', '/flags', { key: 'f', enabled: true, environments: { prod: {} } })

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { adminKey } from './access-keys.ts'
 import { createNode, proposed, rollout } from './protected-node.ts'
 
-test('a key for one environment lists its freezes and the patterns for keys, and sees no authors', async () => {
+test('a key for one environment lists its freezes and the patterns for keys, and sees no authors', heavy, async () => {
   const { as, makeKey } = await createNode()
   const included = Array.from({ length: 5_500 }, (_, i) => `${i}`.padEnd(200, 'x'))
   await as(adminKey, 'PUT', '/segments/long', { included })

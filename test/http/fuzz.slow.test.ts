@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { anyCharacter } from '../base/any-character.ts'
+import { inputCount } from '../support/input-count.ts'
 import { createTestbed } from './testbed.ts'
 
 const names = ['a', 'b', 'constructor', '__proto__', 'a/b', '', '%', '\u0000', 'ü', 'x'.repeat(129)]
@@ -111,7 +112,7 @@ test('no request causes an internal error, and every rejection is a problem docu
       const rejection = response.json() as { code?: string; errorCode?: string }
       expect(rejection.code ?? rejection.errorCode).toMatch(/^[A-Z_]+$/)
     }),
-    { numRuns: 500 },
+    { numRuns: inputCount(500) },
   )
   expect(log.filter((line) => Number(line.level) >= 50)).toEqual([])
 })

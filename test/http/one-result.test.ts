@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { EvaluationContext } from '../../src/evaluation/model/model.ts'
+import { inputCount } from '../support/input-count.ts'
 import { createTestbed, type Testbed } from './testbed.ts'
 
 /**
@@ -9,7 +10,7 @@ import { createTestbed, type Testbed } from './testbed.ts'
  */
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
+const numRuns = inputCount()
 
 type Value = string | number | boolean
 type Context = Readonly<Record<string, Value | readonly Value[]>>

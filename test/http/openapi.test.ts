@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { type DocumentedOperation, readOpenApi } from '../../scripts/fuzz-http/openapi-document.ts'
 import { open } from '../../src/http/access/access.ts'
 import { collectRoutes } from '../../src/http/openapi/route-collector.ts'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed, type ReceivedResponse } from './testbed.ts'
 
@@ -202,7 +203,7 @@ function exampleCall({ name, requestBody }: DocumentedOperation): (typeof calls)
   return [name, { body: requestBody?.content['application/json']?.example }]
 }
 
-test('every route answers as the document says, and the document describes every route', async () => {
+test('every route answers as the document says, and the document describes every route', heavy, async () => {
   const { as, routes } = await createGuardedTestbed()
   const api = readOpenApi((await as(adminKey, 'GET', '/openapi.json')).text)
   const byName = new Map(api.operations.map((operation) => [operation.name, operation]))
@@ -251,7 +252,7 @@ test('a route that says neither what it is nor why it is undocumented cannot be 
   await app.close()
 })
 
-test('the document is OpenAPI 3.1, and all that it refers to is there', async () => {
+test('the document is OpenAPI 3.1, and all that it refers to is there', heavy, async () => {
   const { send } = await createTestbed()
   const { text, json, headers } = await send('GET', '/api/v1/openapi.json')
   expect(headers['content-type']).toContain('application/json')
@@ -290,19 +291,23 @@ test('the documentation is a page that takes everything from this node', async (
   }
 })
 
-test('the document says that keys are needed only where they are, and its examples are what it describes', async () => {
-  const [open, keyed] = [await createTestbed(), await createGuardedTestbed()]
-  expect((await open.send('GET', '/openapi.json')).text).not.toContain('"security')
-  const { text } = await keyed.send('GET', '/openapi.json')
-  expect(text).toContain('"securitySchemes"')
-  expect(text).not.toContain('/mesh/bulk')
-  const api = readOpenApi(text)
-  const withBody = api.operations.filter(({ requestBody }) => requestBody?.content['application/json'])
-  expect(withBody.length).toBeGreaterThan(12)
-  for (const { name, requestBody } of withBody) {
-    const { example, schema } = requestBody?.content['application/json'] ?? {}
-    if (name.endsWith('/rollback')) continue
-    expect([name, example]).toEqual([name, expect.anything()])
-    expect([name, schema && api.faultIn(schema, example)]).toEqual([name, ''])
-  }
-})
+test(
+  'the document says that keys are needed only where they are, and its examples are what it describes',
+  heavy,
+  async () => {
+    const [open, keyed] = [await createTestbed(), await createGuardedTestbed()]
+    expect((await open.send('GET', '/openapi.json')).text).not.toContain('"security')
+    const { text } = await keyed.send('GET', '/openapi.json')
+    expect(text).toContain('"securitySchemes"')
+    expect(text).not.toContain('/mesh/bulk')
+    const api = readOpenApi(text)
+    const withBody = api.operations.filter(({ requestBody }) => requestBody?.content['application/json'])
+    expect(withBody.length).toBeGreaterThan(12)
+    for (const { name, requestBody } of withBody) {
+      const { example, schema } = requestBody?.content['application/json'] ?? {}
+      if (name.endsWith('/rollback')) continue
+      expect([name, example]).toEqual([name, expect.anything()])
+      expect([name, schema && api.faultIn(schema, example)]).toEqual([name, ''])
+    }
+  },
+)

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createTestbed } from './testbed.ts'
 
 const many = Array.from({ length: 1_001 }, (_, index) => ({ key: `m${index}`, enabled: true }))
 
-test('a dry run shows deletions first, and counts the changes that it leaves out', async () => {
+test('a dry run shows deletions first, and counts the changes that it leaves out', heavy, async () => {
   const { send } = await createTestbed()
   await send('POST', '/import', { flags: [...many, { key: 'zz-billing', enabled: true }] })
   const owned = many.map((flag) => ({ ...flag, owner: 'shop' }))

@@ -3,6 +3,7 @@ import { failingNetworksMax, failuresPerMinuteMax } from '../../src/base/limits.
 import { createCallers } from '../../src/http/access/callers.ts'
 import { createLogins } from '../../src/http/access/logins.ts'
 import { RateWindows } from '../../src/http/access/rate-limit.ts'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
 
@@ -114,7 +115,7 @@ test('repeated requests with a revoked key are rejected and do not block the add
   expect((await as(adminKey, 'GET', '/flags')).status).toBe(200)
 })
 
-test('a million distinct keys from a million addresses leave nothing behind but a bounded count', () => {
+test('a million distinct keys from a million addresses leave nothing behind but a bounded count', heavy, () => {
   const windows = new RateWindows(failingNetworksMax)
   for (let i = 0; i < 1_000_000; i++) windows.of(`10.${i}`).use(start)
   expect(windows.size).toBe(failingNetworksMax)

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises'
 import type { InjectOptions } from 'fastify'
 import { expect, test } from 'vitest'
 import type { NewApiKey } from '../../src/catalog/access/api-keys.ts'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 import { contextBody, fixed, type Named, pathOf, type Sent } from './example-requests.ts'
 import { type Content, contents, hidden, type Kind, kinds, rights, rightsAsMarkdown } from './rights.ts'
@@ -151,6 +152,7 @@ async function secretOf(credential: Credential, { as, makeKey, catalog }: Guarde
 
 test.each<Credential>([...kinds, 'expired key', 'revoked key'])(
   '%s: every request is answered as the table of rights says',
+  heavy,
   async (credential) => {
     const bed = await createGuardedTestbed()
     const planted = await plant(bed)

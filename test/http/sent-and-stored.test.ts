@@ -1,9 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { documents } from '../evaluation/arbitraries.ts'
+import { heavy } from '../support/heavy.ts'
+import { inputCount } from '../support/input-count.ts'
 import { createTestbed } from './testbed.ts'
 
-const numRuns = Math.max(200, Number(process.env.FLAGS_FUZZ_RUNS ?? 0))
+const numRuns = inputCount(200)
 const ofServer = ['namespace', 'version', 'createdAt', 'updatedAt', 'updatedBy']
 const withDefault = ['type', 'enabled', 'variations', 'offVariation', 'fallthrough']
 
@@ -45,7 +47,7 @@ function withWeights({ rolloutPercentage, ...sent }: Settings, ignored: readonly
   return { ...sent, fallthrough: { ...Object.fromEntries(kept), rollout } }
 }
 
-test('GET returns what POST, PUT and PATCH have sent, if they were accepted', async () => {
+test('GET returns what POST, PUT and PATCH have sent, if they were accepted', heavy, async () => {
   const { send } = await createTestbed()
   const accepted = { POST: 0, PUT: 0, PATCH: 0 }
   const drawn = documents.chain(({ flags, segments }) =>

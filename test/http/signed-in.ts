@@ -3,7 +3,8 @@ import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { createSessions } from '../../src/features/sign-in/sessions.ts'
 import { createSeals } from '../../src/http/access/seals.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
-import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
+import { adminKey, type GuardedTestbed, withKeys } from './access-keys.ts'
+import { createTestbed } from './testbed.ts'
 
 /** Settings of a node with sign-in. No provider is running, because sessions need none. */
 export const signIn = {
@@ -37,9 +38,11 @@ export interface PeopleTestbed extends GuardedTestbed {
   readonly session: ReturnType<typeof sessionsOf>
 }
 
+const peopleSettings = Object.freeze({ adminKey, signIn, meshKeyring: signInMeshKeyring })
+
 /** Creates a node that gives the group `staff` the role `write`, and `admins` the role `admin`. */
 export async function createPeopleTestbed(): Promise<PeopleTestbed> {
-  const bed = await createGuardedTestbed({ signIn, meshKeyring: signInMeshKeyring })
+  const bed = withKeys(await createTestbed(peopleSettings))
   const actor = { id: 'admin', name: 'admin', from: 'test' }
   await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'staff', role: 'write' }, { actor })
   await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, { actor })

@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, test, vi } from 'vitest'
 import type { App } from '../../src/http/types.ts'
+import { heavy } from '../support/heavy.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 
 const hourMs = 60 * 60_000
@@ -88,7 +89,7 @@ test.each([
   ['another signature', (url: string) => url.replace(/.{22}$/, 'A'.repeat(22))],
   ['no shape', (url: string) => url.replace(/token=.*/, 'token=x')],
   ['two of them', (url: string) => `${url}&${url.slice(url.indexOf('token='))}`],
-])('a token with %s gives no access and does not block the address', async (_name, forge) => {
+])('a token with %s gives no access and does not block the address', heavy, async (_name, forge) => {
   const bed = await createGuardedTestbed()
   const [secret, other] = [await bed.makeKey({ role: 'evaluate' }), await bed.makeKey({ role: 'evaluate' })]
   const forged = forge(await streamUrl(bed, secret), await streamUrl(bed, other))
@@ -118,9 +119,9 @@ test.each(['', 'resumed'])(
       seen += text
     })
     if (!resumed) await write()
-    await expect.poll(() => seen, { timeout: 20_000 }).toContain('"vip"')
+    await expect.poll(() => seen).toContain('"vip"')
     await bed.as(adminKey, 'POST', '/flags', { key: 'last' })
-    await expect.poll(() => seen, { timeout: 20_000 }).toContain('"last"')
+    await expect.poll(() => seen).toContain('"last"')
     expect(seen).not.toMatch(/example\.org|beta-testers|variations/)
   },
 )

@@ -56,13 +56,13 @@ export interface ReceivedResponse {
   readonly json: unknown
 }
 
-/** Idle APIs of a test file, by their admin key and whether their port is open. */
+/** Idle APIs of a test file, by their settings and whether their port is open. */
 const idle = { file: '', apis: new Map<string, Testbed[]>() }
 
 /**
  * Returns the API with an empty catalog. Registering its routes takes 50 ms of processor time, so an API with common
  * settings is used again by the next test of the file. Its caches, meters and limits then continue: tests of these
- * call `createNewTestbed`.
+ * call `createNewTestbed`. Settings count as common if they have at most an admin key, or are a frozen constant.
  */
 export function createTestbed(settings: HttpSettings = {}, more?: TestbedDeps): Promise<Testbed> {
   return reuse(settings, more, false)
@@ -82,9 +82,9 @@ export async function startTestbed(settings: HttpSettings = {}, more?: TestbedDe
 }
 
 async function reuse(settings: HttpSettings, more: TestbedDeps | undefined, isOpen: boolean): Promise<Testbed> {
-  const { adminKey, ...others } = settings
-  if (more || Object.keys(others).length > 0) return createNewTestbed(settings, more)
-  const api = (await idleApis(adminKey, isOpen)).pop() ?? (await createNewTestbed(settings, {}, () => undefined))
+  const isCommon = Object.isFrozen(settings) || Object.keys(settings).every((name) => name === 'adminKey')
+  if (more || !isCommon) return createNewTestbed(settings, more)
+  const api = (await idleApis(settings, isOpen)).pop() ?? (await createNewTestbed(settings, {}, () => undefined))
   const { server } = api.app
   let hasListened = server.listening
   const note = () => {
@@ -96,13 +96,13 @@ async function reuse(settings: HttpSettings, more: TestbedDeps | undefined, isOp
     // The test has closed the API.
     if (hasListened && !server.listening) return
     await clear(api)
-    const apis = await idleApis(adminKey, server.listening)
+    const apis = await idleApis(settings, server.listening)
     apis.push(api)
   })
   return api
 }
 
-async function idleApis(adminKey: string | undefined, isOpen: boolean): Promise<Testbed[]> {
+async function idleApis(settings: HttpSettings, isOpen: boolean): Promise<Testbed[]> {
   const file = expect.getState().testPath ?? ''
   if (idle.file !== file) {
     const old = [...idle.apis.values()].flat()
@@ -110,7 +110,7 @@ async function idleApis(adminKey: string | undefined, isOpen: boolean): Promise<
     idle.apis.clear()
     await Promise.all(old.map(({ app }) => app.close()))
   }
-  const name = `${isOpen} ${adminKey}`
+  const name = `${isOpen} ${JSON.stringify(settings)}`
   const apis = idle.apis.get(name) ?? []
   idle.apis.set(name, apis)
   return apis
@@ -123,6 +123,8 @@ async function clear({ catalog, replica, usage, node, frames, log }: Testbed): P
   replica.pretendPeers([])
   catalog.onForgotten(replica.forgetAll())
   Object.assign(node, { ready: null, storage: null, isolated: false, members: [] })
+  const counts: Record<string, number> = catalog.policies.counts
+  for (const name of Object.keys(counts)) counts[name] = 0
   frames.length = 0
   log.length = 0
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { heavy } from '../support/heavy.ts'
 import { createNewTestbed, type Testbed } from './testbed.ts'
 
 async function createWithProduction(): Promise<Testbed> {
@@ -23,7 +24,7 @@ test.each([
   ['a GO Feature Flag provider', 'POST', '/v1/flag/configuration?', {}],
   ['a flagd provider', 'GET', '/export?format=flagd&', undefined],
   ['the OpenFeature CLI', 'GET', '/openfeature/v0/manifest?', undefined],
-] as const)('a misspelled environment of %s is a warning and a hint', async (_, method, url, body) => {
+] as const)('a misspelled environment of %s is a warning and a hint', heavy, async (_, method, url, body) => {
   const bed = await createWithProduction()
   await bed.send(method, `${url}environment=production`, body)
   expect(await hintsOf(bed)).toEqual([])

@@ -1,13 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { documents } from '../evaluation/arbitraries.ts'
+import { inputCount } from '../support/input-count.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from './access-keys.ts'
 import { fixed, pathOf } from './example-requests.ts'
 import { rights } from './rights.ts'
 import type { ReceivedResponse } from './testbed.ts'
 
 /** Enough for different documents, and fast enough for each run of the tests. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 3)
+const numRuns = inputCount(3)
 
 interface Document {
   readonly key: string

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
 import { evaluationStepsMax } from '../../src/base/limits.ts'
 import { FlagsClient } from '../../src/sdk/index.ts'
+import { heavy } from '../support/heavy.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed, startGuardedTestbed } from './access-keys.ts'
 import type { ReceivedResponse, Testbed } from './testbed.ts'
@@ -119,7 +120,7 @@ const cases: readonly Case[] = [
   },
 ]
 
-test.each(cases)('all ways name the same reason for $name', async ({ others = [], segments = [], ...given }) => {
+test.each(cases)('all ways name the same reason for $name', heavy, async ({ others = [], segments = [], ...given }) => {
   const bed = await createGuardedTestbed()
   const send = asAdmin(bed)
   const { single, preview, batch, dryRun } = given.verdicts

@@ -11,11 +11,12 @@ import { Seal } from '../../src/mesh/transport/seal.ts'
 import { unknownHost } from '../support/cluster/hosts-file.ts'
 import { seen, untilAllSee } from '../support/cluster/loopback-network.ts'
 import { untilTrue } from '../support/cluster/until.ts'
+import { heavy } from '../support/heavy.ts'
 import { networkOf } from './network-of.ts'
 
 const keyring = parseKeyring(Buffer.alloc(32, 1).toString('base64'))
 
-test('32 nodes that start together find each other by multicast, with a key', async (context) => {
+test('32 nodes that start together find each other by multicast, with a key', heavy, async (context) => {
   const multicast = { host: '239.255.70.71', port: await freeUdpPort() }
   const net = networkOf(context, { multicast, keyring })
   const nodes = await Promise.all(Array.from({ length: 32 }, () => net.open()))

@@ -12,6 +12,7 @@ import {
 import { createSwimNode } from '../../src/mesh/membership/swim-node.ts'
 import { formatAddress, parseAddress } from '../../src/mesh/transport/address.ts'
 import { anyCharacter } from '../base/any-character.ts'
+import { inputCount } from '../support/input-count.ts'
 
 const update: SwimUpdate = {
   host: '10.0.0.1:7946',
@@ -98,7 +99,7 @@ test('random bytes and mutations of real messages never throw, and only whole me
         else expect(data.seq).toBeGreaterThanOrEqual(0)
       }
     }),
-    { numRuns: 2_000 },
+    { numRuns: inputCount(2_000) },
   )
 })
 

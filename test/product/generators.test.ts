@@ -7,6 +7,7 @@ import { commandLines, rulesetCommandLines } from '../support/generators/command
 import { furtherCommandLines } from '../support/generators/further-options.ts'
 import { requests } from '../support/generators/requests.ts'
 import { isRequest } from '../support/generators/steps.ts'
+import { heavy } from '../support/heavy.ts'
 
 /** Operations with a body that store no flags, keys or settings: they evaluate, count, preview or sign in. */
 const readingOperations = /^\w+ \/(evaluate|edge|ofrep|whatif|track|usage|stream|login|sign-in|mesh\/bulk)\b/
@@ -39,7 +40,7 @@ test('every command that writes has a generator', () => {
 /** They select the node, the output or the confirmation. Previews add `--dry-run`. */
 const neutralOptions = ['--url', '--profile', '--output', '--json', '--yes', '--dry-run']
 
-test('every option of the commands that change flags is generated', () => {
+test('every option of the commands that change flags is generated', heavy, () => {
   const program = createProgram({}, recordingTerminal().terminal)
   const missing = Object.entries(rulesetCommandLines).flatMap(([name, generator]) => {
     const command = name

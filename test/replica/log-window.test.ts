@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { SimNode } from '../simulator/sim-node.ts'
 import { Simulation } from '../simulator/simulation.ts'
 import { put } from '../simulator/workload.ts'
+import { heavy } from '../support/heavy.ts'
 
 const entriesMax = 20
 const hourMs = 3_600_000
@@ -50,20 +51,24 @@ test('an entry that was cut off does not come and go: nodes that agree give each
   for (const node of simulation.nodes) expect(logOf(node)).toHaveLength(entriesMax)
 })
 
-test('what was cut off leaves the disks with the next full hour, and does not come back with a restart before it', () => {
-  const simulation = new Simulation({ seed: 13, nodes: 2, node: { logEntriesMax: entriesMax } })
-  const [a, b] = simulation.nodes as [SimNode, SimNode]
-  simulation.run(2_000)
-  log(simulation, [a, b], 'entry', 2 * entriesMax)
-  simulation.run(1_000)
-  expect(a.disk.durable().size).toBeGreaterThan(entriesMax)
-  simulation.crash(a)
-  simulation.start(a)
-  simulation.converge()
-  expect(logOf(a)).toHaveLength(entriesMax)
-  simulation.run(hourMs)
-  for (const node of [a, b]) expect([...node.disk.durable().keys()].sort()).toEqual(logOf(node))
-})
+test(
+  'what was cut off leaves the disks with the next full hour, and does not come back with a restart before it',
+  heavy,
+  () => {
+    const simulation = new Simulation({ seed: 13, nodes: 2, node: { logEntriesMax: entriesMax } })
+    const [a, b] = simulation.nodes as [SimNode, SimNode]
+    simulation.run(2_000)
+    log(simulation, [a, b], 'entry', 2 * entriesMax)
+    simulation.run(1_000)
+    expect(a.disk.durable().size).toBeGreaterThan(entriesMax)
+    simulation.crash(a)
+    simulation.start(a)
+    simulation.converge()
+    expect(logOf(a)).toHaveLength(entriesMax)
+    simulation.run(hourMs)
+    for (const node of [a, b]) expect([...node.disk.durable().keys()].sort()).toEqual(logOf(node))
+  },
+)
 
 /** Writes entries at alternating nodes, 20 ms apart. */
 function log(simulation: Simulation, nodes: readonly SimNode[], name: string, count: number): void {

@@ -7,6 +7,7 @@ import { RegisterMap } from '../../src/crdt/register-map.ts'
 import { noStamp, type Stamp } from '../../src/crdt/stamp.ts'
 import { NewestWindow } from '../../src/replica/newest-window.ts'
 import type { Retention } from '../../src/replica/retention.ts'
+import { inputCount } from '../support/input-count.ts'
 
 type Limits = Pick<Retention, 'newestMax' | 'newestBytesMax'>
 
@@ -40,7 +41,7 @@ test('so many of the newest entries are kept, and of these so many bytes, whatev
       const parts = [...kept(records.slice(middle), most), ...kept(records.slice(0, middle), most)]
       expect(kept(parts, most)).toEqual(expected)
     }),
-    { numRuns: 500 },
+    { numRuns: inputCount(500) },
   )
 })
 

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'

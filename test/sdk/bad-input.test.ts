@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { IdleTimeout } from '../../src/sdk/connection/idle-timeout.ts'
 import type { FlagsClient, FlagsClientError } from '../../src/sdk/index.ts'
+import { heavy } from '../support/heavy.ts'
 import { rulesetOf, scriptedNode, streamOf } from './scripted-node.ts'
 import { connect } from './testbed.ts'
 
@@ -43,7 +44,7 @@ test.each([
   expect(client.status).toMatchObject({ state: 'ready', error: undefined })
 })
 
-test('a stream with an event of 70 MB is given up, and the node is asked now and then instead', async () => {
+test('a stream with an event of 70 MB is given up, and the node is asked now and then instead', heavy, async () => {
   const { fetch, asked } = scriptedNode({
     ruleset: [rulesetOf('a', 'old'), rulesetOf('b', 'new')],
     stream: [streamOf(greeting, `event: change\ndata: ${'x'.repeat(70_000_000)}`)],
@@ -71,7 +72,7 @@ test('a stream that never brings anything is given up after 5 s, and the node is
   expect(asked.length).toBeLessThan(25)
 })
 
-test('a program that was held up reads what came meanwhile, and blames no node', async () => {
+test('a program that was held up reads what came meanwhile, and blames no node', heavy, async () => {
   vi.useRealTimers()
   const idleTimeout = new IdleTimeout(new AbortController().signal)
   idleTimeout.wait(10)

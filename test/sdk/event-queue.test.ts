@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { EventQueue } from '../../src/sdk/reports/event-queue.ts'
 import { ExposureQueue } from '../../src/sdk/reports/exposure-queue.ts'
+import { heavy } from '../support/heavy.ts'
 
 const at = '2026-06-01T00:00:00.000Z'
 
@@ -30,7 +31,7 @@ test('more exposures than there are marks keep their flags', () => {
   expect(flags).toEqual(Array.from({ length: 100 }, (_, i) => `flag-${i}`))
 })
 
-test('300,000 subjects can wait, and the oldest are dropped and counted beyond 64 MB', () => {
+test('300,000 subjects can wait, and the oldest are dropped and counted beyond 64 MB', heavy, () => {
   let dropped = 0
   const queue = new ExposureQueue((count) => {
     dropped += count

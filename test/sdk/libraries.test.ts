@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FlagsClient } from '../../src/sdk/index.ts'
 import { context, documents } from '../evaluation/arbitraries.ts'
+import { inputCount } from '../support/input-count.ts'
 
 // This file must not import the server, which loads all libraries.
 
@@ -26,6 +27,6 @@ test('a client loads the libraries of a ruleset before it uses it', async () => 
       for (const key of client.keys())
         expect(client.evaluate(key, { ...asked }).errorDetails ?? '').not.toContain('was not loaded')
     }),
-    { numRuns: 300 },
+    { numRuns: inputCount(300) },
   )
 })

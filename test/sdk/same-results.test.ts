@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import type { RegisterChange } from '../../src/base/register.ts'
@@ -11,13 +13,14 @@ import {
 import { splitFlag, splitSegment } from '../../src/evaluation/ruleset/registers.ts'
 import type { FlagsClient } from '../../src/sdk/index.ts'
 import { context, documents, environmentNames } from '../evaluation/arbitraries.ts'
+import { inputCount } from '../support/input-count.ts'
 import { connect, type ListeningTestbed, startTestbed, until } from './testbed.ts'
 
 /**
  * Each run compares four flags and four contexts in four environments for two clients. `npm run test:fuzz` compares
  * 10,000 results. A failure prints the seed and the path to replay it.
  */
-const numRuns = Math.min(Number(process.env.FLAGS_FUZZ_RUNS ?? 10), 120)
+const numRuns = Math.min(inputCount(), 120)
 const instantMs = fc.integer({ min: Date.UTC(2025, 11), max: Date.UTC(2026, 8) })
 let writtenAtMs = Date.UTC(2026, 8)
 const keys = ['f0', 'f1', 'f2', 'f3']

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { peerWaitMs, turnWaitMs } from '../../src/base/limits.ts'
+import { heavy } from '../support/heavy.ts'
 import type { SimNode } from './sim-node.ts'
 import { Simulation } from './simulation.ts'
 import { Increments, runTurnChaos } from './turn-chaos.ts'
@@ -7,7 +8,7 @@ import { Increments, runTurnChaos } from './turn-chaos.ts'
 test.each([
   { nodes: 3, seed: 1 },
   { nodes: 5, seed: 2 },
-])('$nodes nodes end every write in time during faults, and lose none afterwards', ({ nodes, seed }) => {
+])('$nodes nodes end every write in time during faults, and lose none afterwards', heavy, ({ nodes, seed }) => {
   const { struck, written, incomplete } = runTurnChaos(seed, nodes, 60_000)
   expect([...struck.keys()]).toEqual(expect.arrayContaining(['crash', 'pause', 'loss', 'partition']))
   expect(incomplete).toBeGreaterThan(0)

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import { noNotes, type RegisterStore } from '../../src/replica/ports.ts'
 import { anyCharacter } from '../base/any-character.ts'
+import { inputCount } from '../support/input-count.ts'
 import { notesAt, plain, recordOf, stampAt } from './records.ts'
 
 /** The location of a store's data. */
@@ -149,7 +150,7 @@ function acceptDurability(name: string, place: () => StorePlace): void {
           await store.close()
         },
       ),
-      { numRuns: 4 },
+      { numRuns: inputCount(4) },
     )
   })
 }

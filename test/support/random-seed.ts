@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { inputCount } from './input-count.ts'
 
 /**
  * The seed of all random test data. `npm test` always uses the same one, so that a failure comes from a change and not
@@ -6,4 +7,4 @@ import fc from 'fast-check'
  */
 export const randomSeed = Number(process.env.FUZZ_SEED)
 
-fc.configureGlobal({ seed: randomSeed })
+fc.configureGlobal({ seed: randomSeed, numRuns: inputCount() })

@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { prepareFlagd } from '../../src/features/flagd/prepare-flagd.ts'
 import { adminKey, createGuardedTestbed } from '../http/access-keys.ts'
 import { createNewTestbed } from '../http/testbed.ts'
+import { heavy } from '../support/heavy.ts'
 
 const fetches = [
   ['unleash', 'GET', '/api/client/features', 'Unleash'],
@@ -12,6 +13,7 @@ const fetches = [
 
 test.each(fetches)(
   'a percentage that SDKs of %s cannot evaluate comes with a warning and its solution',
+  heavy,
   async (algorithm, method, path, server) => {
     const node = await createNewTestbed()
     const warningsOf = async (request: Parameters<typeof node.send>) => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { createNewTestbed } from '../http/testbed.ts'
+import { heavy } from '../support/heavy.ts'
 
 const needing = (key: string, flag: string) => ({ key, enabled: true, prerequisites: [{ flag, variations: ['on'] }] })
 const forSegment = (key: string, segment: string) => ({
@@ -40,7 +41,7 @@ test.each([
   ['PATCH', '/segments/beta', ['banner'], { if: isNew }],
   ['PUT', '/segments/beta', ['banner'], beta],
   ['POST', '/import', ['banner'], { flags: [], segments: [beta] }],
-] as const)('%s %s warns once that SDKs lose the dependents %j', async (method, path, lost, body) => {
+] as const)('%s %s warns once that SDKs lose the dependents %j', heavy, async (method, path, lost, body) => {
   const { received, lossesOf } = await start()
   const before = await received()
   expect(await lossesOf(method, path, body)).toEqual([lost.join(', ')])

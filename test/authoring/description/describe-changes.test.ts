@@ -3,8 +3,9 @@ import { expect, test } from 'vitest'
 import { changeText, describeChanges } from '../../../src/authoring/description/describe-changes.ts'
 import { sameJson } from '../../../src/evaluation/model/values/same-json.ts'
 import { normalized, versions, withoutEmptyEnvironments } from '../../evaluation/changed-definitions.ts'
+import { inputCount } from '../../support/input-count.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 50)
+const numRuns = inputCount()
 const companies = (...values: unknown[]) => ({
   key: 'beta',
   rules: [{ id: 'companies', if: { attribute: 'company', op: 'in', values }, serve: { variation: 'on' } }],

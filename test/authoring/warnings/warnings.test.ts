@@ -6,8 +6,9 @@ import type { Condition } from '../../../src/evaluation/model/model.ts'
 import { joinPath } from '../../../src/evaluation/model/values/well-formed.ts'
 import { context, documents } from '../../evaluation/arbitraries.ts'
 import { othersIn, rulesetOf } from '../../evaluation/testbed.ts'
+import { inputCount } from '../../support/input-count.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
+const numRuns = inputCount()
 
 /** Flags with own variations have the type json, which accepts all values. */
 const flagOf = (more: object) =>

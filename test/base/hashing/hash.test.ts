@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import murmur from 'murmurhash3js-revisited'
 import { expect, test } from 'vitest'
 import { HashedSuffixes, murmur32, murmur32Bytes, murmur32Joined } from '../../../src/base/hashing/hash.ts'
+import { inputCount } from '../../support/input-count.ts'
 import vectors from '../../support/vectors/murmur3-x86-32.json' with { type: 'json' }
 import { anyCharacter } from '../any-character.ts'
 
@@ -31,7 +32,7 @@ test('a string hashes as its UTF-8 bytes, for every script and seed, and like an
         expect(murmur32Joined(input.slice(0, at), input.slice(at), seed)).toBe(hash)
       }
     }),
-    { numRuns: 500 },
+    { numRuns: inputCount(500) },
   )
 })
 

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import murmur from 'murmurhash3js-revisited'
 import { expect, test } from 'vitest'
 import { murmur128Half } from '../../../src/base/hashing/murmur128.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 test('murmur3_x86_128 agrees with another implementation, for every length of the tail', () => {
   const bytes = fc.oneof(fc.uint8Array({ maxLength: 48 }), fc.uint8Array({ minLength: 100, maxLength: 3_000 }))
@@ -14,6 +15,6 @@ test('murmur3_x86_128 agrees with another implementation, for every length of th
       const hex = [high, low].map((half) => half.toString(16).padStart(8, '0')).join('')
       expect(hex).toBe(murmur.x86.hash128(input).slice(0, 16))
     }),
-    { numRuns: 1_000 },
+    { numRuns: inputCount(1_000) },
   )
 })

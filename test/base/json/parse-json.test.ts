@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseJson } from '../../../src/base/json/parse-json.ts'
+import { heavy } from '../../support/heavy.ts'
 
 /** Objects that begin like the first one, and whose other name has an escape. Node.js 26 returns the first name. */
 const alike = [
@@ -36,7 +37,7 @@ test('of a name that repeats with other escapes, the last value counts', () => {
   expect(parseJson('{"\\u0061": 1, "a": 2}')).toEqual({ a: 2 })
 })
 
-test('a text that nests deeper than the stack has a value', () => {
+test('a text that nests deeper than the stack has a value', heavy, () => {
   const levels = 100_000
   let value = parseJson(`${'{"\\n":'.repeat(levels)}1${'}'.repeat(levels)}`)
   for (let level = 0; level < levels; level++) value = (value as Record<string, unknown>)['\n']

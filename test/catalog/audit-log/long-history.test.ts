@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { compression } from '../../../src/node/compression.ts'
+import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 
 const options = { actor: { id: 'test', name: 'test', from: '' } }
@@ -21,7 +22,7 @@ async function createHistory() {
   return { catalog, counts, imported, importedMs }
 }
 
-test('a past export reads each entry of a changed flag once, and none of other flags', async () => {
+test('a past export reads each entry of a changed flag once, and none of other flags', heavy, async () => {
   const { catalog, counts, imported, importedMs } = await createHistory()
   expect(await catalog.exportAt(importedMs)).toEqual(imported)
   // Also the creation of the flag, and the oldest entry for the start of the log.

@@ -4,6 +4,7 @@ import { runAtOnce } from '../../../src/base/pauses/steps.ts'
 import { type PastDeps, rulesetAt } from '../../../src/catalog/audit-log/past-ruleset.ts'
 import { flagModelOf, segmentModelOf } from '../../../src/catalog/model/resource-model.ts'
 import type { Flag, Segment } from '../../../src/evaluation/model/model.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { createTestMesh, type TestNode } from '../testbed.ts'
 
 const ns = 'default'
@@ -160,7 +161,7 @@ test('the log restores the flag and segment of any time', async () => {
         if (then.flag) expect(comparable(past.segment(ns, 'beta'))).toEqual(comparable(then.segment))
       }
     }),
-    { numRuns: 20 },
+    { numRuns: inputCount(20) },
   )
 })
 

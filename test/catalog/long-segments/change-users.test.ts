@@ -2,6 +2,8 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { charactersOf, newListsMax, withOrderedUsers, withUsers } from '../../../src/catalog/model/user-lists.ts'
 import { createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const idOf = (index: number) => crypto.randomUUID().slice(0, 29) + String(index).padStart(7, '0')
 const users = Array.from({ length: 5_000 }, (_, index) => idOf(index))
@@ -30,6 +32,7 @@ test.each([
 
 test.each(['PUT', 'PATCH'] as const)(
   'a job that sends the whole list with %s writes only what has changed, and reads the list in its order',
+  heavy,
   async (method) => {
     const { catalog, send } = await createList()
     const edits = [
@@ -64,7 +67,7 @@ test('a replaced list has its users in their order, and loses no part', () => {
         lists = next
       }
     }),
-    { numRuns: 30 },
+    { numRuns: inputCount(30) },
   )
 })
 
@@ -117,6 +120,6 @@ test('the parts of a list have each user once after any change, and fit into reg
         lists = next
       }
     }),
-    { numRuns: 15 },
+    { numRuns: inputCount(15) },
   )
 })

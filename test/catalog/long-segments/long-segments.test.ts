@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { withLongSegments } from '../../../src/catalog/long-segments/long-segments.ts'

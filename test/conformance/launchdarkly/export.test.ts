@@ -6,11 +6,12 @@ import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdar
 import { serverFrameSince } from '../../../src/features/launchdarkly/server-events.ts'
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { documents, sdkContexts } from './arbitraries.ts'
 import { changeOf, connectServerSdk, type LDClient, type LDContext, variationIndex } from './server-sdk.ts'
 import { startStreamServer } from './stream-server.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
+const numRuns = inputCount()
 const scope = { namespace: 'default', environment: 'default' }
 
 let server: Awaited<ReturnType<typeof startStreamServer>>
@@ -64,7 +65,6 @@ test('an SDK of LaunchDarkly evaluates random flags as a node does', async () =>
     }),
     { numRuns },
   )
-  if (process.env.FLAGS_FUZZ_RUNS) console.info({ compared, on })
   expect(compared).toBeGreaterThan(numRuns * 4)
   expect(on).toBeGreaterThan(numRuns / 2)
 })

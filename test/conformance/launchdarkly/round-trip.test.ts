@@ -6,11 +6,12 @@ import { documentParts } from '../../../src/features/launchdarkly/server-events.
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
 import { context, environment } from '../../features/launchdarkly/model/launchdarkly-arbitraries.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { vendorToDocument } from '../../support/vendor-to-document.ts'
 import { createMemorySdk, type ServerDocument } from './memory-sdk.ts'
 import { variationIndex } from './server-sdk.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
+const numRuns = inputCount()
 
 /** Returns what a node serves after an import. */
 async function servedAfterImport(source: object, inEnvironment = 'default'): Promise<ServerDocument> {
@@ -50,7 +51,6 @@ test('an SDK gets the same variations from imported flags as from LaunchDarkly, 
     }),
     { numRuns },
   )
-  if (process.env.FLAGS_FUZZ_RUNS) console.info(counts)
   expect(counts.compared).toBeGreaterThan(numRuns * 8)
   expect(counts.rollouts).toBeGreaterThan(numRuns / 4)
 })

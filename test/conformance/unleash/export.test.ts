@@ -5,12 +5,13 @@ import { type ExportedFeature, exportFeature } from '../../../src/features/unlea
 import { resultOfEvaluation } from '../../../src/features/unleash/model/variant-result.ts'
 import { context, documents } from '../../evaluation/arbitraries.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { states, unleashContexts } from './arbitraries.ts'
 import { specifications } from './specification.ts'
 import { importUnleash } from './unleash-results.ts'
 import { createUnleashClient } from './unleash-twin.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 50)
+const numRuns = inputCount()
 const scope = { namespace: 'default', environment: 'default' }
 
 beforeEach(() => {

@@ -2,11 +2,12 @@ import fc from 'fast-check'
 import { UnleashClient } from 'unleash-proxy-client'
 import { expect, onTestFinished, test } from 'vitest'
 import { createTestbed } from '../../http/testbed.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { startRealNode } from '../real-node.ts'
 import { states, unleashContexts } from './arbitraries.ts'
 import { createUnleashClient } from './unleash-twin.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 30)
+const numRuns = inputCount()
 
 interface Toggle {
   readonly name: string

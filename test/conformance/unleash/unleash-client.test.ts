@@ -1,12 +1,14 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { UnleashContext } from '../../../scripts/unleash/sdk.ts'
+import { heavy } from '../../support/heavy.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { states, unleashContexts } from './arbitraries.ts'
 import { getVariant, importUnleash, isEnabled } from './unleash-results.ts'
 import { createUnleashClient } from './unleash-twin.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 100)
+const numRuns = inputCount()
 const nowMs = Date.UTC(2026, 2, 1)
 
 beforeEach(() => {
@@ -43,7 +45,7 @@ const variants = [
   { name: 'blue', weight: 334, stickiness: 'default' },
 ]
 
-test.each([1, 7, 25, 50, 99])('a rollout to %i percent enables the same of 5,000 users', (rollout) => {
+test.each([1, 7, 25, 50, 99])('a rollout to %i percent enables the same of 5,000 users', heavy, (rollout) => {
   const parameters = { groupId: 'checkout', rollout: String(rollout), stickiness: 'default' }
   const state = stateOf({ name: 'flexibleRollout', parameters, variants })
   const ruleset = importUnleash(state)

@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest'
+// @module-tag heavy
+
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { adminKey } from '../../http/access-keys.ts'
 import { createPeopleTestbed, type PeopleTestbed } from '../../http/signed-in.ts'
 import { failOnce, openPage } from './open-page.ts'
@@ -121,9 +123,12 @@ test('a late approval of a schedule says that it takes effect immediately', asyn
 })
 
 test('the proposal of a release shows its plan, and the stop that it ends', async () => {
+  // The plan moves by the time that the proposal has waited, so the clock stands still.
+  vi.setSystemTime(Date.now())
+  onTestFinished(() => void vi.useRealTimers())
   const node = await createNode()
   await node.as(adminKey, 'PATCH', '/flags/checkout?environment=production&hold=true&reason=slow', { enabled: false })
-  const schedule = [{ at: '2099-01-01T09:00:30Z', weights: split(100).rollout.weights }]
+  const schedule = [{ at: new Date('2099-01-01T09:00:30').toISOString(), weights: split(100).rollout.weights }]
   const guards = [JSON.parse('{"event": "error", "against": "off", "then": "off"}')]
   const path = await propose(node, {
     enabled: true,

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { createTestbed } from '../../http/testbed.ts'
 import { livePeer } from '../../support/in-memory/node-view.ts'
@@ -10,7 +12,7 @@ const weights = (on: number) => [
 const soon = new Date(Date.now() + 3_600_000).toISOString()
 const schedule = [
   { at: soon, weights: weights(60) },
-  { at: '2099-01-01T09:00:00Z', weights: weights(80) },
+  { at: new Date('2099-01-01T09:00:00').toISOString(), weights: weights(80) },
 ]
 const running = { key: 'checkout', enabled: true, fallthrough: { rollout: { weights: weights(40), schedule } } }
 

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test, vi } from 'vitest'
 import { adminKey } from '../../http/access-keys.ts'
 import { createPeopleTestbed, type PeopleTestbed } from '../../http/signed-in.ts'

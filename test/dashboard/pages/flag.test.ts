@@ -9,7 +9,7 @@ const weights = (on: number) => [
 
 test('the screen of a flag says who gets it in each environment, and one click selects another', async () => {
   const node = await createTestbed()
-  const schedule = [{ at: '2099-01-01T09:00:00Z', weights: weights(60) }]
+  const schedule = [{ at: new Date('2099-01-01T09:00:00').toISOString(), weights: weights(60) }]
   const production = { enabled: true, fallthrough: { rollout: { weights: weights(40), schedule } } }
   await node.send('POST', '/flags', {
     key: 'checkout',

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { startTestbed } from '../../sdk/testbed.ts'
 import { failOnce, openPage } from './open-page.ts'

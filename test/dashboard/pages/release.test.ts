@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import type { Flag } from '../../../src/evaluation/model/model.ts'
 import { rolloutIn } from '../../../src/evaluation/model/served.ts'

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { createTestbed } from '../../http/testbed.ts'
 import { openPage } from './open-page.ts'

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test, vi } from 'vitest'
 import { adminKey, createGuardedTestbed } from '../../http/access-keys.ts'
 import { createPeopleTestbed } from '../../http/signed-in.ts'

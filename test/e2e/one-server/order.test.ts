@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { below, seededRandom } from '../../../src/base/random.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { randomSeed } from '../../support/random-seed.ts'
 import { hasOrder, type Operation } from './has-order.ts'
 import { call, startService } from './testbed.ts'
@@ -151,6 +152,6 @@ test.each([0, 20])('concurrent callers get the responses of one server from node
     fc.asyncProperty(callers, async (scripts) => {
       await Promise.all([useNewKey(), ...Object.values(subjects).map((subject) => check(subject, scripts))])
     }),
-    { numRuns: Number(process.env.FLAGS_FUZZ_RUNS ?? 12), endOnFailure: true },
+    { numRuns: inputCount(12), endOnFailure: true },
   )
 })

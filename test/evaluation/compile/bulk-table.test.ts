@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { BulkTable } from '../../../src/evaluation/compile/bulk-table.ts'
 import { Decisions } from '../../../src/evaluation/compile/deciding.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { rulesetOf } from '../testbed.ts'
 
 /** Few values, so that comparisons share them and contexts hit their limits. */
@@ -65,6 +66,6 @@ test('a table gives the results of its flags for texts, limits, segments and pre
         }
       }
     }),
-    { numRuns: 40 },
+    { numRuns: inputCount(40) },
   )
 })

@@ -7,6 +7,7 @@ import { seededRandom } from '../../../src/base/random.ts'
 import { parseFlag } from '../../../src/evaluation/compile/check/parse.ts'
 import type { CompiledFlag } from '../../../src/evaluation/compile/compiled-flag.ts'
 import { explanationOf } from '../../../src/evaluation/compile/explain/explanation.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { evaluate, rulesetOf } from '../testbed.ts'
 
 const abc = { a: 1, b: 2, c: 3 }
@@ -138,7 +139,7 @@ test('growing the first weight keeps everyone who was in', () => {
         if (small.evaluate({ targetingKey }, 0).value) expect(large.evaluate({ targetingKey }, 0).value).toBe(true)
       }
     }),
-    { numRuns: 50 },
+    { numRuns: inputCount(50) },
   )
 })
 

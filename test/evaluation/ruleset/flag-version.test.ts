@@ -5,6 +5,7 @@ import { makeStamp } from '../../../src/crdt/stamp.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { changedRegisters, flagRegisterKeys, splitFlag } from '../../../src/evaluation/ruleset/registers.ts'
 import { createRuleset, type RegisterValue } from '../../../src/evaluation/ruleset/ruleset.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const flag: FlagDefinition = {
   key: 'f',
@@ -174,6 +175,6 @@ test('equal versions mean equal flags, for every place and order of the writes',
       check()
       expect(new Set(nodes.map((node) => node.flag()?.version)).size).toBe(1)
     }),
-    { numRuns: 100 },
+    { numRuns: inputCount(100) },
   )
 })

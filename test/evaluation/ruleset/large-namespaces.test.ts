@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { createTestMesh, type TestNode } from '../../catalog/testbed.ts'
 import { createTestbed } from '../../http/testbed.ts'

@@ -9,6 +9,7 @@ import * as grafana from '../../conformance/contracts/grafana.ts'
 import * as pagerduty from '../../conformance/contracts/pagerduty.ts'
 import * as prometheus from '../../conformance/contracts/prometheus.ts'
 import * as sentry from '../../conformance/contracts/sentry.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const read = (message: object | string) =>
   readAlert([Buffer.from(typeof message === 'string' ? message : JSON.stringify(message))])
@@ -85,6 +86,6 @@ test('the scanner reports the values of any document, wherever its parts end', (
       for (let at = 0; at < text.length; at += size) scanner.feed(text.slice(at, at + size))
       expect(found).toEqual(valuesOf(JSON.parse(text), []))
     }),
-    { numRuns: 300 },
+    { numRuns: inputCount(300) },
   )
 })

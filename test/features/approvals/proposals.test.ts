@@ -7,6 +7,7 @@ import { adminKey } from '../../http/access-keys.ts'
 import { createNode, newest, proposed, rollout, served } from '../../http/protected-node.ts'
 import type { PeopleTestbed } from '../../http/signed-in.ts'
 import type { ReceivedResponse } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 import { approvalsOf } from './approvals-of.ts'
 
 const needsApproval = { status: 403, json: { code: 'APPROVAL_REQUIRED' } }
@@ -190,22 +191,26 @@ test('a proposal is outdated when a protected setting or a segment behind it cha
   })
 })
 
-test('a segment cannot change without approval while the approval of a flag that uses it takes effect', async () => {
-  const node = await createNode()
-  const rules = [{ if: { segment: 'beta' }, serve: { variation: 'off' } }]
-  await node.as(adminKey, 'POST', '/segments', { key: 'beta', included: ['u1'] })
-  for (let turns = 0; turns < 30; turns++) {
-    const id = await proposed(node, node.ada, { environments: { production: { rules } } })
-    const approved = node.as(node.bob, 'POST', `/proposals/${id}/approve`)
-    for (let turn = 0; turn < turns; turn++) await setImmediate()
-    const changed = node.as(node.ada, 'PATCH', '/segments/beta', { included: [`u${turns}`, 'everyone'] })
-    const results = [(await approved).status, (await changed).status]
-    expect([`${[200, 403]}`, `${[412, 200]}`], `after ${turns} turns`).toContain(`${results}`)
-    if (results[0] === 412) await node.as(node.ada, 'DELETE', `/proposals/${id}`)
-    const undo = { environments: { production: { rules: null } } }
-    await node.as(adminKey, 'PATCH', '/flags/checkout?emergency=true&reason=test', undo)
-  }
-})
+test(
+  'a segment cannot change without approval while the approval of a flag that uses it takes effect',
+  heavy,
+  async () => {
+    const node = await createNode()
+    const rules = [{ if: { segment: 'beta' }, serve: { variation: 'off' } }]
+    await node.as(adminKey, 'POST', '/segments', { key: 'beta', included: ['u1'] })
+    for (let turns = 0; turns < 30; turns++) {
+      const id = await proposed(node, node.ada, { environments: { production: { rules } } })
+      const approved = node.as(node.bob, 'POST', `/proposals/${id}/approve`)
+      for (let turn = 0; turn < turns; turn++) await setImmediate()
+      const changed = node.as(node.ada, 'PATCH', '/segments/beta', { included: [`u${turns}`, 'everyone'] })
+      const results = [(await approved).status, (await changed).status]
+      expect([`${[200, 403]}`, `${[412, 200]}`], `after ${turns} turns`).toContain(`${results}`)
+      if (results[0] === 412) await node.as(node.ada, 'DELETE', `/proposals/${id}`)
+      const undo = { environments: { production: { rules: null } } }
+      await node.as(adminKey, 'PATCH', '/flags/checkout?emergency=true&reason=test', undo)
+    }
+  },
+)
 
 test('a proposal that lets an environment inherit is outdated when the top level has changed', async () => {
   const node = await createNode()
@@ -358,7 +363,7 @@ test('a person for one namespace cannot see or approve proposals of others', asy
   expect(await node.as(operator, 'POST', `/proposals/${id}/approve`)).toMatchObject({ json: { state: 'applied' } })
 })
 
-test('a proposal for one user of a long segment shows the segment, not its stored part', async () => {
+test('a proposal for one user of a long segment shows the segment, not its stored part', heavy, async () => {
   const node = await createNode()
   const included = Array.from({ length: 13_000 }, (_, index) => `${index}-${'u'.repeat(80)}`)
   await node.as(adminKey, 'POST', '/segments', { key: 'long', included })

@@ -6,8 +6,9 @@ import type { Ruleset } from '../../../src/evaluation/ruleset/ruleset.ts'
 import { createWriteCheck } from '../../../src/features/approvals/write-check.ts'
 import { context, documents } from '../../evaluation/arbitraries.ts'
 import { rulesetOf } from '../../evaluation/testbed.ts'
+import { inputCount } from '../../support/input-count.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 40)
+const numRuns = inputCount()
 const production = { namespace: 'default', environment: 'production', approvals: 1, createdAt: '', createdBy: '' }
 /** Before and after the steps of schedules. */
 const times = [Date.UTC(2026, 3, 1), Date.UTC(2100, 0, 1)]

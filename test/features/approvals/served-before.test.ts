@@ -7,9 +7,10 @@ import type { Flag, FlagDefinition, SegmentDefinition } from '../../../src/evalu
 import { flagReferences } from '../../../src/evaluation/model/references.ts'
 import { ApprovalRequired } from '../../../src/features/approvals/write-check.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { approvalsOf } from './approvals-of.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
+const numRuns = inputCount()
 const actor = { id: 'person:ada', name: 'ada', from: '' }
 const [ns, production] = ['default', 'production']
 

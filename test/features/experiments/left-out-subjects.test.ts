@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { init } from '@launchdarkly/node-server-sdk'
 import { expect, onTestFinished, test } from 'vitest'
 import { LeftOutSubjects } from '../../../src/features/experiments/model/left-out-subjects.ts'

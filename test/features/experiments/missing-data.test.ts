@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { createNewTestbed, type Testbed } from '../../http/testbed.ts'
 

@@ -5,6 +5,7 @@ import { waitingNews } from '../../../src/features/webhooks/news.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { sessionsOf, signIn, signInMeshKeyring } from '../../http/signed-in.ts'
+import { heavy } from '../../support/heavy.ts'
 import { experimentsOf } from '../../support/in-memory/features.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -72,7 +73,7 @@ test('a step needs its interval and its own users, and says what it waits for', 
   expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused -n default$/m)
 })
 
-test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', async (option) => {
+test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', heavy, async (option) => {
   const { run } = await company()
   await run(release + option)
   const next = () => run('release pay --next -e production')
@@ -84,7 +85,7 @@ test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by h
 test.each([
   ['error', 8, 'the guard for error, which suspects harm'],
   ['errors', 8, 'the event error (only errors arrives)'],
-])('a step waits if its few users report %s', async (event, count, reason) => {
+])('a step waits if its few users report %s', heavy, async (event, count, reason) => {
   const { run, visit, after } = await company()
   await run(`${release} --min-users 5`)
   await visit(count, { event })
@@ -109,6 +110,7 @@ test('clear harm among a few users stops a release, whose evidence survives rena
 
 test.each(['off pay', 'off pay --hold', 'set pay enabled=false'])(
   'after "%s", a release has its percentage',
+  heavy,
   async (off) => {
     for (const option of ['', ' --min-users 1']) {
       const { run, visit, after } = await company()
@@ -122,7 +124,7 @@ test.each(['off pay', 'off pay --hold', 'set pay enabled=false'])(
   },
 )
 
-test.each(['', ' --min-users 1'])('the steps of "release%s" begin at one approval for all', async (option) => {
+test.each(['', ' --min-users 1'])('the steps of "release%s" begin at one approval for all', heavy, async (option) => {
   const { run, signIn, visit, after } = await company()
   for (const line of ['people allow groups=staff --role write', 'protect production']) await run(line)
   signIn('ada')

@@ -7,8 +7,9 @@ import { histogramOptions } from '../../../src/features/flood/cli/driver.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { temporaryFolder } from '../../cli/temporary-folder.ts'
 import { adminKey } from '../../http/access-keys.ts'
+import { heavy } from '../../support/heavy.ts'
 
-test('flood sends requests to every node equally at the given rate, and reports their results', async () => {
+test('flood sends requests to every node equally at the given rate, and reports their results', heavy, async () => {
   const { run, beds } = await createMeshToAsk(1)
   for (const { as } of beds) await as(adminKey, 'POST', '/flags', { key: 'a', enabled: true })
   const report = join(temporaryFolder(), 'report.html')
@@ -39,7 +40,7 @@ test('flood counts how many requests took how long', () => {
   ])
 })
 
-test('flood reports the causes of failed requests', async () => {
+test('flood reports the causes of failed requests', heavy, async () => {
   const { run, env, beds } = await createMeshToAsk()
   await beds[0]?.as(adminKey, 'POST', '/flags', { key: 'a' })
   const secret = (await run('keys', 'create', 'slow', '--role', 'read', '--rate-limit', '5')).out.trim()

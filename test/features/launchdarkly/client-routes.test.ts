@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { createGuardedTestbed } from '../../http/access-keys.ts'
 import { createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 
 const ann = { kind: 'multi', user: { key: 'ann', plan: 'pro' }, organization: { key: 'acme' } }
 const inUrl = (context: object) => Buffer.from(JSON.stringify(context)).toString('base64url')
@@ -137,7 +138,7 @@ test.each(['ping/any', 'mping'])('the stream %s announces changes', async (path)
   expect(await events.next()).toMatchObject({ value: ['ping', {}] })
 })
 
-test('a client does not receive more than the maximum size of a response', async () => {
+test('a client does not receive more than the maximum size of a response', heavy, async () => {
   const { send } = await createTestbed()
   const variations = { on: 'x'.repeat(60_000), off: '' }
   const flag = { type: 'string', enabled: true, variations, fallthrough: { variation: 'on' } }

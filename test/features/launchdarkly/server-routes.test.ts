@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import type { EventSink } from '../../../src/http/ports.ts'
 import { createGuardedTestbed } from '../../http/access-keys.ts'
 import { createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 
 const latest = '/ld/sdk/latest-all'
@@ -150,7 +151,7 @@ test('custom events count as outcomes, without amounts that are no numbers, and 
   ])
 })
 
-test('compressed events that are too large or damaged are rejected', async () => {
+test('compressed events that are too large or damaged are rejected', heavy, async () => {
   const { app } = await createTestbed()
   const base = await app.listen({ host: '127.0.0.1', port: 0 })
   const headers = { 'content-type': 'application/json', 'content-encoding': 'gzip' }
@@ -232,7 +233,7 @@ test.each<[string, object, object | undefined]>([
     { kind: 'multi', user: pro, organization: company },
   ],
   ['hidden attributes', { context: { kind: 'user', key: 'ann', _meta: { redactedAttributes: ['plan'] } } }, pro],
-])('events with %s enroll the user and count as outcomes, once for each batch', async (_, sent, indexed) => {
+])('events with %s enroll the user and count as outcomes, once for each batch', heavy, async (_, sent, indexed) => {
   const usage = createMemoryUsage()
   const { send, app, catalog } = await createTestbed({}, { usage })
   const rollout = { algorithm: 'launchdarkly', weights }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../../http/access-keys.ts'
 import { createPeopleTestbed, signInMeshKeyring } from '../../http/signed-in.ts'
 import { createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 import { type Agent, createAgent, protocols, transportTo, type UserResponse } from './agent.ts'
 
 const yes = (): UserResponse => ({ action: 'accept', content: { flag: 'new-checkout' } })
@@ -68,7 +69,7 @@ test.each([
     { role: 'write', environments: ['staging'] },
     { ...forAll(tools, 'done'), create_flag: 'FORBIDDEN', find_stale_flags: 'FORBIDDEN' },
   ],
-] as const)('a key with the role %s has the rights of the API in each tool', async (_, key, expected) => {
+] as const)('a key with the role %s has the rights of the API in each tool', heavy, async (_, key, expected) => {
   const bed = await createBed()
   const agent = await connect(bed, await bed.makeKey(key), { answer: () => ({ action: 'decline' }) })
   const outcomes: Record<string, string> = {}
@@ -138,7 +139,7 @@ test.each<[string, UserResponse]>([
   ['declines', { action: 'decline' }],
   ['closes', { action: 'cancel' }],
   ['enters another key in', { action: 'accept', content: { flag: 'new' } }],
-])('a user who %s the question is asked once, and nothing changes', async (_, result) => {
+])('a user who %s the question is asked once, and nothing changes', heavy, async (_, result) => {
   const bed = await createBed()
   const agent = await connect(bed, adminKey, { answer: () => result })
   const { isError, text } = await agent.use('change_flag', { ...flag, patch: { enabled: false }, reason })

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { createHash } from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
 import { signInsPerMinuteMax } from '../../../src/base/limits.ts'

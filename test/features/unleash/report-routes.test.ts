@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 
 test.each([
@@ -15,7 +16,7 @@ test.each([
   })
 })
 
-test('a report may name as many features as a node has', async () => {
+test('a report may name as many features as a node has', heavy, async () => {
   const usage = createMemoryUsage()
   const { send, catalog } = await createTestbed({}, { usage })
   const names = Array.from({ length: 2_000 }, (_, i) => `x${i}`)

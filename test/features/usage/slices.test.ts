@@ -11,6 +11,8 @@ import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { countsOf } from '../../../src/features/usage/model/read-counts.ts'
 import { isExpired } from '../../../src/replica/retention.ts'
+import { heavy } from '../../support/heavy.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000]
 const cell: Cell = { namespace: 'default', environment: 'default', flag: 'f', variation: 'on', reason: 'STATIC' }
@@ -110,11 +112,11 @@ test('minutes become hours and days, and the sum stays correct at any time and a
         for (const resolution of ['minute', 'hour', 'day'] as const) expect(held.sum(meshMs, resolution)).toBe(counted)
       }
     }),
-    { numRuns: 40 },
+    { numRuns: inputCount(40) },
   )
 })
 
-test('a node that counts for 100 days holds minutes of 2 hours, hours of 7 days and days of 90', () => {
+test('a node that counts for 100 days holds minutes of 2 hours, hours of 7 days and days of 90', heavy, () => {
   const held = new Held()
   let wallMs = Date.UTC(2026, 5, 1)
   const counter = new EvaluationCounter(() => 'run', wallMs)

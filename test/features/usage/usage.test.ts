@@ -3,6 +3,7 @@ import { EvaluationCounter } from '../../../src/counters/evaluations/evaluation-
 import type { RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
+import { heavy } from '../../support/heavy.ts'
 import { countedElsewhere, createMemoryUsage } from '../../support/in-memory/usage.ts'
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000]
@@ -134,7 +135,7 @@ test.each([
   ['a made-up reason', [{ ...row, reason: 'MOOD' }], 'counts[0].reason'],
   ['more rows than a report may have', Array.from({ length: 1_001 }, () => row), 'counts'],
   ['nothing', [], 'counts'],
-])('a report with %s is rejected whole, and counts nothing', async (_, counts, path) => {
+])('a report with %s is rejected whole, and counts nothing', heavy, async (_, counts, path) => {
   const { send } = await createNewTestbed()
   await send('POST', '/flags', { key: 'f', enabled: true })
   const rejected = await send('POST', '/usage', report(1, counts))

@@ -8,6 +8,7 @@ import { withScheduled } from '../../../src/catalog/audit-log/scheduled-entries.
 import { Deliveries } from '../../../src/features/webhooks/deliveries.ts'
 import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { goneStatus } from '../../conformance/contracts/standard-webhooks.ts'
+import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 import { receive } from './receiver.ts'
@@ -95,36 +96,40 @@ test('a message about a change describes all differences, or counts those that i
   expect(data[2]).toMatchObject({ changes: ['owner: "web" -> "shop"'], changesLeftOut: 1 })
 })
 
-test('a chat gets a switch-off before the summary of an earlier import, and other receivers get every event', async () => {
-  let acceptedMs = 0
-  const accepted: string[] = []
-  // Slack accepts one message a second.
-  const slack = await receive(() => {
-    if (Date.now() - acceptedMs < 1_000) return [429, { 'retry-after': '1' }]
-    acceptedMs = Date.now()
-    accepted.push(JSON.parse(slack.received.at(-1)?.body ?? '').blocks[0].text.text)
-    return [200]
-  })
-  const other = await receive(() => [200])
-  const { catalog, nodes } = await nodesWith(other.url, 1)
-  await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
-  const flags = Array.from({ length: 300 }, (_, index) => ({ key: `f${index}`, enabled: true }))
-  await catalog.importDocument({ flags }, 'merge', 'default', { actor })
-  await catalog.flags.patch('default', 'f8', { owner: 'web' }, { actor })
-  await catalog.flags.patch('default', 'f7', { enabled: false }, { actor })
-  for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) nodes[0]?.offer(entry)
-  // Another sender has just used the channel.
-  acceptedMs = Date.now() + 1_000
-  await pass(1)
-  await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
-  // Polling moves the fake time too, so the counts in between depend on the speed of the other receiver.
-  await expect.poll(() => nodes[0]?.counters.delivered).toBe(604)
-  expect(accepted).toEqual([
-    'anonymous changed the flag f7\n• Switch: on → off',
-    expect.stringMatching(/^301 events\n• anonymous imported the flag f\d+, with 299 more: .*\n• .* flag f8; Owner/),
-  ])
-  expect([other.received.length, nodes[0]?.waiting]).toEqual([302, 0])
-})
+test(
+  'a chat gets a switch-off before the summary of an earlier import, and other receivers get every event',
+  heavy,
+  async () => {
+    let acceptedMs = 0
+    const accepted: string[] = []
+    // Slack accepts one message a second.
+    const slack = await receive(() => {
+      if (Date.now() - acceptedMs < 1_000) return [429, { 'retry-after': '1' }]
+      acceptedMs = Date.now()
+      accepted.push(JSON.parse(slack.received.at(-1)?.body ?? '').blocks[0].text.text)
+      return [200]
+    })
+    const other = await receive(() => [200])
+    const { catalog, nodes } = await nodesWith(other.url, 1)
+    await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
+    const flags = Array.from({ length: 300 }, (_, index) => ({ key: `f${index}`, enabled: true }))
+    await catalog.importDocument({ flags }, 'merge', 'default', { actor })
+    await catalog.flags.patch('default', 'f8', { owner: 'web' }, { actor })
+    await catalog.flags.patch('default', 'f7', { enabled: false }, { actor })
+    for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) nodes[0]?.offer(entry)
+    // Another sender has just used the channel.
+    acceptedMs = Date.now() + 1_000
+    await pass(1)
+    await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
+    // Polling moves the fake time too, so the counts in between depend on the speed of the other receiver.
+    await expect.poll(() => nodes[0]?.counters.delivered).toBe(604)
+    expect(accepted).toEqual([
+      'anonymous changed the flag f7\n• Switch: on → off',
+      expect.stringMatching(/^301 events\n• anonymous imported the flag f\d+, with 299 more: .*\n• .* flag f8; Owner/),
+    ])
+    expect([other.received.length, nodes[0]?.waiting]).toEqual([302, 0])
+  },
+)
 
 test('a chat that fails gets the summary again', async () => {
   const slack = await receive((count) => [count === 1 ? 500 : 200])

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { deliveriesMax } from '../../../src/base/limits.ts'
 import type { RegisterChange } from '../../../src/base/register.ts'
 import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
+import { heavy } from '../../support/heavy.ts'
 
 function twoNodes() {
   const clock = { ms: 0 }
@@ -64,7 +65,7 @@ test('finished messages are published once a second, because an import has thous
   expect(published.length).toBeLessThanOrEqual(13)
 })
 
-test('another node does not take over 50 webhooks while the first one delivers an import, or after it', () => {
+test('another node does not take over 50 webhooks while the first one delivers an import, or after it', heavy, () => {
   const { clock, first, second, published } = twoNodes()
   const webhooks = Array.from({ length: 50 }, (_, index) => `hook${index}`)
   const [messages, seconds] = [2_000, 50]

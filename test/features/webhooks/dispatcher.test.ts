@@ -4,12 +4,13 @@ import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { Deliveries } from '../../../src/features/webhooks/deliveries.ts'
 import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { offerUndelivered } from '../../../src/features/webhooks/dispatcher.ts'
+import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 
-test('after a restart of all nodes, webhooks get every change that no node had delivered', async () => {
+test('after a restart of all nodes, webhooks get every change that no node had delivered', heavy, async () => {
   const { catalog } = createMemoryCatalog()
   const { hook } = await webhooksOf(catalog).create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
   const flags = Array.from({ length: 1_500 }, (_, index) => ({ key: `f${index}` }))

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { invalidOriginStatus } from '../../conformance/contracts/model-context-protocol.ts'
+import { heavy } from '../../support/heavy.ts'
 import { adminKey, createGuardedTestbed } from '../access-keys.ts'
 import { createTestbed } from '../testbed.ts'
 
@@ -29,7 +30,7 @@ test('a website cannot use a node without keys, also if its name resolves to the
   }
 })
 
-test('people and programs on the machine or in its network reach the node by any of their names', async () => {
+test('people and programs on the machine or in its network reach the node by any of their names', heavy, async () => {
   const publicUrl = 'https://flags.example.com/flags'
   const { send } = await createTestbed({ publicUrl })
   const known: readonly Record<string, string>[] = [

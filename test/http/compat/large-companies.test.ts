@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { translatedTextMax } from '../../../src/base/limits.ts'
 import { launchDarklyFormat } from '../../../src/features/launchdarkly/launchdarkly-format.ts'

@@ -1,5 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { heavy } from '../../support/heavy.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { createTestbed } from '../testbed.ts'
 
 const environments = ['default', 'production', 'pr-1']
@@ -36,7 +38,7 @@ const change = fc.oneof(
   ),
 )
 
-test('all flags of an environment have the same entity tag only if they have the same results', async () => {
+test('all flags of an environment have the same entity tag only if they have the same results', heavy, async () => {
   const property = fc.asyncProperty(fc.array(change, { minLength: 12, maxLength: 12 }), async (changes) => {
     const { send } = await createTestbed()
     const flags = [
@@ -56,5 +58,5 @@ test('all flags of an environment have the same entity tag only if they have the
       }
     }
   })
-  await fc.assert(property, { numRuns: 15 })
+  await fc.assert(property, { numRuns: inputCount(15) })
 })

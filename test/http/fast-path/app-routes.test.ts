@@ -1,7 +1,10 @@
+// @module-tag heavy
+
 import { subscribe } from 'node:diagnostics_channel'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { appRoutes } from '../../../src/features/app-routes.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { adminKey, createGuardedTestbed } from '../access-keys.ts'
 import { createTestbed, type Testbed } from '../testbed.ts'
 
@@ -93,7 +96,7 @@ async function compare(short: Testbed, long: Testbed, keys: readonly Key[], isOp
     // Fastify answers known keys on an open node.
     else expect(isOpen || (init.method !== 'GET' && isDoubtful(url))).toBe(true)
   })
-  await fc.assert(property, { numRuns: 400 })
+  await fc.assert(property, { numRuns: inputCount(400) })
   return answered
 }
 

@@ -3,6 +3,8 @@ import { setImmediate } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { heavy } from '../../support/heavy.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed } from '../access-keys.ts'
 import { createCertificate } from '../transport/certificate.ts'
 
@@ -119,36 +121,42 @@ async function countsOf({ as }: GuardedTestbed): Promise<string[]> {
   return (text.match(counts) ?? []).sort()
 }
 
-test.each(['http', 'https'])('responses are the same with and without node:http and Fastify: %s', async (scheme) => {
-  const settings = scheme === 'https' ? { tls: createCertificate('first') } : {}
-  const short = await createGuardedTestbed(settings, { instrument: undefined })
-  const long = await createGuardedTestbed(settings, { instrument: undefined, catalog: short.catalog })
-  // A server with another listener receives all requests through `node:http`.
-  long.app.server.on('request', () => {})
-  // The default `instrument` disables the fast path.
-  const handlers = await createGuardedTestbed(settings, { catalog: short.catalog })
-  const flag = { key: 'f', rolloutPercentage: 50, environments: { qa: { enabled: false } } }
-  await short.as(adminKey, 'POST', '/flags', flag)
-  await long.as(adminKey, 'POST', '/flags?namespace=bulk', flag)
-  // Each app counts one write.
-  await handlers.as(adminKey, 'POST', '/flags?namespace=unused', flag)
-  const restricted = [{}, { environments: ['qa'] }, { rateLimit: 50 }]
-  const made = await Promise.all(restricted.map((more) => short.makeKey({ role: 'evaluate', ...more })))
-  const ports = await Promise.all(
-    [short, long, handlers].map(async ({ app }) => {
-      await app.listen({ host: '127.0.0.1', port: 0 })
-      return (app.server.address() as AddressInfo).port
-    }),
-  )
-  const open = (port: number) =>
-    scheme === 'https' ? connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false }) : connect(port, '127.0.0.1')
-  const property = fc.asyncProperty(requests, async (sent) => {
-    const [responses, ...others] = await Promise.all(
-      ports.map((port) => converse(open(port), sent, ['unknown', ...made])),
+test.each(['http', 'https'])(
+  'responses are the same with and without node:http and Fastify: %s',
+  heavy,
+  async (scheme) => {
+    const settings = scheme === 'https' ? { tls: createCertificate('first') } : {}
+    const short = await createGuardedTestbed(settings, { instrument: undefined })
+    const long = await createGuardedTestbed(settings, { instrument: undefined, catalog: short.catalog })
+    // A server with another listener receives all requests through `node:http`.
+    long.app.server.on('request', () => {})
+    // The default `instrument` disables the fast path.
+    const handlers = await createGuardedTestbed(settings, { catalog: short.catalog })
+    const flag = { key: 'f', rolloutPercentage: 50, environments: { qa: { enabled: false } } }
+    await short.as(adminKey, 'POST', '/flags', flag)
+    await long.as(adminKey, 'POST', '/flags?namespace=bulk', flag)
+    // Each app counts one write.
+    await handlers.as(adminKey, 'POST', '/flags?namespace=unused', flag)
+    const restricted = [{}, { environments: ['qa'] }, { rateLimit: 50 }]
+    const made = await Promise.all(restricted.map((more) => short.makeKey({ role: 'evaluate', ...more })))
+    const ports = await Promise.all(
+      [short, long, handlers].map(async ({ app }) => {
+        await app.listen({ host: '127.0.0.1', port: 0 })
+        return (app.server.address() as AddressInfo).port
+      }),
     )
-    expect(others).toEqual([responses, responses])
-  })
-  await fc.assert(property, { numRuns: 150 })
-  const [counts, ...otherCounts] = await Promise.all([short, long, handlers].map(countsOf))
-  expect(otherCounts).toEqual([counts, counts])
-})
+    const open = (port: number) =>
+      scheme === 'https'
+        ? connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false })
+        : connect(port, '127.0.0.1')
+    const property = fc.asyncProperty(requests, async (sent) => {
+      const [responses, ...others] = await Promise.all(
+        ports.map((port) => converse(open(port), sent, ['unknown', ...made])),
+      )
+      expect(others).toEqual([responses, responses])
+    })
+    await fc.assert(property, { numRuns: inputCount(150) })
+    const [counts, ...otherCounts] = await Promise.all([short, long, handlers].map(countsOf))
+    expect(otherCounts).toEqual([counts, counts])
+  },
+)

@@ -1,10 +1,13 @@
+// @module-tag heavy
+
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { pageEntriesMax } from '../../../src/base/limits.ts'
+import { inputCount } from '../../support/input-count.ts'
 import { createNewTestbed, type Testbed } from '../testbed.ts'
 import { type Client, interleave, type Request, type Response } from './interleave.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 40)
+const numRuns = inputCount()
 
 const needs = (flag: string) => ({ prerequisites: [{ flag, variations: ['on'] }] })
 const uses = (segment: string) => ({ rules: [{ id: 'members', if: { segment }, serve: { variation: 'on' } }] })

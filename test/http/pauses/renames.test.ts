@@ -1,5 +1,8 @@
+// @module-tag heavy
+
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { inputCount } from '../../support/input-count.ts'
 import { createNewTestbed } from '../testbed.ts'
 import { interleave, type Request } from './interleave.ts'
 
@@ -22,5 +25,5 @@ test.for(changes)('%s %s with %j reaches a flag at any pause of its rename', asy
     expect(responses).toMatchObject([{ status: 200 }, { status: 200 }])
     expect((await bed.send('GET', '/flags/new/evaluate?environment=qa&user_id=u')).json).toMatchObject({ value: false })
   })
-  await fc.assert(property, { numRuns: 6 })
+  await fc.assert(property, { numRuns: inputCount(6) })
 })

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { fastify } from 'fastify'

@@ -1,6 +1,7 @@
 import type { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test } from 'vitest'
 import { YamlThreads } from '../../../src/http/server/yaml-threads.ts'
+import { heavy } from '../../support/heavy.ts'
 
 /** Returns the threads that this process starts during the test. */
 function startedThreads(): Worker[] {
@@ -27,7 +28,7 @@ test('one thread parses all documents that arrive one after the other', async ()
   expect(started).toHaveLength(2)
 })
 
-test('a thread ends with a document that takes too long', async () => {
+test('a thread ends with a document that takes too long', heavy, async () => {
   const [started, threads] = [startedThreads(), new YamlThreads(500)]
   const ended = new Promise((resolve) => process.once('worker', (worker) => worker.once('exit', resolve)))
   expect(await threads.parse('? '.repeat(1_000))).toEqual({ message: 'parsing takes more than 500 ms' })

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { handleBrokenRequest } from '../../../src/http/server/errors.ts'
 import { limitSilence } from '../../../src/http/transport/limit-silence.ts'
+import { heavy } from '../../support/heavy.ts'
 
 const silenceMs = 300
 
@@ -43,7 +44,7 @@ test('a slow upload may take longer than the limit for silence', async () => {
   expect(await upload({ chunks: 10, gapMs: silenceMs / 5 })).toContain('10 bytes')
 })
 
-test('an upload goes on after the node was busy for longer than the limit', async () => {
+test('an upload goes on after the node was busy for longer than the limit', heavy, async () => {
   const response = upload({ chunks: 10, gapMs: silenceMs / 5 })
   await delay(silenceMs / 2)
   const endMs = performance.now() + 2 * silenceMs

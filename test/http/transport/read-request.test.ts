@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { headerBytesMax } from '../../../src/http/transport/limits.ts'
 import { readRequest } from '../../../src/http/transport/read-request.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const headers = ['Host: x', 'Content-Type: application/json', 'User-Agent: a b', 'Content-Length: 2']
 const whole = `POST /evaluate?a=b HTTP/1.1\r\n${headers.join('\r\n')}\r\n\r\n{}`
@@ -81,7 +82,7 @@ test('what is read as a whole request means the same to node:http', async () => 
       const { method, url, headers, body } = request
       expect([response.toString().slice(0, 12), heard]).toEqual(['HTTP/1.1 200', [{ method, url, headers, body }]])
     }),
-    { numRuns: 3_000 },
+    { numRuns: inputCount(3_000) },
   )
-  expect(read).toBeGreaterThan(100)
+  expect(read).toBeGreaterThan(inputCount(100))
 })

@@ -10,6 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { EventRelay } from '../../../src/http/workers/event-relay.ts'
 import { proxyTo } from '../../../src/http/workers/proxy-to.ts'
 import { type EventBatch, RelayedStreams } from '../../../src/http/workers/relayed-streams.ts'
+import { heavy } from '../../support/heavy.ts'
 
 const events = 'text/event-stream'
 
@@ -112,7 +113,7 @@ test('a worker that ends its streams drops the events that follow, and ends them
   await expect.poll(() => sent.closed).toBe(true)
 })
 
-test('a worker keeps little of an unread response, and closes it', async () => {
+test('a worker keeps little of an unread response, and closes it', heavy, async () => {
   const { sent, passed, silences } = await openResponse('application/json', 200)
   sent.write(Buffer.alloc(50_000_000))
   await expect.poll(() => passed.closed).toBe(true)
@@ -129,24 +130,28 @@ test('a worker keeps little of unread events, and closes their stream', async ()
   expect(silences.at(-1)).toBeLessThan(20_000)
 })
 
-test('slow readers share one copy of a large frame, which counts as unsent until they have read it', async () => {
-  const first = await openResponse(events)
-  const second = await respond(first, events)
-  const { batches } = first
-  const frame = Buffer.alloc(30_000_000)
-  for (const { sent, passed } of [first, second]) {
-    sent.write(frame)
-    await expect.poll(() => passed.writableLength).toBeGreaterThan(0)
-    expect(sent.writableLength).toBe(frame.length)
-  }
-  const numbers = batches.flatMap(({ frames }) => [...frames.keys()])
-  expect(numbers).toHaveLength(1)
-  first.received.resume()
-  await expect.poll(() => first.sent.writableLength).toBe(0)
-  expect(batches.flatMap(({ released }) => released)).toEqual([])
-  second.received.destroy()
-  await expect.poll(() => batches.flatMap(({ released }) => released)).toEqual(numbers)
-})
+test(
+  'slow readers share one copy of a large frame, which counts as unsent until they have read it',
+  heavy,
+  async () => {
+    const first = await openResponse(events)
+    const second = await respond(first, events)
+    const { batches } = first
+    const frame = Buffer.alloc(30_000_000)
+    for (const { sent, passed } of [first, second]) {
+      sent.write(frame)
+      await expect.poll(() => passed.writableLength).toBeGreaterThan(0)
+      expect(sent.writableLength).toBe(frame.length)
+    }
+    const numbers = batches.flatMap(({ frames }) => [...frames.keys()])
+    expect(numbers).toHaveLength(1)
+    first.received.resume()
+    await expect.poll(() => first.sent.writableLength).toBe(0)
+    expect(batches.flatMap(({ released }) => released)).toEqual([])
+    second.received.destroy()
+    await expect.poll(() => batches.flatMap(({ released }) => released)).toEqual(numbers)
+  },
+)
 
 test('a silent stream stays open', async () => {
   const { sent, received, silences } = await openResponse(events, 200)

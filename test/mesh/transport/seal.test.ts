@@ -6,6 +6,7 @@ import { packetBytesMax } from '../../../src/base/limits.ts'
 import { Drops } from '../../../src/mesh/transport/drops.ts'
 import { parseKeyring } from '../../../src/mesh/transport/keyring.ts'
 import { Seal, type SealOptions } from '../../../src/mesh/transport/seal.ts'
+import { inputCount } from '../../support/input-count.ts'
 
 const key = (fill: number): string => Buffer.alloc(32, fill).toString('base64')
 
@@ -49,7 +50,7 @@ for (const [name, keyring] of [
         const dropped = Object.values(drops.counts()).reduce((sum, count) => sum + count, 0)
         expect(dropped).toBe(opened === null ? 1 : 0)
       }),
-      { numRuns: 500 },
+      { numRuns: inputCount(500) },
     )
   })
 }

@@ -1,3 +1,5 @@
+// @module-tag heavy
+
 import { expect, test } from 'vitest'
 import { Simulation } from '../simulation.ts'
 import { put } from '../workload.ts'

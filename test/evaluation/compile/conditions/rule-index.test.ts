@@ -2,10 +2,11 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { indexRules } from '../../../../src/evaluation/compile/conditions/rule-index.ts'
 import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
+import { inputCount } from '../../../support/input-count.ts'
 import { rulesetOf } from '../../testbed.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 100)
+const numRuns = inputCount()
 
 const gated = (name: string, ...values: (string | number)[]) => ({ name, gate: { attribute: 'plan', values } })
 const open = (name: string) => ({ name, gate: undefined })

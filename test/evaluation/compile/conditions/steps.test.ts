@@ -15,6 +15,7 @@ import {
 import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { Condition } from '../../../../src/evaluation/model/model.ts'
 import { Chains, leadingTo, reachableFrom } from '../../../../src/evaluation/model/references.ts'
+import { heavy } from '../../../support/heavy.ts'
 import { createdSegment, rulesetOf, stamp } from '../../testbed.ts'
 
 const patterns = (count: number) => Array.from({ length: count }, (_, i) => `^part-${i}$`)
@@ -79,32 +80,36 @@ test('what is asked on several ways counts once', () => {
   expect(stepsWithReferences(needs('a', 'b', 'gone'), { flag, segment })).toBe(1 + 3 + a + b + s + t)
 })
 
-test('a flag over the budget is rejected in writes, but evaluates if a merge or an earlier release created it', () => {
-  const segment = (count: number) => ({ key: 's', if: { attribute: 'path', op: 'matches', values: patterns(count) } })
-  const ruleset = rulesetOf([asking('f', 's')], [segment(600)])
-  const evaluate = () => ruleset.find('default', 'default', 'f')?.evaluate({ path: 'part-7' }, 0)
-  expect(evaluate()).toMatchObject({ value: true })
+test(
+  'a flag over the budget is rejected in writes, but evaluates if a merge or an earlier release created it',
+  heavy,
+  () => {
+    const segment = (count: number) => ({ key: 's', if: { attribute: 'path', op: 'matches', values: patterns(count) } })
+    const ruleset = rulesetOf([asking('f', 's')], [segment(600)])
+    const evaluate = () => ruleset.find('default', 'default', 'f')?.evaluate({ path: 'part-7' }, 0)
+    expect(evaluate()).toMatchObject({ value: true })
 
-  const both = parseFlag('default', {
-    ...asking('g', 's'),
-    rules: [{ if: { all: [{ segment: 's' }, segment(600).if] }, serve: { variation: 'on' } }],
-  })
-  expect(checkFlagReferences(ruleset, both)[0]?.message).toContain(`The limit is ${evaluationStepsMax}`)
-  const heavier = parseSegment('default', segment(1_200))
-  expect(checkSegmentReferences(ruleset, heavier)).toMatchObject([
-    { path: '', message: expect.stringContaining('can take 120002 steps to evaluate') },
-  ])
-  // The export of such a flag can be imported.
-  expect(checkReferences(ruleset, [], [heavier])).toEqual([])
+    const both = parseFlag('default', {
+      ...asking('g', 's'),
+      rules: [{ if: { all: [{ segment: 's' }, segment(600).if] }, serve: { variation: 'on' } }],
+    })
+    expect(checkFlagReferences(ruleset, both)[0]?.message).toContain(`The limit is ${evaluationStepsMax}`)
+    const heavier = parseSegment('default', segment(1_200))
+    expect(checkSegmentReferences(ruleset, heavier)).toMatchObject([
+      { path: '', message: expect.stringContaining('can take 120002 steps to evaluate') },
+    ])
+    // The export of such a flag can be imported.
+    expect(checkReferences(ruleset, [], [heavier])).toEqual([])
 
-  ruleset.apply(createdSegment(heavier, stamp(2)))
-  expect(evaluate()).toMatchObject({ value: true })
-  expect(ruleset.find('default', 'default', 'f')?.fault).toContain('can take')
+    ruleset.apply(createdSegment(heavier, stamp(2)))
+    expect(evaluate()).toMatchObject({ value: true })
+    expect(ruleset.find('default', 'default', 'f')?.fault).toContain('can take')
 
-  ruleset.apply(createdSegment(parseSegment('default', segment(21_000)), stamp(3)))
-  expect(evaluate()).toMatchObject({ reason: 'ERROR', errorCode: 'PARSE_ERROR' })
-  expect(evaluate()?.errorDetails).toContain(`The limit is ${storedStepsMax}`)
-})
+    ruleset.apply(createdSegment(parseSegment('default', segment(21_000)), stamp(3)))
+    expect(evaluate()).toMatchObject({ reason: 'ERROR', errorCode: 'PARSE_ERROR' })
+    expect(evaluate()?.errorDetails).toContain(`The limit is ${storedStepsMax}`)
+  },
+)
 
 test('a segment in several rules is evaluated once per evaluation, including its error', () => {
   const reads: string[] = []

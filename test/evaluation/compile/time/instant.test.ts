@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatInstant, parseInstant } from '../../../../src/evaluation/compile/time/instant.ts'
+import { inputCount } from '../../../support/input-count.ts'
 
 test('instants are written as Date writes them, and read back', () => {
   const instant = fc.integer({ min: -62_167_219_200_000, max: 253_402_300_799_999 })
@@ -10,7 +11,7 @@ test('instants are written as Date writes them, and read back', () => {
       expect(formatInstant(ms)).toBe(text)
       expect(parseInstant(text)).toBe(ms)
     }),
-    { numRuns: 5_000 },
+    { numRuns: inputCount(5_000) },
   )
 })
 

@@ -4,6 +4,7 @@ import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import { explanationOf } from '../../../../src/evaluation/compile/explain/explanation.ts'
 import type { Json } from '../../../../src/evaluation/model/model.ts'
 import { createRuleset } from '../../../../src/evaluation/ruleset/ruleset.ts'
+import { heavy } from '../../../support/heavy.ts'
 import { created, evaluate, rulesetOf } from '../../testbed.ts'
 
 function flag(jsonLogic: unknown, more: object = {}): object {
@@ -117,7 +118,7 @@ test('an expression shows in the trace of an evaluation', () => {
   })
 })
 
-test('two thousand expressions are all compiled, not just the first five hundred', () => {
+test('two thousand expressions are all compiled, not just the first five hundred', heavy, () => {
   const flags = Array.from({ length: 2_000 }, (_, i) => ({ ...flag({ '===': [{ var: 'n' }, i] }), key: `f${i}` }))
   const ruleset = rulesetOf(flags)
   const on = ruleset

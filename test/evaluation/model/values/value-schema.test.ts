@@ -2,6 +2,7 @@ import { Ajv } from 'ajv'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { valueIssues } from '../../../../src/evaluation/model/values/value-schema.ts'
+import { inputCount } from '../../../support/input-count.ts'
 
 const limits = { type: 'object', properties: { max: { type: 'integer', default: 5 } }, required: ['max'] }
 
@@ -80,6 +81,6 @@ test('values match a schema like in another implementation', () => {
       const faulty = new Set(valueIssues(definition).map(({ path }) => Number(/^variations\.(\d)/.exec(path)?.[1])))
       expect(values.map((_, index) => !faulty.has(index))).toEqual(values.map((value) => validate(value)))
     }),
-    { numRuns: Number(process.env.FLAGS_FUZZ_RUNS ?? 40) },
+    { numRuns: inputCount() },
   )
 })

@@ -8,6 +8,7 @@ import {
   type SubjectKey,
   subjectHash,
 } from '../../../../src/features/experiments/model/subject-hash.ts'
+import { heavy } from '../../../support/heavy.ts'
 import vectors from '../../../support/vectors/stats.json' with { type: 'json' }
 
 interface Counts {
@@ -97,7 +98,7 @@ describe.each(cases)('$name', ({ input, expected }) => {
     for (const [i, hash] of (input.hashes ?? []).entries()) expect(hashOf(input.experiment, `user-${i}`)).toBe(hash)
   })
 
-  test('samples of parts, of all, and joined in both orders have the numbers of the reference', () => {
+  test('samples of parts, of all, and joined in both orders have the numbers of the reference', heavy, () => {
     const deps = { A: armsOf(input, input.A), B: armsOf(input, input.B), C: armsOf(input, input.C) }
     const whole = armsOf(input, [0, input.B[1]])
     const join = (first: typeof whole, second: typeof whole) => {

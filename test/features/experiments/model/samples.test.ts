@@ -7,6 +7,7 @@ import { type Chunk, decodeChunk, encodeChunk } from '../../../../src/features/e
 import { Samples } from '../../../../src/features/experiments/model/samples.ts'
 import type { Stratum } from '../../../../src/features/experiments/model/stratum.ts'
 import { subjectHash } from '../../../../src/features/experiments/model/subject-hash.ts'
+import { inputCount } from '../../../support/input-count.ts'
 import { sha256 } from '../../../support/outcome-mesh.ts'
 
 const comparison: Comparison = {
@@ -118,7 +119,7 @@ test('the newest registers make all nodes equal, regardless of order, repetition
       for (const other of others) expect(other).toEqual(first)
       expect(first!.totals.reduce((sum, one) => sum + one, 0)).toBe(count)
     }),
-    { numRuns: 60 },
+    { numRuns: inputCount(60) },
   )
 })
 

@@ -6,9 +6,10 @@ import { exportFlagd } from '../../../../src/features/flagd/model/export-flagd.t
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
 import shop from '../../../support/data/shop.flagd.json' with { type: 'json' }
+import { inputCount } from '../../../support/input-count.ts'
 import { flagds, importFlagd, ours } from './flagd-twin.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 20)
+const numRuns = inputCount()
 const variations = { on: true, off: false }
 const silence = { error: () => {}, warn: () => {}, info: () => {}, debug: () => {} }
 

@@ -2,11 +2,12 @@ import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { murmur32Bytes } from '../../../../src/base/hashing/hash.ts'
 import shop from '../../../support/data/shop.flagd.json' with { type: 'json' }
+import { inputCount } from '../../../support/input-count.ts'
 import { expressions, flagdContext, variants } from './flagd-arbitraries.ts'
 import { flagds, importFlagd, type Outcome, ours } from './flagd-twin.ts'
 
 /** `npm run test:fuzz` runs more cases. A failure prints the seed and the path to replay it. */
-const numRuns = Math.max(200, Number(process.env.FLAGS_FUZZ_RUNS ?? 0))
+const numRuns = inputCount(200)
 
 afterEach(() => {
   vi.useRealTimers()

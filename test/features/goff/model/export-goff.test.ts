@@ -7,9 +7,11 @@ import type { GoffFlag } from '../../../../src/features/goff/model/goff-document
 import { queryLimits } from '../../../conformance/contracts/go-feature-flag.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
 import { exportedContexts, exportedFlags } from '../../../formats/exported-arbitraries.ts'
+import { inputCount } from '../../../support/input-count.ts'
 import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 
-const numRuns = Number(process.env.FLAGS_FUZZ_RUNS ?? 25)
+/** Many random flags cannot be exported, so fewer inputs would compare too little. */
+const numRuns = Math.max(25, inputCount())
 const vectors = JSON.parse(readFileSync(new URL('../../../support/data/goff-vectors.json', import.meta.url), 'utf8'))
 
 type Ruleset = ReturnType<typeof rulesetOf>

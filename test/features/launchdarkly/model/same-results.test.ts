@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { EvaluationContext } from '../../../../src/evaluation/model/model.ts'
 import { createMemorySdk, type MemorySdk } from '../../../conformance/launchdarkly/memory-sdk.ts'
 import { rulesetOf } from '../../../evaluation/testbed.ts'
+import { inputCount } from '../../../support/input-count.ts'
 import { vendorToDocument } from '../../../support/vendor-to-document.ts'
 import { context, environment } from './launchdarkly-arbitraries.ts'
 
@@ -42,6 +43,6 @@ test('every context gets from each imported flag what the SDK of LaunchDarkly re
         }
       }
     }),
-    { numRuns: Number(process.env.FLAGS_FUZZ_RUNS ?? 20) },
+    { numRuns: inputCount() },
   )
 })

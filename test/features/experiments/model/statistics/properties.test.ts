@@ -22,6 +22,7 @@ import {
 import { sampleRatio } from '../../../../../src/features/experiments/model/statistics/sample-ratio.ts'
 import { lnGamma } from '../../../../../src/features/experiments/model/statistics/special-functions.ts'
 import { probabilityBest, thompsonWeights } from '../../../../../src/features/experiments/model/statistics/thompson.ts'
+import { inputCount } from '../../../../support/input-count.ts'
 
 await cephes.compiled
 
@@ -56,7 +57,7 @@ test('for two arms, the probability to be the best is that of the closed form', 
       // Five standard errors of 10,000 samples.
       expect(Math.abs((probabilityBest([a, b])[1] as number) - sum)).toBeLessThan(0.025)
     }),
-    { numRuns: 20 },
+    { numRuns: inputCount(20) },
   )
 })
 
@@ -136,7 +137,7 @@ test('the interval of a ratio turns round when the variations are exchanged, and
       expectClose(low, 1 / back.high, 1e-6)
       expect(low > 1 || high < 1).toBe(differenceEvidence(all) > Math.log(40))
     }),
-    { numRuns: 30 },
+    { numRuns: inputCount(30) },
   )
 })
 
@@ -188,6 +189,6 @@ test('weights of a bandit sum to 10,000, respect the floor, and favour the bette
         expect(first).toBeGreaterThan(second)
       },
     ),
-    { numRuns: 10 },
+    { numRuns: inputCount(10) },
   )
 })
