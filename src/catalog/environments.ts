@@ -10,6 +10,7 @@ import { canBeOn } from '../evaluation/model/stop.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
 import type { Revision } from './model/resource-change.ts'
 import type { WritePolicies } from './writes/policies.ts'
+import { withoutPreconditions } from './writes/preconditions.ts'
 import type { CreateTable, RegisterTable } from './writes/register-table.ts'
 import type { SwitchIntent } from './writes/stops/intent.ts'
 import type { ApplyBatch, BatchWritten } from './writes/types.ts'
@@ -47,7 +48,7 @@ export class Environments {
 
   /** Returns the flags that follow the switch of `default` in an environment. */
   inheritingFlags({ namespace, name }: Place): readonly Flag[] {
-    return this.#flagsOf(namespace).filter((flag) => ownSettings(flag.environments, name).enabled === undefined)
+    return this.#flagsOf(namespace).filter((flag) => inherits(flag, name))
   }
 
   /**
@@ -60,14 +61,18 @@ export class Environments {
     const { ruleset } = this.#deps
     if (ruleset.startingOff(place.namespace).includes(place.name)) return
     this.#checkUnrestricted(place)
-    await this.#startOff(place, (namespace) => ruleset.environment(namespace, place.name) === place.name, options)
+    await this.#startOff([place], (namespace) => ruleset.environment(namespace, place.name) === place.name, options)
   }
 
-  /** Creates such an environment in all namespaces. All flags keep their state, so no protection applies. */
-  async declare(name: string, options: WriteOptions): Promise<void> {
-    checkName(name)
-    const place = { namespace: allNamespaces, name }
-    if (!this.#startingOff.get(idOf(place))) await this.#startOff(place, () => true, options)
+  /** Creates such environments in all namespaces. All flags keep their state, so no protection applies. */
+  async declare(names: readonly string[], options: WriteOptions): Promise<void> {
+    for (const name of names) checkName(name)
+    const places = names.map((name) => ({ namespace: allNamespaces, name }))
+    await this.#startOff(
+      places.filter((place) => !this.#startingOff.get(idOf(place))),
+      () => true,
+      options,
+    )
   }
 
   /** Creates an environment in which flags follow `default`. Throws ALREADY_EXISTS, and the errors of `create`. */
@@ -86,13 +91,14 @@ export class Environments {
   async remove(place: Place, options: WriteOptions): Promise<BatchWritten> {
     const { namespace, name } = place
     this.#checkRemovable(place)
+    options.slot.claim(this.#flagsOf(namespace))
     for (const table of [this.#startingOff, this.#inheriting])
       for (const row of table.rows())
         if (row.name === name && [row.namespace, allNamespaces].includes(namespace))
           await table.write(idOf(row), null, null, options)
     const named = this.#flagsOf(namespace).filter(({ environments = {} }) => Object.hasOwn(environments, name))
     const intent: SwitchIntent = { decide: (_stop, environment) => (environment === name ? 'end' : undefined) }
-    return this.#revise(named, (flag) => withoutEnvironment(flag, name), { ...options, intentOf: () => intent })
+    return this.#revise(named, (flag) => withoutEnvironment(flag, name), options, intent)
   }
 
   #checkRemovable(place: Place): void {
@@ -121,24 +127,42 @@ export class Environments {
   }
 
   /** Each flag gets a switch of its own, because nodes of earlier releases read nothing else. */
-  async #startOff(place: Place, keepsState: (namespace: string) => boolean, options: WriteOptions): Promise<void> {
-    const { name } = place
-    const withSwitch = (flag: FlagDefinition) =>
-      withSettingsIn(flag, name, firstSettings(flag, keepsState(flag.namespace) ? name : undefined))
-    const { ifNoneMatch: _, ...unconditional } = options
+  async #startOff(
+    places: readonly Place[],
+    keepsState: (namespace: string) => boolean,
+    options: WriteOptions,
+  ): Promise<void> {
+    const withSwitch = (flag: FlagDefinition, { name }: Place) =>
+      inherits(flag, name)
+        ? withSettingsIn(flag, name, firstSettings(flag, keepsState(flag.namespace) ? name : undefined))
+        : flag
+    const flags = [...new Set(places.flatMap((place) => this.inheritingFlags(place)))]
     // With If-Match, the table rejects a new environment.
-    if (options.ifMatch === undefined) await this.#revise(this.inheritingFlags(place), withSwitch, unconditional)
-    await this.#startingOff.write(idOf(place), {}, {}, options)
+    if (options.ifMatch === undefined) {
+      const written = await this.#revise(
+        flags,
+        (flag) => places.reduce(withSwitch, flag),
+        withoutPreconditions(options),
+      )
+      // A peer that knew the environment before it had the switches would turn these flags off there.
+      await written.replication
+    }
+    for (const place of places) await this.#startingOff.write(idOf(place), {}, {}, options)
   }
 
   #revise(
     flags: readonly Flag[],
     next: (flag: FlagDefinition) => object,
     options: WriteOptions,
+    intent?: SwitchIntent,
   ): Promise<BatchWritten> {
     const revise = (held: object | undefined) => held && next(held as FlagDefinition)
     const revisions = flags.map(({ namespace, key }): Revision => ({ kind: 'flag', namespace, key, revise }))
-    return this.#deps.applyBatch(revisions, { ...options, change: 'updated' })
+    return this.#deps.applyBatch(revisions, {
+      ...options,
+      change: 'updated',
+      intentOf: () => ({ ...intent, named: 'whole-environment' }),
+    })
   }
 
   #checkUnrestricted({ namespace, name }: Place): void {
@@ -154,6 +178,10 @@ export class Environments {
     const rows = [...this.#startingOff.rows(), ...this.#inheriting.rows()]
     return [...new Set([namespace, ...this.#deps.ruleset.namespaces(), ...rows.map((row) => row.namespace)])]
   }
+}
+
+function inherits(flag: FlagDefinition, environment: string): boolean {
+  return ownSettings(flag.environments, environment).enabled === undefined
 }
 
 function checkName(name: string): void {

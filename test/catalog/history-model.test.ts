@@ -145,7 +145,7 @@ async function change(node: TestNode, { key, choice, ...step }: Step, { kinds, b
   else if (kind === 'import') {
     const document = { flags: [body, { ...pick(bodies, choice + 1), key: 'g' }].slice(0, key === 'g' ? 1 : 2) }
     const mode = choice % 3 === 0 ? 'replace' : 'merge'
-    const planned = await importDocument(document, mode, ns, { ...node, dryRun: true })
+    const planned = await importDocument(document, mode, ns, { ...node, kind: 'preview' })
     const { plan, changes: _, dryRun: _d, ...foretold } = planned.value
     const { value } = await importDocument(document, mode, ns, { ...node, ...(plan && { ifMatch: plan }) })
     expect(value).toEqual(foretold)
@@ -210,7 +210,7 @@ async function run(mesh: TestMesh, steps: readonly Step[], from: Repertoire): Pr
     }
   }
   const document = first.catalog.exportDocument()
-  const { value: again } = await first.catalog.importDocument(document, 'replace', ns, { ...first, dryRun: true })
+  const { value: again } = await first.catalog.importDocument(document, 'replace', ns, { ...first, kind: 'preview' })
   expect(again.changes).toEqual([])
   mesh.stop()
 }

@@ -2,6 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { registersAtOnceMax } from '../../src/base/limits.ts'
 import { heavy } from '../support/heavy.ts'
+import { changeBy, writeAs } from '../support/write-as.ts'
 import { createTestMesh } from './testbed.ts'
 
 /** Each flag has four registers: definition, switch, targeting, log. */
@@ -19,19 +20,23 @@ const documentOf = (value: string) => ({
   })),
 })
 
-test('a large import takes effect atomically, while other requests and writes proceed', heavy, async () => {
+test('a large import takes effect atomically, while evaluations and switch-offs proceed', heavy, async () => {
   const [{ catalog, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
-  await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
+  await catalog.importDocument(documentOf('old'), 'merge', 'default', writeAs(actor))
 
+  await catalog.flags.create('default', { key: 'urgent', enabled: true }, writeAs(actor))
   const seen = new Map<string, Set<string>>()
   let [turns, done] = [0, false]
-  const imported = catalog.importDocument(documentOf('new'), 'merge', 'default', { actor }).then(() => {
-    done = true
-  })
-  const written = catalog.flags.create('default', { key: 'urgent' }, { actor })
-  await written
+  const imported = catalog
+    .write(changeBy(actor), (options) => catalog.importDocument(documentOf('new'), 'merge', 'default', options))
+    .then(() => {
+      done = true
+    })
+  await catalog.write({ ...changeBy(actor), kind: 'switch-off' }, (options) =>
+    catalog.flags.patch('default', 'urgent', { enabled: false }, options),
+  )
   expect(done).toBe(false)
-  expect(catalog.ruleset.find('default', 'default', 'urgent')).toBeDefined()
+  expect(catalog.ruleset.find('default', 'default', 'urgent')?.isOn(0)).toBe(false)
   while (!done) {
     const flags = catalog.ruleset.all('default', 'default').filter(({ key }) => key !== 'urgent')
     const values = new Set(flags.map((flag) => String(flag.evaluate({}, 0).value)))
@@ -45,7 +50,7 @@ test('a large import takes effect atomically, while other requests and writes pr
   expect(turns).toBeGreaterThan(turnsMin)
   expect([...seen.values()].every((values) => values.size === 1)).toBe(true)
   expect(catalog.ruleset.find('default', 'default', 'flag-7')?.evaluate({}, 0).value).toBe('new')
-  expect(catalog.ruleset.find('default', 'default', 'urgent')).toBeDefined()
+  expect(catalog.ruleset.find('default', 'default', 'urgent')?.isOn(0)).toBe(false)
 })
 
 test(
@@ -53,16 +58,17 @@ test(
   heavy,
   async () => {
     const [{ catalog, rules, actor }] = createTestMesh(1).nodes as [ReturnType<typeof createTestMesh>['nodes'][0]]
-    await catalog.importDocument(documentOf('old'), 'merge', 'default', { actor })
+    await catalog.importDocument(documentOf('old'), 'merge', 'default', writeAs(actor))
     const roots = new Set<string>()
     const stop = catalog.onChange(({ root }) => roots.add(root))
     const imported = catalog.importDocument(
       { flags: documentOf('x').flags.map(({ key }) => ({ key: `other-${key}` })) },
       'merge',
       'default',
-      { actor },
+      writeAs(actor),
     )
-    for (let i = 0; i < 20; i++) await catalog.flags.patch('default', 'flag-0', { description: `edit ${i}` }, { actor })
+    for (let i = 0; i < 20; i++)
+      await catalog.flags.patch('default', 'flag-0', { description: `edit ${i}` }, writeAs(actor))
     await imported
     stop()
     expect(catalog.flags.get('default', 'flag-0')?.description).toBe('edit 19')

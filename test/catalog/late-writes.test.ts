@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
-import type { Actor, Catalog } from '../../src/catalog/ports.ts'
+import type { Catalog, WriteOptions } from '../../src/catalog/ports.ts'
 import { heavy } from '../support/heavy.ts'
 import { pauseWith } from '../support/pause-with.ts'
+import { changeBy, writeAs } from '../support/write-as.ts'
 import type { TestNode } from './testbed.ts'
 import { createTestMesh } from './testbed.ts'
 
@@ -9,9 +10,9 @@ const tick = () => new Promise<void>((resolve) => void setImmediate(resolve))
 
 const flags = Array.from({ length: 40 }, (_, i) => ({ key: `flag-${i}`, description: 'wanted' }))
 const all = [...flags, { key: 'new', description: 'wanted' }]
-const several: Readonly<Record<string, (catalog: Catalog, actor: Actor) => Promise<unknown>>> = {
-  'an import': (catalog, actor) => catalog.importDocument({ flags: all }, 'merge', 'default', { actor }),
-  'a change of several flags': (catalog, actor) => {
+const several: Readonly<Record<string, (catalog: Catalog, options: WriteOptions) => Promise<unknown>>> = {
+  'an import': (catalog, options) => catalog.importDocument({ flags: all }, 'merge', 'default', options),
+  'a change of several flags': (catalog, options) => {
     const revisions = all.map((flag) => {
       return {
         kind: 'flag',
@@ -20,7 +21,7 @@ const several: Readonly<Record<string, (catalog: Catalog, actor: Actor) => Promi
         revise: (held?: object) => ({ ...held, ...flag }),
       } as const
     })
-    return catalog.applyBatch(revisions, { actor, change: 'updated' })
+    return catalog.applyBatch(revisions, { ...options, change: 'updated' })
   },
 }
 
@@ -32,14 +33,16 @@ test.each(Object.entries(several))(
     for (let ticks = 0; ticks < 420; ticks += 14) {
       const mesh = createTestMesh(1, { delay: tick, runSteps: pauseWith(tick) })
       const [{ catalog, actor }] = mesh.nodes as [(typeof mesh.nodes)[0]]
-      await catalog.importDocument({ flags }, 'merge', 'default', { actor })
+      await catalog.importDocument({ flags }, 'merge', 'default', writeAs(actor))
       mesh.holdDisks(true)
-      const late = catalog.flags.patch('default', 'flag-0', { description: 'late' }, { actor })
+      const late = catalog.flags.patch('default', 'flag-0', { description: 'late' }, writeAs(actor))
       await expect(late).rejects.toMatchObject({ code: 'WRITE_UNCONFIRMED' })
-      const result = write(catalog, actor).then(
-        () => 'stored',
-        ({ code }) => code,
-      )
+      const result = catalog
+        .write(changeBy(actor), (options) => write(catalog, options))
+        .then(
+          () => 'stored',
+          ({ code }) => code,
+        )
       for (let i = 0; i < ticks; i++) await tick()
       mesh.holdDisks(false)
       results.add(await result)
@@ -51,8 +54,9 @@ test.each(Object.entries(several))(
 
 test('only one of two simultaneous writes creates a row that must be new', async () => {
   const [{ catalog, actor }] = createTestMesh(1).nodes as [TestNode]
-  const place = { namespace: 'default', name: 'qa', startsOff: true }
-  const create = () => catalog.environments.create(place, { actor, ifNoneMatch: '*' })
+  const table = catalog.table({ kind: 'hook', prefix: 'hook', read: (id) => id })
+  const create = () =>
+    catalog.write({ ...changeBy(actor), ifNoneMatch: '*' }, (options) => table.write('a', {}, {}, options))
   const results = await Promise.allSettled([create(), create()])
   expect(results).toMatchObject([{ status: 'fulfilled' }, { reason: { code: 'VERSION_MISMATCH' } }])
 })
@@ -61,18 +65,19 @@ test('a switch-off does not wait for an import that begins to require its flag',
   let pause = Promise.resolve()
   const mesh = createTestMesh(1, { runSteps: pauseWith(() => pause) })
   const [{ catalog, actor }] = mesh.nodes as [TestNode]
-  await catalog.flags.create('default', { key: 'parent' }, { actor })
-  const logging = Promise.withResolvers<void>()
+  await catalog.flags.create('default', { key: 'parent' }, writeAs(actor))
   const resumed = Promise.withResolvers<void>()
-  const onChange = () => {
-    pause = resumed.promise
-    logging.resolve()
-  }
+  pause = resumed.promise
   const children = flags.map((flag) => ({ ...flag, prerequisites: [{ flag: 'parent', variations: ['on'] }] }))
-  const imported = catalog.importDocument({ flags: children }, 'merge', 'default', { actor, onChange })
-  await logging.promise
-  const deleted = catalog.flags.remove('default', 'parent', { actor })
-  await catalog.flags.patch('default', 'parent', { enabled: false }, { actor })
+  const change = changeBy(actor)
+  const imported = catalog.write(change, (options) =>
+    catalog.importDocument({ flags: children }, 'merge', 'default', options),
+  )
+  const deleted = catalog.write(change, (options) => catalog.flags.remove('default', 'parent', options))
+  await tick()
+  await catalog.write({ ...change, kind: 'switch-off' }, (options) =>
+    catalog.flags.patch('default', 'parent', { enabled: false }, options),
+  )
   resumed.resolve()
   await Promise.all([imported, expect(deleted).rejects.toMatchObject({ code: 'INVALID' })])
 })

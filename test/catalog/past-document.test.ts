@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { inputCount } from '../support/input-count.ts'
+import { writeAs } from '../support/write-as.ts'
 
 const actor = { id: 'ada', name: 'ada', from: '127.0.0.1' }
 const startMs = Date.parse('2027-01-31T14:00:00Z')
@@ -34,9 +35,9 @@ test('the export of an earlier time equals the export at that time', async () =>
         const body =
           kind === 'flag' ? { key, enabled: size > 4, description: `${size}` } : { key, included: [`${size}`] }
         if (change === 'import')
-          await catalog.importDocument({ flags: [{ key, tags: [`${size}`] }] }, 'replace', namespace, { actor })
-        else if (change === 'put') await store.put(namespace, key, body, { actor })
-        else if (store.get(namespace, key)) await store.remove(namespace, key, { actor })
+          await catalog.importDocument({ flags: [{ key, tags: [`${size}`] }] }, 'replace', namespace, writeAs(actor))
+        else if (change === 'put') await store.put(namespace, key, body, writeAs(actor))
+        else if (store.get(namespace, key)) await store.remove(namespace, key, writeAs(actor))
         exported.push(catalog.exportDocument())
       }
       vi.setSystemTime(Date.now() + 1_000)

@@ -4,9 +4,10 @@ import { FlagsError } from '../../src/base/errors.ts'
 import { documents } from '../evaluation/arbitraries.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
 import { inputCount } from '../support/input-count.ts'
+import { writeAs } from '../support/write-as.ts'
 
 const ns = 'default'
-const by = { actor: { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' } }
+const by = writeAs({ id: 'anonymous', name: 'anonymous', from: '127.0.0.1' })
 
 const weights = [
   { variation: 'on', weight: 2_500 },

@@ -1,3 +1,6 @@
+import type { Written } from '../../src/catalog/ports.ts'
+import { writeAs } from '../support/write-as.ts'
+
 // @module-tag heavy
 
 import fc from 'fast-check'
@@ -10,11 +13,11 @@ afterEach(() => void vi.useRealTimers())
 
 const ns = 'default'
 const dayMs = 86_400_000
-const options = { actor: { id: 'a', name: 'a', from: '' } }
+const options = writeAs({ id: 'a', name: 'a', from: '' })
 const users = (prefix: string, length: number) => Array.from({ length }, (_, i) => `${prefix}-${i}`)
 type Catalog = ReturnType<typeof createMemoryCatalog>['catalog']
 
-const writes: Record<string, (catalog: Catalog) => Promise<{ readonly stamp?: string }>> = {
+const writes: Record<string, (catalog: Catalog) => Promise<Pick<Written<unknown>, 'replication'>>> = {
   'the deletion of a flag': ({ flags }) => flags.remove(ns, 'f', options),
   'a switch-off': ({ flags }) => flags.patch(ns, 'f', { enabled: false }, options),
   'the removal of an environment': ({ flags }) => flags.patch(ns, 'f', { environments: { qa: null } }, options),
@@ -52,7 +55,7 @@ test.each(cases)(
     const original = contentOf(catalog.exportDocument())
     pass(before)
     const earlierMs = Date.now() - 20 * dayMs
-    const { stamp: version = '' } = (await writes[name]?.(catalog)) ?? {}
+    const { stamp: version = '' } = await (await writes[name]!(catalog)).replication
     pass(after)
 
     const entries = catalog.log.query({ limit: 100 }).entries.filter((entry) => entry.before !== null)

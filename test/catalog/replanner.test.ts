@@ -22,7 +22,7 @@ async function isOnAfterRename(pause: number, environment: string) {
   await a.catalog.flags.create('default', { key: 'pay', enabled: true, ...switched(true) }, a)
   await mesh.converged()
   remaining = pause
-  await a.catalog.rename({ namespace: 'default', key: 'pay', to: 'payment' }, a)
+  await a.catalog.write(a, (options) => a.catalog.rename({ namespace: 'default', key: 'pay', to: 'payment' }, options))
   remaining = Number.POSITIVE_INFINITY
   if (switchOff === undefined) return null
   await switchOff

@@ -4,19 +4,20 @@ import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
 import { noStamp } from '../../src/crdt/stamp.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
 import { createRuleset } from '../../src/evaluation/ruleset/ruleset.ts'
+import { writeAs } from '../support/write-as.ts'
 import { createTestMesh, type TestNode } from './testbed.ts'
 
 const ns = 'default'
 const flagOf = ({ catalog }: TestNode) => catalog.flags.get(ns, 'pay') as Flag
 const isOn = ({ catalog }: TestNode, environment = 'default') =>
   catalog.ruleset.find(ns, environment, 'pay')?.isOn(Date.now())
-const patch = (node: TestNode, body: object) => node.catalog.flags.patch(ns, 'pay', body, { actor: node.actor })
+const patch = (node: TestNode, body: object) => node.catalog.flags.patch(ns, 'pay', body, writeAs(node.actor))
 const inProduction = (enabled: boolean) => ({ environments: { production: { enabled } } })
 
 async function separated(flag: object) {
   const mesh = createTestMesh(2)
   const [a, b] = mesh.nodes as [TestNode, TestNode]
-  await a.catalog.flags.create(ns, { key: 'pay', ...flag }, { actor: a.actor })
+  await a.catalog.flags.create(ns, { key: 'pay', ...flag }, writeAs(a.actor))
   await mesh.converged()
   mesh.cut()
   async function heal() {
@@ -80,7 +81,7 @@ test.each(unawareWrites)('answers for an earlier time show that a switch-off has
 
 test('a switch-off is recorded at a node that has missed the release', async () => {
   const { a, b, heal } = await separated({ enabled: false })
-  await a.catalog.flags.patch(ns, 'pay', { enabled: false }, { actor: a.actor, reason: 'incident' })
+  await a.catalog.flags.patch(ns, 'pay', { enabled: false }, { ...writeAs(a.actor), reason: 'incident' })
   await later()
   await patch(b, { enabled: true })
   await heal()
@@ -130,7 +131,7 @@ test('while a stop overrides a switch, other writes of the flag leave this switc
   await heal()
   const { value: again } = await a.catalog.importDocument(a.catalog.exportDocument(), 'replace', ns, {
     ...a,
-    dryRun: true,
+    kind: 'preview',
   })
   expect(again.changes).toEqual([])
   await patch(a, { environments: { staging: { enabled: false } } })

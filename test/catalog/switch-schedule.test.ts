@@ -2,10 +2,11 @@ import { expect, test } from 'vitest'
 import { explanationOf } from '../../src/evaluation/compile/explain/explanation.ts'
 import { createTestbed } from '../http/testbed.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { writeAs } from '../support/write-as.ts'
 
 const at = (hour: number) => Date.UTC(2027, 0, 1, hour)
 const step = (hour: number, enabled: boolean) => ({ at: new Date(at(hour)).toISOString(), enabled })
-const options = { actor: { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' } }
+const options = writeAs({ id: 'anonymous', name: 'anonymous', from: '127.0.0.1' })
 const sale = { key: 'sale', enabled: false, switchSchedule: [step(8, true), step(20, false)] }
 
 test('a switch follows its schedule by the clock; nothing has to fire', async () => {

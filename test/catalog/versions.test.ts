@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { hasVersion } from '../../src/catalog/visibility/known-version.ts'
 import type { Flag } from '../../src/evaluation/model/model.ts'
+import { writeAs } from '../support/write-as.ts'
 import { createTestMesh, type TestNode } from './testbed.ts'
 
 const base = { key: 'x', enabled: false, offVariation: 'off', fallthrough: { variation: 'off' } }
@@ -9,7 +10,7 @@ const base = { key: 'x', enabled: false, offVariation: 'off', fallthrough: { var
 async function startMerged() {
   const mesh = createTestMesh(2)
   const [a, b] = mesh.nodes as [TestNode, TestNode]
-  await a.catalog.flags.create('default', base, { actor: a.actor })
+  await a.catalog.flags.create('default', base, writeAs(a.actor))
   await mesh.converged()
   mesh.cut()
   const atB = await patch(b, { fallthrough: { variation: 'on' } })
@@ -18,7 +19,7 @@ async function startMerged() {
 }
 
 async function patch({ catalog, actor }: TestNode, body: object, ifMatch?: string): Promise<Flag> {
-  const written = await catalog.flags.patch('default', 'x', body, { actor, ...(ifMatch && { ifMatch }) })
+  const written = await catalog.flags.patch('default', 'x', body, { ...writeAs(actor), ...(ifMatch && { ifMatch }) })
   return written.value
 }
 
@@ -55,14 +56,14 @@ test('a node has the version of a deletion after it, also if the flag was create
   mesh.heal()
   await mesh.converged()
   mesh.cut()
-  await a.catalog.flags.remove('default', 'x', { actor: a.actor })
+  await a.catalog.flags.remove('default', 'x', writeAs(a.actor))
   const [deletion] = a.catalog.flags.history('default', 'x', 1)
   const has = ({ catalog }: TestNode) => hasVersion(catalog, 'default', 'x', deletion?.version ?? '')
   expect([has(a), has(b)]).toEqual([true, false])
   mesh.heal()
   await mesh.converged()
   expect(has(b)).toBe(true)
-  await b.catalog.flags.create('default', base, { actor: b.actor })
+  await b.catalog.flags.create('default', base, writeAs(b.actor))
   await mesh.converged()
   expect([has(a), has(b)]).toEqual([true, true])
 })
@@ -75,7 +76,7 @@ test('a rollback restores what had the version, be it the flag of one author or 
   await patch(b, { enabled: false, fallthrough: { variation: 'off' } })
   await mesh.converged()
   const rollback = async (version: string) =>
-    (await a.catalog.flags.rollback('default', 'x', version, { actor: a.actor })).value
+    (await a.catalog.flags.rollback('default', 'x', version, writeAs(a.actor))).value
   expect(await rollback(atA.version)).toMatchObject({ enabled: true, fallthrough: { variation: 'off' } })
   expect(await rollback(merged.version)).toMatchObject({ enabled: true, fallthrough: { variation: 'on' } })
   await expect(rollback(`${atA.version}${'0'.repeat(29)}`)).rejects.toMatchObject({ code: 'NOT_FOUND' })

@@ -1,5 +1,6 @@
 import type { NewApiKey } from '../../src/catalog/access/api-keys.ts'
 import type { HttpSettings } from '../../src/http/transport/limits.ts'
+import { writeAs } from '../support/write-as.ts'
 import { createTestbed, type ListeningTestbed, type ReceivedResponse, startTestbed, type Testbed } from './testbed.ts'
 
 export const adminKey = 'an-admin-key-for-tests'
@@ -27,7 +28,7 @@ export function withKeys<Bed extends Testbed>(bed: Bed): Bed & GuardedTestbed {
     ...bed,
     async makeKey(key) {
       const actor = { id: 'admin', name: 'admin', from: 'test' }
-      return (await bed.catalog.keys.create({ name: 'test', role: 'read', ...key }, { actor })).secret
+      return (await bed.catalog.keys.create({ name: 'test', role: 'read', ...key }, writeAs(actor))).secret
     },
     as: (secret, method, url, body, headers) => bed.send(method, url, body, { ...headers, 'x-api-key': secret }),
   }

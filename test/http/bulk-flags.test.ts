@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { changeBy } from '../support/write-as.ts'
 import { createTestbed } from './testbed.ts'
 
 const keysIn = (response: { json: unknown }) =>
@@ -118,16 +119,16 @@ test('a copy of all flags leaves out those that are deleted while it waits', asy
   const { catalog, send } = await createTestbed()
   for (const key of ['a', 'b', 'c']) await send('POST', '/flags', { key, enabled: true })
   const actor = { id: 'ci', name: 'ci', from: '' }
-  const { flags } = catalog.ruleset
-  let deletion: Promise<unknown> | undefined
-  // Locks the flag after the copy has listed it.
-  vi.spyOn(catalog.ruleset, 'flags').mockImplementationOnce((namespace) => {
-    const listed = flags(namespace)
-    deletion = catalog.flags.remove(namespace, 'b', { actor })
-    return listed
+  const queued = Promise.withResolvers<void>()
+  void catalog.write(changeBy(actor), (options) =>
+    queued.promise.then(() => catalog.flags.remove('default', 'b', options)),
+  )
+  const { write } = catalog
+  vi.spyOn(catalog, 'write').mockImplementationOnce((request, work) => {
+    queued.resolve()
+    return write(request, work)
   })
   const copy = await send('PATCH', '/flags?from=default&environment=qa', {})
-  await deletion
   expect(copy).toMatchObject({ status: 200, json: { updated: 2, unchanged: 0 } })
   expect(keysIn(await send('GET', '/flags'))).toEqual(['a', 'c'])
 })

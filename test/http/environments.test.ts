@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { Flag } from '../../src/evaluation/model/model.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import { connect, startTestbed, until } from '../sdk/testbed.ts'
+import { writeAs } from '../support/write-as.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
 
@@ -86,7 +87,7 @@ test('an existing environment keeps its settings, and a protected one needs an a
   const actor = { id: 'admin', name: 'admin', from: '' }
   await approvalsOf(catalog).protections.set(
     { namespace: 'default', environment: 'production', approvals: 1 },
-    { actor },
+    writeAs(actor),
   )
   expect((await send('PUT', '/environments/production')).status).toBe(403)
   await send('POST', '/flags', { key: 'named', environments: { production: { rules: [] } } })

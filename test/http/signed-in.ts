@@ -3,6 +3,7 @@ import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { createSessions } from '../../src/features/sign-in/sessions.ts'
 import { createSeals } from '../../src/http/access/seals.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
+import { writeAs } from '../support/write-as.ts'
 import { adminKey, type GuardedTestbed, withKeys } from './access-keys.ts'
 import { createTestbed } from './testbed.ts'
 
@@ -44,7 +45,7 @@ const peopleSettings = Object.freeze({ adminKey, signIn, meshKeyring: signInMesh
 export async function createPeopleTestbed(): Promise<PeopleTestbed> {
   const bed = withKeys(await createTestbed(peopleSettings))
   const actor = { id: 'admin', name: 'admin', from: 'test' }
-  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'staff', role: 'write' }, { actor })
-  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, { actor })
+  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'staff', role: 'write' }, writeAs(actor))
+  await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, writeAs(actor))
   return { ...bed, session: sessionsOf(bed.catalog) }
 }

@@ -4,6 +4,7 @@ import { evaluationStepsMax } from '../../src/base/limits.ts'
 import { FlagsClient } from '../../src/sdk/index.ts'
 import { heavy } from '../support/heavy.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { writeAs } from '../support/write-as.ts'
 import { adminKey, createGuardedTestbed, type GuardedTestbed, startGuardedTestbed } from './access-keys.ts'
 import type { ReceivedResponse, Testbed } from './testbed.ts'
 
@@ -214,18 +215,23 @@ test('a preview names every reason', async () => {
 
 test('dry runs and previews name a full ruleset', async () => {
   const { catalog } = createMemoryCatalog({ rulesetBytesMax: 2_000 })
-  await catalog.flags.create('default', target, { actor })
+  await catalog.flags.create('default', target, writeAs(actor))
   const body = { ...target, description: 'x'.repeat(3_000) }
   const revisions = [{ kind: 'flag', namespace: 'default', key: 'target', revise: () => body }] as const
-  const batch = (dryRun: boolean) => catalog.applyBatch(revisions, { actor, change: 'updated', dryRun })
-  const imported = (dryRun: boolean) => catalog.importDocument({ flags: [body] }, 'merge', 'default', { actor, dryRun })
+  const batch = (dryRun: boolean) =>
+    catalog.applyBatch(revisions, { ...writeAs(actor), change: 'updated', kind: dryRun ? 'preview' : 'change' })
+  const imported = (dryRun: boolean) =>
+    catalog.importDocument({ flags: [body] }, 'merge', 'default', {
+      ...writeAs(actor),
+      kind: dryRun ? 'preview' : 'change',
+    })
   const warnings = [{ code: 'WRITE_REJECTED', message: expect.stringContaining('--ruleset-mb-max') }]
   for (const write of [batch, imported]) {
     await expect(write(false)).rejects.toMatchObject({ code: 'RULESET_TOO_LARGE' })
     expect((await write(true)).value).toMatchObject({ warnings })
   }
   const { definition } = catalog.flags.draft('default', { body })
-  expect(await catalog.flags.preview(definition, { actor })).toMatchObject({ warnings })
+  expect(await catalog.flags.preview(definition, writeAs(actor))).toMatchObject({ warnings })
 })
 
 test('all ways reject the deletion of a flag that another one needs', async () => {

@@ -2,12 +2,13 @@ import { expect, test } from 'vitest'
 import { memoryFor, rulesetBytesIn } from '../../src/http/transport/memory.ts'
 import { auditLogHints, memoryHints, watchCapacity } from '../../src/node/telemetry/capacity.ts'
 import { createMemoryCatalog } from '../support/in-memory/catalog.ts'
+import { writeAs } from '../support/write-as.ts'
 
 test('the log warns once before the ruleset is full, and again after it was smaller', async () => {
   const { catalog } = createMemoryCatalog()
   const warnings: unknown[] = []
   const actor = { id: 'anonymous', name: 'test', from: '' }
-  const add = (key: string) => catalog.flags.create('default', { key, description: 'x'.repeat(500) }, { actor })
+  const add = (key: string) => catalog.flags.create('default', { key, description: 'x'.repeat(500) }, writeAs(actor))
   await add('first')
   const bytesMax = catalog.ruleset.bytes() * 3
   const logger = { warn: (details: object, message: string) => warnings.push([message, details]) }
@@ -17,8 +18,8 @@ test('the log warns once before the ruleset is full, and again after it was smal
   await add('third')
   await add('fourth')
   expect(warnings).toEqual([['ruleset is nearly full', { bytes: expect.any(Number), bytesMax }]])
-  await catalog.flags.remove('default', 'third', { actor })
-  await catalog.flags.remove('default', 'fourth', { actor })
+  await catalog.flags.remove('default', 'third', writeAs(actor))
+  await catalog.flags.remove('default', 'fourth', writeAs(actor))
   await add('fifth')
   expect(warnings).toHaveLength(2)
 })
@@ -32,7 +33,7 @@ test.each([
   watchCapacity(catalog, { warn: (_: object, message: string) => warnings.push(message) } as never)
   for (let i = 0; warnings.length === 0 && i < 100; i++) {
     expect(auditLogHints(catalog.log.size())).toEqual([])
-    await catalog.flags.create('default', { key: `f${i}` }, { actor: { id: 'anonymous', name: 'test', from: '' } })
+    await catalog.flags.create('default', { key: `f${i}` }, writeAs({ id: 'anonymous', name: 'test', from: '' }))
   }
   expect(warnings).toEqual(['audit log is nearly full'])
   expect(auditLogHints(catalog.log.size())).toEqual([expect.stringMatching(`is [89]\\d % full.*${option}`)])
@@ -42,7 +43,7 @@ test('a node rejects flags that exceed its memory, and names the memory that a l
   const { catalog } = createMemoryCatalog({ memory: { fittingBytes: 1_000, roomBytes: () => 0 } })
   const flag = { key: 'f', description: 'x'.repeat(1_000) }
   await expect(
-    catalog.flags.create('default', flag, { actor: { id: 'anonymous', name: 'test', from: '' } }),
+    catalog.flags.create('default', flag, writeAs({ id: 'anonymous', name: 'test', from: '' })),
   ).rejects.toMatchObject({ code: 'RULESET_TOO_LARGE', message: expect.stringContaining('give the nodes more memory') })
   const memory = 512 * 2 ** 20
   expect(memoryHints(rulesetBytesIn(memory), memory)).toEqual([])
@@ -53,7 +54,7 @@ test('a node rejects flags that exceed its memory, and names the memory that a l
 test('a node accepts more flags while it has free memory, and they stay editable when it has none', async () => {
   let roomBytes = 100_000
   const { catalog } = createMemoryCatalog({ memory: { fittingBytes: 1_000, roomBytes: () => roomBytes } })
-  const options = { actor: { id: 'anonymous', name: 'test', from: '' } }
+  const options = writeAs({ id: 'anonymous', name: 'test', from: '' })
   const create = (key: string) => catalog.flags.create('default', { key, description: 'x'.repeat(4_000) }, options)
   await create('a')
   expect(catalog.rulesetBytesMax()).toBeGreaterThan(100_000)

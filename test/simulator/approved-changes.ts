@@ -9,6 +9,7 @@ import { settingsIn } from '../../src/evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../src/evaluation/model/model.ts'
 import { ApprovalRequired } from '../../src/features/approvals/write-check.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
+import { changeBy, writeAs } from '../support/write-as.ts'
 import { finished, SimCatalogs } from './sim-catalogs.ts'
 import type { Simulation } from './simulation.ts'
 
@@ -89,7 +90,7 @@ export class ApprovedChanges {
     const catalog = this.#catalogs.of(this.#simulation.node(0))
     const { flags, segments } = catalog
     const { grants, protections } = approvalsOf(catalog)
-    const options = { actor: admin }
+    const options = writeAs(admin)
     const settings = { enabled: true, fallthrough: on }
     const made = Promise.all([
       ...keys.map((key) => flags.create(namespace, { key, environments: { production: settings } }, options)),
@@ -115,8 +116,10 @@ export class ApprovedChanges {
       approvalsOf(catalog).protections.list().length > 0 && catalog.flags.get(namespace, 'user-of-beta') !== undefined
     if (!knows) this.#exempt.add(requestId)
     const { id, name, view } = person
-    const options = { actor: { id, name, from: '' }, view, requestId, ack: { ack: 'none' } } as const
-    const action = unit(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options)
+    const request = { ...changeBy({ id, name, from: '' }), view, requestId, ack: { ack: 'none' } } as const
+    const action = catalog.write(request, (options) =>
+      unit(random) < 0.5 ? this.#edit(catalog, options) : this.#decide(catalog, person, options),
+    )
     action.catch((error: unknown) => {
       // The clock is wrong, the disk does not respond, or another person was faster.
       if (!(error instanceof FlagsError)) this.#failure ??= error

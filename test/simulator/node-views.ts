@@ -7,6 +7,7 @@ import { logged } from '../../src/catalog/writes/resource-writer.ts'
 import type { FlagDefinition } from '../../src/evaluation/model/model.ts'
 import { createRuleset, type Ruleset } from '../../src/evaluation/ruleset/ruleset.ts'
 import { compression } from '../../src/node/compression.ts'
+import { writeAs } from '../support/write-as.ts'
 import type { SimNode } from './sim-node.ts'
 
 export type FlagChange = Partial<FlagDefinition> & Pick<FlagDefinition, 'key'>
@@ -82,7 +83,7 @@ export class NodeViews {
       const changed = registersOf(model, before, after, { ...life, by: actor.name })
       const change = after ? 'updated' : 'deleted'
       const entry = { change, namespace, key, before, after, life } as const
-      return logged(log, model, { ...entry, resources: flags.size }, changed, { actor })
+      return logged(log, model, { ...entry, resources: flags.size }, changed, writeAs(actor))
     })
     node.write(registers.flat())
   }

@@ -2,7 +2,6 @@ import { pino } from 'pino'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, sample } from '../../src/base/random.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
-import { intentOfPatch } from '../../src/catalog/writes/stops/intent.ts'
 import { writeFormat } from '../../src/catalog/writes/write-format.ts'
 import type { RegisterRecord } from '../../src/crdt/register.ts'
 import { assignmentOf } from '../../src/evaluation/compile/serve/split.ts'
@@ -15,6 +14,7 @@ import { percentageOf } from '../../src/features/experiments/model/release/relea
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { NodeServices } from '../../src/node/feature.ts'
+import { changeBy, writeAs } from '../support/write-as.ts'
 import { AcknowledgedWrites } from './acknowledged-writes.ts'
 import { type FaultName, Faults } from './faults.ts'
 import { networkFaults } from './network-faults.ts'
@@ -68,7 +68,7 @@ class Releases {
     ]
     for (const key of keys) {
       const flag = { key, enabled: true, fallthrough: { rollout: { weights, waitingSteps } } }
-      await finished(this.#simulation, flags.create('default', flag, { actor }))
+      await finished(this.#simulation, flags.create('default', flag, writeAs(actor)))
     }
   }
 
@@ -130,21 +130,19 @@ class Releases {
   async #intervene(node: SimNode, key: string): Promise<void> {
     if (this.#ended.has(key)) return
     this.#ended.set(key, undefined)
-    const { flags, turns } = this.#catalogs.of(node)
-    const turn = await turns.take()
-    const flag = flags.get('default', key) as Flag
-    const rollout = rolloutIn(flag, 'default') as Rollout
-    const patch = keys.indexOf(key) % 2 === 0 ? { enabled: false } : pausePatch(rollout, rollout.weights)
+    const { flags, write } = this.#catalogs.of(node)
     try {
-      const options = { actor, ifMatch: flag.version, intentOf: () => intentOfPatch(patch, { hold: true }) }
-      await flags.patch('default', key, patch, options)
-      this.#ended.set(key, percentageIn(flag))
-      this.counters.interventions++
+      await write({ ...changeBy(actor), hold: true }, async (options) => {
+        const flag = flags.get('default', key) as Flag
+        const rollout = rolloutIn(flag, 'default') as Rollout
+        const patch = keys.indexOf(key) % 2 === 0 ? { enabled: false } : pausePatch(rollout, rollout.weights)
+        await flags.patch('default', key, patch, options)
+        this.#ended.set(key, percentageIn(flag))
+        this.counters.interventions++
+      })
     } catch (error) {
       if (!(error instanceof FlagsError)) throw error
       this.#ended.delete(key)
-    } finally {
-      turn.end()
     }
   }
 

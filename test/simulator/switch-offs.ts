@@ -3,9 +3,10 @@ import { below, sample, unit } from '../../src/base/random.ts'
 import type { RegisterChange } from '../../src/base/register.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { withoutProvenance } from '../../src/catalog/model/resource-change.ts'
-import { intentOfPatch } from '../../src/catalog/writes/stops/intent.ts'
-import type { Turn } from '../../src/catalog/writes/write-turns.ts'
+import type { WriteOptions } from '../../src/catalog/ports.ts'
+import type { WriteWork } from '../../src/catalog/writes/write-queue.ts'
 import type { Collection } from '../../src/replica/ports.ts'
+import { changeBy, writeAs } from '../support/write-as.ts'
 import { withoutStops } from './earlier-release.ts'
 import { finished, SimCatalogs } from './sim-catalogs.ts'
 import type { SimNode } from './sim-node.ts'
@@ -15,7 +16,7 @@ const namespace = 'default'
 const environments = ['default', 'production'] as const
 const actor = { id: 'sim', name: 'sim', from: '' }
 /** Most writes wait for no peer, which makes more of them concurrent. */
-const options = { actor, ack: { ack: 'none' } } as const
+const direct = { ...writeAs(actor), ack: { ack: 'none' } } as const
 /** Few changes of many flags, because a later request to turn a flag on hides an earlier fault. */
 const flagCount = 12
 const changedAtOnce = 3
@@ -78,7 +79,7 @@ export class SwitchOffs {
   async begin(): Promise<void> {
     const flags = Array.from({ length: flagCount }, (_, index) => fileOf(`f${index}`))
     const catalog = this.#catalogs.of(this.#simulation.node(0))
-    await finished(this.#simulation, catalog.importDocument({ flags }, 'merge', namespace, options))
+    await finished(this.#simulation, catalog.importDocument({ flags }, 'merge', namespace, direct))
     this.#simulation.converge()
   }
 
@@ -132,37 +133,38 @@ export class SwitchOffs {
     const key = catalog.currentKey(namespace, named)
     const flag = catalog.flags.get(namespace, key)
     const [environment = 'default'] = sample(random, environments, 1)
-    const run = (kind: Request['kind'], places: readonly string[], write: () => Promise<unknown>) =>
-      this.#run(node, { key, kind, environments: places }, write)
-    const isOnIn = (name: string) => catalog.ruleset.find(namespace, name, key)?.isOn(0) === true
-    const patch = (enabled: boolean, hold = false, turn?: Turn) => {
-      const body = patchOf(environment, enabled)
-      return catalog.flags.patch(namespace, catalog.currentKey(namespace, key), body, {
-        ...(turn ? { actor, laterStops: turn.laterStops } : options),
-        intentOf: () => intentOfPatch(body, { hold }),
-      })
+    const run = (kind: Request['kind'], places: readonly string[], work: WriteWork<unknown>) => {
+      const isOff = kind === 'off' || kind === 'hold'
+      const request = { ...direct, kind: isOff ? 'switch-off' : 'change', hold: kind === 'hold' } as const
+      this.#run(node, { key, kind, environments: places }, () => catalog.write(request, work))
     }
+    const isOnIn = (name: string) => catalog.ruleset.find(namespace, name, key)?.isOn(0) === true
+    const patch = (enabled: boolean) => (options: WriteOptions) =>
+      catalog.flags.patch(namespace, key, patchOf(environment, enabled), options)
     const choice = below(random, 20)
-    if (!flag) run('import', environments, () => catalog.flags.create(namespace, fileOf(key), options))
+    if (!flag) run('import', environments, (options) => catalog.flags.create(namespace, fileOf(key), options))
     else if (choice < 6) {
       const hold = choice < 2 && !isEarlier
       // An earlier release drops a switch-off that changes nothing.
-      if (!isEarlier || isOnIn(environment)) run(hold ? 'hold' : 'off', [environment], () => patch(false, hold))
+      if (!isEarlier || isOnIn(environment)) run(hold ? 'hold' : 'off', [environment], patch(false))
     } else if (choice < 8 && !isEarlier) {
-      this.#run(node, { key, kind: 'on', environments: [environment], knownStamps: stampsAt(node) }, async () => {
-        const turn = await catalog.turns.take()
-        await patch(true, false, turn).finally(turn.end)
-      })
-    } else if (choice < 10) run('on', [environment], () => patch(true))
+      this.#run(node, { key, kind: 'on', environments: [environment], knownStamps: stampsAt(node) }, () =>
+        catalog.write(changeBy(actor), patch(true)),
+      )
+    } else if (choice < 10) run('on', [environment], patch(true))
     else if (choice < 13)
-      run('import', environments, () => catalog.importDocument({ flags: [fileOf(key)] }, 'merge', namespace, options))
+      run('import', environments, (options) =>
+        catalog.importDocument({ flags: [fileOf(key)] }, 'merge', namespace, options),
+      )
     else if (choice < 17) {
       const body = { ...withoutProvenance(flag), description: `edition ${below(random, 1_000)}` }
-      run('on', environments.filter(isOnIn), () => catalog.flags.put(namespace, key, body, options))
-    } else if (choice < 19) run('other', [], () => catalog.flags.remove(namespace, key, options))
+      run('on', environments.filter(isOnIn), (options) => catalog.flags.put(namespace, key, body, options))
+    } else if (choice < 19) run('other', [], (options) => catalog.flags.remove(namespace, key, options))
     else if (!isEarlier && key === flagOf(key)) {
       const to = `${key}-renamed`
-      this.#run(node, { key: to, kind: 'other', environments }, () => catalog.rename({ namespace, key, to }, options))
+      this.#run(node, { key: to, kind: 'other', environments }, () =>
+        catalog.write(direct, (options) => catalog.rename({ namespace, key, to }, options)),
+      )
     }
   }
 

@@ -31,6 +31,24 @@ export function withRenamed<T>(definition: T, flag: string, names: ReadonlyMap<s
   return renamed(definition) as T
 }
 
+/** Settings whose strings name one of the flag's own variations. */
+const servingSettings = ['variation', 'offVariation', 'against', 'overrides', 'jsonLogic']
+
+/** Returns a flag whose targeting serves its own variations under their new names. */
+export function withOwnRenamed(flag: FlagDefinition, names: ReadonlyMap<string, string>): FlagDefinition {
+  const renamed = (value: unknown, isServed: boolean): unknown => {
+    if (typeof value === 'string') return (isServed && names.get(value)) || value
+    if (Array.isArray(value)) return value.map((item) => renamed(item, isServed))
+    if (!isObject(value)) return value
+    const entries = Object.entries(value).map(([name, setting]) => {
+      const isCondition = name === 'if' && !isServed
+      return [name, isCondition ? setting : renamed(setting, isServed || servingSettings.includes(name))]
+    })
+    return Object.fromEntries(entries)
+  }
+  return renamed(flag, false) as FlagDefinition
+}
+
 /** Warns about flags that require variations which a flag does not have, for example after a new name. */
 export function dependentWarnings(
   { key, variations }: Pick<FlagDefinition, 'key' | 'variations'>,

@@ -271,3 +271,6 @@ function includesAll(wide: readonly string[] | undefined, narrow: readonly strin
 function environmentOf(register: string): string | undefined {
   return /^(?:switch|targeting)\|(.+)$/.exec(register)?.[1]
 }
+
+/** For open nodes, and for the writes that a node makes by itself. */
+export const unrestricted = new Permissions({ role: 'admin' })

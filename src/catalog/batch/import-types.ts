@@ -4,8 +4,6 @@ import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
 
 export interface ImportOptions {
-  /** Returns the report without writing. */
-  readonly dryRun?: boolean
   /** Skips invalid definitions and those that refer to them, and lists them in `skipped`. */
   readonly skipInvalid?: boolean
   /** Keeps the switch, rules and environments that the document does not set for an existing flag. */

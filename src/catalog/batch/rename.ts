@@ -9,7 +9,8 @@ import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { notThere } from '../writes/resource-writer.ts'
-import type { ApplyBatch, BatchOptions, BatchWritten } from '../writes/types.ts'
+import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
+import type { WriteOptions } from '../writes/write-options.ts'
 
 export interface Renaming {
   readonly namespace: string
@@ -30,37 +31,33 @@ export interface RenameDeps {
 export async function renameFlag(
   { ruleset, applyBatch, yieldEvery }: RenameDeps,
   { namespace, key, to }: Renaming,
-  options: Omit<BatchOptions, 'change'>,
+  options: WriteOptions,
 ): Promise<BatchWritten> {
-  options.view?.checkWrite(namespace, ['definition'])
+  options.view.checkWrite(namespace, ['definition'])
 
-  /** Runs again under the locks. */
-  function renamed(): FlagDefinition {
-    const flag = ruleset.flag(namespace, key)
-    if (!flag) throw notThere('flag', key)
-    checkPreconditions({ kind: 'flag', key, before: flag }, options)
-    const current = renamedTo(flag)
-    if (current !== undefined)
-      throw new FlagsError(
-        'INVALID',
-        `"${key}" is a former key of "${current}". Nothing was changed. Rename that flag.`,
-      )
-    // A flag can get its former key back.
-    if (ruleset.flag(namespace, to) && renamedTo(ruleset.flag(namespace, to)) !== key)
-      throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
-    return { ...(withRenamedReferences(withSalt(withoutProvenance(flag), key), key, to) as FlagDefinition), key: to }
+  const flag = ruleset.flag(namespace, key)
+  if (!flag) throw notThere('flag', key)
+  checkPreconditions({ kind: 'flag', key, before: flag }, options)
+  const current = renamedTo(flag)
+  if (current !== undefined)
+    throw new FlagsError('INVALID', `"${key}" is a former key of "${current}". Nothing was changed. Rename that flag.`)
+  // A flag can get its former key back.
+  if (ruleset.flag(namespace, to) && renamedTo(ruleset.flag(namespace, to)) !== key)
+    throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
+  const renamed = {
+    ...(withRenamedReferences(withSalt(withoutProvenance(flag), key), key, to) as FlagDefinition),
+    key: to,
   }
 
   const forward = (held: object | undefined) =>
-    held && forwarding(held as FlagDefinition, renamed(), ruleset.startingOff(namespace))
+    held && forwarding(held as FlagDefinition, renamed, ruleset.startingOff(namespace))
   const follow = (held: object | undefined) =>
     renamedTo(held as FlagDefinition) === key ? forward(held) : held && withRenamedReferences(held, key, to)
-  renamed()
   const revisions: Revision[] = [
-    { kind: 'flag', namespace, key: to, revise: renamed },
+    { kind: 'flag', namespace, key: to, revise: () => renamed },
     { kind: 'flag', namespace, key, revise: forward },
   ]
-  // A dependent that arrives later still works, through the former key.
+  // A dependent from a concurrent write at another node still works, through the former key.
   function* findDependents(): Iterable<undefined> {
     for (const kind of ['flag', 'segment'] as const) {
       for (const other of kind === 'flag' ? ruleset.flags(namespace) : ruleset.segments(namespace)) {
@@ -76,6 +73,9 @@ export async function renameFlag(
     ...withoutPreconditions(options),
     change: 'updated',
     reason: renameReason(key, options.reason),
-    intentOf: (flag) => (flag.key === to ? { takesStopsOf: [key], decide: () => 'keep' } : undefined),
+    intentOf: (changed) => ({
+      named: 'new-key',
+      ...(changed.key === to && { takesStopsOf: [key], decide: () => 'keep' }),
+    }),
   })
 }

@@ -10,16 +10,18 @@ import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { type FlagStop, stopRegister } from '../../evaluation/ruleset/stops.ts'
 import type { Actor } from '../audit-log/log-entry.ts'
+import { unrestricted } from '../audit-log/permissions.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import type { DurableWrites } from '../writes/durable-writes.ts'
-import type { KeyLocks } from '../writes/key-locks.ts'
 import type { ApplyBatch } from '../writes/types.ts'
+import type { WriteOptions } from '../writes/write-options.ts'
+import type { WriteQueue } from '../writes/write-queue.ts'
 
 export interface StopSettlerDeps {
   readonly ruleset: Ruleset
   readonly applyBatch: ApplyBatch
   readonly writes: DurableWrites
-  readonly locks: KeyLocks
+  readonly write: WriteQueue['write']
   readonly now: () => Now
 }
 
@@ -43,21 +45,25 @@ export class StopSettler {
   }
 
   /** Stores the switches that stops override, and deletes stops without effect. Does nothing if another node has. */
-  async settle(namespace: string, key: string, actor: Actor): Promise<void> {
-    const { ruleset, applyBatch, writes, locks } = this.#deps
-    if (this.#renamed(namespace, key)) return this.#settleFormerKey(namespace, key, actor)
+  settle(namespace: string, key: string, actor: Actor): Promise<void> {
+    // Every node would make the same repair, so it needs no turn.
+    const request = { kind: 'automation', actor, view: unrestricted, ack: { ack: 'none' } } as const
+    return this.#deps.write(request, (options) => this.#settle(namespace, key, options))
+  }
+
+  async #settle(namespace: string, key: string, options: WriteOptions): Promise<void> {
+    const { ruleset, applyBatch, writes } = this.#deps
+    if (this.#renamed(namespace, key)) return this.#settleFormerKey(namespace, key, options)
     const isOverridden = () => ruleset.overridden(namespace, key).length > 0
     const stop = ruleset.stops(namespace, key).findLast(({ action }) => action === 'off')
     if (stop && isOverridden()) {
       const reason = `A concurrent write would have turned the flag on. It stays off, because ${withoutAuthor(stop)}.`
       const revise = (held: object | undefined) => (isOverridden() ? held : undefined)
       const intentOf = () => ({ repairs: true })
-      await applyBatch([{ kind: 'flag', namespace, key, revise }], { actor, reason, change: 'updated', intentOf })
+      await applyBatch([{ kind: 'flag', namespace, key, revise }], { ...options, reason, change: 'updated', intentOf })
     }
-    await locks.run([resourceKey('flag', namespace, key)], async () => {
-      const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))
-      if (tombstones.length > 0) await writes.write(tombstones, undefined)
-    })
+    const tombstones = this.#obsolete(namespace, key).map((obsolete) => stopRegister(obsolete, null))
+    if (tombstones.length > 0) await writes.write(tombstones, options)
   }
 
   /**
@@ -96,7 +102,7 @@ export class StopSettler {
   }
 
   /** Moves the stops of a former key to its flag, and lets it serve that flag again. */
-  async #settleFormerKey(namespace: string, key: string, actor: Actor): Promise<void> {
+  async #settleFormerKey(namespace: string, key: string, options: WriteOptions): Promise<void> {
     const { ruleset, applyBatch } = this.#deps
     const current = this.#renamed(namespace, key)?.key
     if (current === undefined) return
@@ -107,11 +113,9 @@ export class StopSettler {
       { kind: 'flag', namespace, key, revise: () => (isDue() ? this.#forwarding(namespace, key) : undefined) },
     ]
     await applyBatch(revisions, {
-      actor,
+      ...options,
       change: 'updated',
       reason: `${key} is a former key of ${current}${stop ? `, and ${withoutAuthor(stop)}` : ''}.`,
-      // It serves what the flag serves, whose changes have passed the policies.
-      approval: { because: 'automatic' },
       intentOf: () => ({ takesStopsOf: [key], decide: (other) => (other.key === key ? 'keep' : undefined) }),
     })
   }

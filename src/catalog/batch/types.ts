@@ -13,7 +13,6 @@ export interface UndoRequest {
   readonly key?: string
   /** Applies the changes again, if a concurrent write has overwritten them. */
   readonly again?: boolean
-  readonly dryRun?: boolean
 }
 
 export interface UndoReport extends BatchReport {

@@ -3,10 +3,10 @@ import type { Segment } from '../../evaluation/model/model.ts'
 import { partKeyOf, partKeysOf } from '../../evaluation/model/part-keys.ts'
 import { type ResourceChange, type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { joinParts, type SegmentBody, withParts } from '../model/segment-parts.ts'
-import { newListsMax, type UsersChange, withUsers } from '../model/user-lists.ts'
+import { type UsersChange, withUsers } from '../model/user-lists.ts'
 import type { Catalog, WriteOptions, Written } from '../ports.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
-import { canGetParts, isCausedByParts, partKeys } from './first-parts.ts'
+import { canGetParts, isCausedByParts } from './first-parts.ts'
 
 type Deps = Pick<Catalog, 'registers' | 'ruleset' | 'segments'>
 
@@ -41,7 +41,7 @@ export async function changeUsers(
     canGetParts(held, change.add, (part) => deps.ruleset.segment(namespace, part))
   if (hasParts || getsParts()) {
     try {
-      return (await changeParts(deps, named, change, options)) ?? (await changeUsers(deps, named, change, options))
+      return await changeParts(deps, named, change, options)
     } catch (error) {
       if (hasParts || !isCausedByParts(error)) throw error
     }
@@ -54,37 +54,21 @@ export async function changeUsers(
   return { ...written, isWhole: true, changes: [{ kind: 'segment', ...named, before, after }] }
 }
 
-/** Returns undefined if other writes have changed the segment so much that the locks do not cover its parts. */
 async function changeParts(
   { registers, ruleset }: Deps,
   { namespace, key }: Named,
   change: UsersChange,
   options: WriteOptions,
-): Promise<ChangedUsers | undefined> {
+): Promise<ChangedUsers> {
   const read = (name: string) => ruleset.segment(namespace, name)
   const versionOf = () => ruleset.segmentVersion(namespace, key) as string
-  const first = read(key) as Segment
-  const count = partKeysOf(first).length + newListsMax([...(first.included ?? []), ...change.add])
-  const keys = [key, ...partKeys(key, count)]
-  let bodies: ReadonlyMap<string, SegmentBody> | undefined | null = null
-  // The first revision plans all of them, when the write has the locks.
-  const plan = () => {
-    const held = read(key)
-    if (!held) return undefined
-    checkPreconditions({ kind: 'segment', key, before: { version: versionOf() } }, options)
-    const planned = changedBodies(held, read, change)
-    return planned.keys().every((name) => keys.includes(name)) ? planned : undefined
-  }
-  const revisions = keys.map((name): Revision => {
-    const revise = () => {
-      if (bodies === null) bodies = plan()
-      return bodies?.get(name)
-    }
-    return { kind: 'segment', namespace, key: name, revise }
-  })
+  checkPreconditions({ kind: 'segment', key, before: { version: versionOf() } }, options)
+  const bodies = changedBodies(read(key) as Segment, read, change)
+  const revisions = [...bodies].map(
+    ([name, body]): Revision => ({ kind: 'segment', namespace, key: name, revise: () => body }),
+  )
   const written = await registers.applyBatch(revisions, { ...withoutPreconditions(options), change: 'updated' })
-  if (!bodies) return undefined
-  const { value: report, changes, ...replication } = written
+  const { value: report, changes, replication } = written
   const held = read(key)
   if (!held) throw new FlagsError('NOT_FOUND', `Another write has deleted the segment "${key}".`)
   const withoutUsers = (name: string) => {
@@ -93,7 +77,7 @@ async function changeParts(
   }
   const { included: _, ...rest } = joinParts(held, withoutUsers)
   const value = { ...rest, version: versionOf() }
-  return { value, created: false, ignored: report.warnings, isWhole: false, changes, ...replication }
+  return { value, created: false, ignored: report.warnings, isWhole: false, changes, replication }
 }
 
 /** Returns the parts that change, and the segment if it gets more parts. */

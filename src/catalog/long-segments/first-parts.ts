@@ -26,7 +26,7 @@ export function canGetParts(
   return partKeys(key, newListsMax([...included, ...added])).every((part) => !read(part))
 }
 
-export function partKeys(key: string, count: number): readonly string[] {
+function partKeys(key: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => partKeyOf(key, index))
 }
 

@@ -5,7 +5,7 @@ import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
 import type { ServingPeers } from './serving-peers.ts'
-import type { AckRequest, Replication } from './write-options.ts'
+import type { AckRequest, Replication, WriteOptions } from './write-options.ts'
 
 /** Default time to wait for the disks of peers. */
 const diskAckMs = 500
@@ -19,31 +19,31 @@ export interface DurableWrite {
   readonly replication: Promise<Replication>
 }
 
+type StoreOptions = Pick<WriteOptions, 'ack' | 'slot'>
+
 /** Converts tickets and events of the replica to promises. */
 export interface DurableWrites {
   /**
    * Resolves when the write is visible and on the disk of this node. Throws WRITE_UNCONFIRMED or STORAGE_UNAVAILABLE:
    * see `DiskWaits`.
    */
-  write(changes: readonly RegisterChange[], ack?: AckRequest): Promise<DurableWrite>
+  write(changes: readonly RegisterChange[], options: StoreOptions): Promise<DurableWrite>
   /**
-   * Throws STORAGE_UNAVAILABLE while a write is overdue. Work that pauses between reading and writing calls it first,
-   * because the overdue write could take effect during the pause.
+   * Throws STORAGE_UNAVAILABLE while a write is overdue. The queue calls it before each write, because the
+   * overdue one could take effect at any time.
    */
   check(): void
   /**
    * Returns the nodes that have the current state, for a write without changes. It waits for the writes in progress,
    * because it can repeat one of them. Throws STORAGE_UNAVAILABLE while a write is overdue.
    */
-  writeNothing(ack?: AckRequest): Promise<Replication>
+  writeNothing(options: StoreOptions): Promise<Replication>
   onEvent(event: ReplicaEvent): void
 }
 
 export interface DurableWritesDeps {
   readonly collection: Collection
   readonly servingPeers: ServingPeers
-  /** Receives the registers of each write before it is stored. */
-  readonly onWrite: (registerKeys: readonly string[]) => void
   readonly now: () => Now
   /** Resolves after the given number of milliseconds. */
   readonly delay: (ms: number) => Promise<void>
@@ -59,13 +59,7 @@ interface Awaited {
   readonly reached: () => void
 }
 
-export function createDurableWrites({
-  collection,
-  servingPeers,
-  onWrite,
-  now,
-  delay,
-}: DurableWritesDeps): DurableWrites {
+export function createDurableWrites({ collection, servingPeers, now, delay }: DurableWritesDeps): DurableWrites {
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
 
@@ -96,14 +90,15 @@ export function createDurableWrites({
   return {
     check: () => disk.check(),
 
-    writeNothing(ack = {}) {
+    writeNothing({ ack = {}, slot }) {
       disk.check()
       if (ack.ack === 'none') return Promise.resolve(countEqualNodes())
-      return awaitServing(servingPeers.awaitAllWrites(), ack).then(countEqualNodes)
+      return slot.waitAfterwards(awaitServing(servingPeers.awaitAllWrites(), ack).then(countEqualNodes))
     },
 
-    async write(changes, ack = {}) {
+    async write(changes, { ack = {}, slot }) {
       disk.check()
+      slot.beforeStore(changes)
       const alive = collection.peers().length + 1
       const begun = now()
       const since = (monotonicMs: number) => Math.round(monotonicMs - begun.monotonicMs)
@@ -115,7 +110,6 @@ export function createDurableWrites({
       const limitMs = Math.max(requestedMs, peerWaitMs + changes.length * peerWaitMsPerRegister)
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
-      onWrite(changes.map(({ key }) => key))
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       // Both start before the write is visible, because a fast peer can be first.
       const onDisks = awaitDisks(stamp, ack, wanted)
@@ -135,7 +129,7 @@ export function createDurableWrites({
           return { stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
         },
       )
-      return { stamp, replication }
+      return { stamp, replication: slot.waitAfterwards(replication) }
     },
 
     onEvent(event) {

@@ -44,7 +44,12 @@ export interface EnvironmentPolicy<Own extends Restriction = Restriction> {
   reject(restriction: Own): never
 }
 
-export type WritePolicy = DefinitionPolicy | DefaultsPolicy | EnvironmentPolicy
+/** Gets the error of each failed write while that write still runs alone, so it can store something instead. */
+export interface RejectionPolicy {
+  onRejected(error: unknown): Promise<void>
+}
+
+export type WritePolicy = RejectionPolicy | DefinitionPolicy | DefaultsPolicy | EnvironmentPolicy
 
 type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
 
@@ -58,6 +63,7 @@ export class WritePolicies {
   readonly #ofDefinitions: DefinitionPolicy[] = []
   readonly #ofDefaults: DefaultsPolicy[] = []
   readonly #ofEnvironments: EnvironmentPolicy[] = []
+  readonly #ofRejections: RejectionPolicy[] = []
   readonly #definitions: Definitions
 
   constructor(definitions: Definitions) {
@@ -67,7 +73,12 @@ export class WritePolicies {
   add(policy: WritePolicy): void {
     if ('validate' in policy) this.#ofDefinitions.push(policy)
     else if ('withDefaults' in policy) this.#ofDefaults.push(policy)
+    else if ('onRejected' in policy) this.#ofRejections.push(policy)
     else this.#ofEnvironments.push(policy)
+  }
+
+  async onRejected(error: unknown): Promise<void> {
+    for (const policy of this.#ofRejections) await policy.onRejected(error)
   }
 
   withDefaults(flag: FlagDefinition): FlagDefinition {

@@ -3,8 +3,7 @@ import { parseJson } from '../../base/json/parse-json.ts'
 import { wallMsOf } from '../../base/register.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { ChangeLog } from '../audit-log/change-log.ts'
-import type { DurableWrite, DurableWrites } from './durable-writes.ts'
-import type { KeyLocks } from './key-locks.ts'
+import type { DurableWrites } from './durable-writes.ts'
 import { checkPreconditions } from './preconditions.ts'
 import type { WriteOptions } from './write-options.ts'
 
@@ -15,7 +14,6 @@ export interface Origin {
 }
 
 export interface RegisterTableDeps {
-  readonly locks: KeyLocks
   readonly collection: Pick<Collection, 'get'>
   readonly writes: DurableWrites
   readonly log: ChangeLog
@@ -68,17 +66,8 @@ export class RegisterTable<Row, Content extends object> {
    * version is in no response, so clients can require only that the row exists or is new.
    */
   async write(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<Origin> {
-    const registerKey = `${this.#options.prefix}|${id}`
-    const { stamp, replication } = await this.#deps.locks.run([registerKey], () =>
-      this.#store(id, content, after, options),
-    )
-    await replication
-    return originOf(stamp, options.actor.name)
-  }
-
-  #store(id: string, content: Content | null, after: object | null, options: WriteOptions): Promise<DurableWrite> {
     const { collection, writes, log } = this.#deps
-    const { actor, reason, requestId, ack } = options
+    const { actor, reason, requestId } = options
     const { kind } = this.#options
     const registerKey = `${this.#options.prefix}|${id}`
     const held = collection.get(registerKey)
@@ -99,7 +88,8 @@ export class RegisterTable<Row, Content extends object> {
       requestId,
     })
     const value = content && encoder.encode(JSON.stringify({ schema: 1, by: actor.name, ...content }))
-    return writes.write([{ key: registerKey, value }, entry], ack)
+    const { stamp } = await writes.write([{ key: registerKey, value }, entry], options)
+    return originOf(stamp, actor.name)
   }
 
   /** Takes changed registers, and ignores those of other resources. */

@@ -51,10 +51,10 @@ export function withQuota(writes: DurableWrites, deps: QuotaOptions): LimitedWri
   return {
     ...writes,
     quotaError: (changes) => quotaError(deps, changes),
-    async write(changes, ack) {
+    async write(changes, options) {
       const error = quotaError(deps, changes)
       if (error) throw error
-      return writes.write(changes, ack)
+      return writes.write(changes, options)
     },
   }
 }

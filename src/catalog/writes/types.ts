@@ -6,7 +6,11 @@ import type { BatchReport, ResourceChange, Revision } from '../model/resource-ch
 import type { Preview } from './write-checker.ts'
 import type { Replication, WriteOptions } from './write-options.ts'
 
-export interface Written<T> extends Replication {
+export interface Written<T> {
+  /** Settled by the time that `catalog.write` resolves. */
+  readonly replication: Promise<Replication>
+  /** The environment that a `put` or `patch` of a flag was limited to. */
+  readonly environment?: string | undefined
   /** The resource as this write stored it. For a deletion, only the version. */
   readonly value: T
   readonly created: boolean
@@ -58,8 +62,8 @@ export interface ResourceStore<T, D = unknown> {
   /** Runs the checks of a write for the definition of a draft, and returns all that they find. Ignores rights. */
   preview(definition: D, options: WriteOptions): Promise<Preview<D>>
   /**
-   * Replaces a resource with the result of `revise`, a body for `put`. Writes only the changed registers. The resource
-   * stays locked meanwhile. Also throws NOT_FOUND, and the errors of `revise`.
+   * Replaces a resource with the result of `revise`, a body for `put`. Writes only the changed registers.
+   * Also throws NOT_FOUND, and the errors of `revise`.
    */
   revise(namespace: string, key: string, revise: (held: T) => unknown, options: WriteOptions): Promise<Written<T>>
   remove(namespace: string, key: string, options: WriteOptions): Promise<Written<Deletion>>
@@ -77,15 +81,17 @@ export interface ResourceStore<T, D = unknown> {
 export interface BatchOptions extends WriteOptions {
   /** The kind of the log entries. */
   readonly change: ChangeKind
-  /** Returns the report without writing. */
-  readonly dryRun?: boolean
   /** Returns whether a change restores what protected environments served, so that it requires no approval. */
   readonly restores?: (change: ResourceChange) => boolean
   /** Further registers of the same write. */
   readonly also?: readonly RegisterChange[]
 }
 
-export interface BatchWritten<T = BatchReport> extends Replication {
+export interface BatchWritten<T = BatchReport> {
+  /** Identifies the write in the audit log. Absent if it changed nothing. */
+  readonly stamp?: string
+  /** Settled by the time that `catalog.write` resolves. */
+  readonly replication: Promise<Replication>
   readonly value: T
   readonly changes: readonly ResourceChange[]
 }

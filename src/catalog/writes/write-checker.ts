@@ -86,7 +86,7 @@ export class WriteChecker {
     const result = adjusted(change, accepted)
     const after = result.after as D
     const { warnings, approvals } = runAtOnce(this.forecast([result], registersOf(after), options))
-    const isSeen = ({ path }: InputIssue) => view?.seesPath(path) ?? true
+    const isSeen = ({ path }: InputIssue) => view.seesPath(path)
     return {
       adjusted: result === change ? undefined : after,
       faults: findings.flatMap(({ faults }) => faults).filter(isSeen),
@@ -96,13 +96,13 @@ export class WriteChecker {
   }
 
   /** Checks the changes of a batch or an import as a whole. Throws INVALID. */
-  *all(changes: readonly ResourceChange[], options: WriteOptions & { dryRun?: boolean }): Steps<Accepted> {
+  *all(changes: readonly ResourceChange[], options: WriteOptions): Steps<Accepted> {
     const findings = yield* this.#findingsOfAll(changes, options)
     const rejected = findings.filter(rejectsBatch)
     rejectBatch(rejected.flatMap(batchIssues))
     const error = rejected[0]?.error
     // Earlier releases accepted dry runs that a policy rejects.
-    if (error && !options.dryRun) throw error
+    if (error && options.kind !== 'preview') throw error
     const byChange = Map.groupBy(findings, ({ change }) => change)
     return {
       changes: changes.map((change) => adjusted(change, byChange.get(change) ?? [])),
@@ -139,7 +139,7 @@ export class WriteChecker {
     const full = this.#deps.quotaError(registers)
     return {
       warnings: full ? [...warnings, rejectionWarning({ path: '', message: full.message })] : warnings,
-      approvals: approvals.filter(({ environment }) => options.view?.seesEnvironment(environment) ?? true),
+      approvals: approvals.filter(({ environment }) => options.view.seesEnvironment(environment)),
     }
   }
 
@@ -234,8 +234,8 @@ function warningsIn(findings: readonly Finding[]): readonly Warning[] {
 }
 
 /** Returns the definitions without the environments that the key does not see, whose references could name flags. */
-function seenBy(view: Permissions | undefined, stored: Definitions): Definitions {
-  if (!view?.environments) return stored
+function seenBy(view: Permissions, stored: Definitions): Definitions {
+  if (!view.environments) return stored
   return {
     flag(namespace, key) {
       const flag = stored.flag(namespace, key)

@@ -1,7 +1,9 @@
 import type { Actor, Approval } from '../audit-log/log-entry.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
-import type { ResourceChange } from '../model/resource-change.ts'
+import type { Arrival } from './arrivals.ts'
 import type { IntentOf } from './stops/intent.ts'
+import type { WriteKind } from './write-kinds.ts'
+import type { WriteSlot } from './write-slot.ts'
 
 export type { Actor } from '../audit-log/log-entry.ts'
 export type { Confinement } from '../audit-log/permissions.ts'
@@ -20,10 +22,18 @@ export interface AckRequest {
 /** The approvals that allow a write. */
 export type WriteApproval = Exclude<Approval, { readonly because: 'unprotected' }>
 
-export interface WriteOptions {
+/** Who writes, where, and under which conditions. Leaving out a property never lifts a policy. */
+export interface WriteRequest {
+  readonly kind: WriteKind
   readonly actor: Actor
   /** The access of the actor. A write outside of it throws FORBIDDEN, and stores nothing. */
-  readonly view?: Permissions
+  readonly view: Permissions
+  /** The environment that the caller has named, if any. */
+  readonly environment?: string | undefined
+  /** Turns a patch's switch-offs into held stops. */
+  readonly hold?: boolean | undefined
+  /** Stores a proposal if the write needs approval. */
+  readonly propose?: boolean | undefined
   /**
    * The version that the client has seen. If the current version differs, the write throws VERSION_MISMATCH. `*`
    * requires that the resource exists.
@@ -37,12 +47,17 @@ export interface WriteOptions {
   /** Part of the log messages of all nodes that receive the write. */
   readonly requestId?: string
   readonly ack?: AckRequest
-  /** Without it, the write ends no held stop. `put` and `patch` derive it from their body. */
+  /** From `catalog.arrive`. Default: now. */
+  readonly arrival?: Arrival | undefined
+  /** Called when the caller has named a flag by a former key. */
+  readonly onRenamed?: (formerKey: string, key: string) => void
+}
+
+/** A write that is running. Every function that stores something needs this, and only `catalog.write` provides it. */
+export interface WriteOptions extends WriteRequest {
+  readonly slot: WriteSlot
+  /** Without it, a batch names no environment and ends no held stop. Single writes derive it from their body. */
   readonly intentOf?: IntentOf | undefined
-  /** The registers of stops that overtook the write while it waited for its turn. It cannot end them. */
-  readonly laterStops?: ReadonlySet<string> | undefined
-  /** Receives each change of a flag or segment before it is stored. */
-  readonly onChange?: ((change: ResourceChange) => void) | undefined
 }
 
 /** Milliseconds from the start of a write until it was on disk. */

@@ -4,7 +4,7 @@ import type { Grants } from '../sign-in/grants.ts'
 import type { Proposals } from './ports.ts'
 import { createProposals } from './proposals.ts'
 import { createProtections, type Protections } from './protections.ts'
-import { createWriteCheck } from './write-check.ts'
+import { ApprovalRequired, createWriteCheck } from './write-check.ts'
 
 /** The replicated data of approvals. */
 export interface Approvals {
@@ -18,5 +18,12 @@ export function createApprovals(catalog: Catalog, grants: Pick<Grants, 'rightsOf
   const { ruleset, policies, registers } = catalog
   const protections = createProtections(catalog.table)
   const approvals = createWriteCheck(policies, protections)
-  return { protections, proposals: createProposals({ ...registers, ruleset, approvals, protections, grants, now }) }
+  const proposals = createProposals({ ...registers, ruleset, approvals, protections, grants, now })
+  policies.add({
+    async onRejected(error) {
+      if (error instanceof ApprovalRequired && error.options.propose)
+        error.proposal = await proposals.propose(error.changes, error.options)
+    },
+  })
+  return { protections, proposals }
 }

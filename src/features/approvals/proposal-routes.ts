@@ -7,7 +7,6 @@ import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import { writeOptions } from '../../http/writes/writing.ts'
 import type { Decided, Person, ProposalStatus } from './ports.ts'
 import { type ProposalResponseDeps, personOf, proposalResponse, wholeProposalResponse } from './proposing.ts'
 import { proposalsResponse } from './schemas.ts'
@@ -99,11 +98,14 @@ function opinionRoutes(app: App, deps: ProposalResponseDeps): void {
         },
       },
       schema: { params: idParams, querystring: decisionQuery, body: decisionBody },
-      async handler(request) {
-        const { id } = await visible(request, deps)
-        const person = requirePerson(request)
-        const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
-        return responseOf(request, deps, await deps.proposals.decide(id, opinion, person, optionsOf(request)))
+      async handler(request, reply) {
+        const decided = await reply.runWrite(async (options) => {
+          const { id } = await visible(request, deps)
+          const person = requirePerson(request)
+          const opinion = { agrees: verb === 'approve', comment: request.body?.comment }
+          return deps.proposals.decide(id, opinion, person, options)
+        })
+        return responseOf(request, deps, decided)
       },
     })
   }
@@ -126,8 +128,9 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
     },
     schema: { params: idParams, querystring: applyQuery },
     async handler(request, reply) {
-      const { id } = await visible(request, deps)
-      const decided = await proposals.apply(id, optionsOf(request))
+      const decided = await reply.runWrite(async (options) =>
+        proposals.apply((await visible(request, deps)).id, options),
+      )
       const { state, required } = decided.status
       if (state === 'open' && required === 0)
         addWarning(reply, 'the proposal has no approvals, and no longer affects a protected environment')
@@ -149,16 +152,15 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
     },
     schema: { params: idParams, querystring: decisionQuery },
     async handler(request, reply) {
-      const { id, author } = await visible(request, deps)
-      if (author.id !== request.caller?.id) requireRole(request, 'admin', 'Withdrawing the proposal of another author')
-      await proposals.withdraw(id, optionsOf(request))
+      await reply.runWrite(async (options) => {
+        const { id, author } = await visible(request, deps)
+        if (author.id !== request.caller?.id)
+          requireRole(request, 'admin', 'Withdrawing the proposal of another author')
+        await proposals.withdraw(id, options)
+      })
       return reply.code(204).send()
     },
   })
-}
-
-function optionsOf(request: FastifyRequest) {
-  return writeOptions(request, request.query as z.infer<typeof applyQuery>)
 }
 
 /** Throws FORBIDDEN for API keys and CI jobs. Several of them can belong to one person. */

@@ -80,16 +80,12 @@ export async function wholeProposalResponse(
   return { ...proposalResponse(request, deps, status, true), ...(warnings.length > 0 && { warnings }) }
 }
 
-/**
- * Stores a write that requires approval as a proposal, if the request has `?propose=true`. Covers all routes of the
- * scope that are added later.
- */
+/** Responds with 202 to a write that became a proposal. Covers all routes of the scope that are added later. */
 export function proposeWrites(app: App, deps: ProposalResponseDeps): void {
   app.setErrorHandler(async (error, request, reply) => {
-    const { propose } = (request.query ?? {}) as { readonly propose?: boolean }
+    const status = error instanceof ApprovalRequired && error.proposal
     // The handler of the outer scope answers all other errors.
-    if (!(error instanceof ApprovalRequired) || propose !== true) throw error
-    const status = await deps.proposals.propose(error.changes, error.options)
+    if (!status) throw error
     const response = await wholeProposalResponse(request, deps, status)
     return reply.code(202).header('location', pageOf(deps, status)).send(response)
   })

@@ -11,7 +11,6 @@ import { ackFields, key, namespaceOrAll, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { Approvals } from './approvals.ts'
 import type { ProposalStatus, Proposals } from './ports.ts'
 import type { Protection, Protections } from './protections.ts'
@@ -71,14 +70,16 @@ export function protectionRoutes(
     async handler(request, reply) {
       checkPeople(settings)
       const { environment } = request.params
-      const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
-      requireEnvironment(ruleset, place)
-      checkNotWeaker(protections, place, request.body.approvals)
-      const released = await watchProposals(proposals)
-      const protection = await protections.set({ ...place, ...request.body }, authorOptions(request, request.query))
-      warnOfOthers(reply, ruleset, place, protections.list())
-      addWarning(reply, await released())
-      return protection
+      return reply.runWrite(async (options) => {
+        const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
+        requireEnvironment(ruleset, place)
+        checkNotWeaker(protections, place, request.body.approvals)
+        const released = await watchProposals(proposals)
+        const protection = await protections.set({ ...place, ...request.body }, options)
+        warnOfOthers(reply, ruleset, place, protections.list())
+        addWarning(reply, await released())
+        return protection
+      })
     },
   })
 
@@ -96,10 +97,12 @@ export function protectionRoutes(
     },
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
-      const namespace = namespaceOfSetting(ruleset, request.query.namespace)
-      const released = await watchProposals(proposals)
-      await protections.remove({ namespace, ...request.params }, authorOptions(request, request.query))
-      addWarning(reply, await released())
+      await reply.runWrite(async (options) => {
+        const namespace = namespaceOfSetting(ruleset, request.query.namespace)
+        const released = await watchProposals(proposals)
+        await protections.remove({ namespace, ...request.params }, options)
+        addWarning(reply, await released())
+      })
       return reply.code(204).send()
     },
   })

@@ -4,12 +4,15 @@ import { type Actor, personPrefix } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import type { EnvironmentPolicy, WritePolicies } from '../../catalog/writes/policies.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import type { ProposalStatus } from './ports.ts'
 import type { Protection, Protections } from './protections.ts'
 
 /** A write that requires approval. Contains all of its changes, so that the caller can propose them. */
 export class ApprovalRequired extends FlagsError {
   readonly changes: readonly ResourceChange[]
   readonly options: WriteOptions
+  /** The stored proposal, if the caller asked for one. */
+  proposal?: ProposalStatus
 
   constructor(changes: readonly ResourceChange[], options: WriteOptions, needed: readonly Protection[]) {
     const places = needed.map(({ namespace, environment }) =>

@@ -5,7 +5,6 @@ import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { ackFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { DefaultAlgorithms } from './default-algorithms.ts'
 import { defaultAlgorithms } from './model/with-default-algorithm.ts'
 
@@ -51,7 +50,7 @@ export function defaultAlgorithmRoutes(app: App, settings: DefaultAlgorithms, ru
     },
     async handler(request, reply) {
       const { namespace } = request.params
-      const setting = await settings.set(namespace, request.body.algorithm, authorOptions(request, request.query))
+      const setting = await reply.runWrite((options) => settings.set(namespace, request.body.algorithm, options))
       noteFeature(request, 'defaultAlgorithms')
       if (namespace !== 'default' && !ruleset.isUsed(namespace))
         addWarning(reply, `the namespace ${encodeURI(namespace)} has no flags: check the spelling`)

@@ -15,7 +15,6 @@ import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
 import { ackFields, instant, key, namespaceOrAll, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { Freeze, Freezes } from './freezes.ts'
 
 const listQuery = z.strictObject({
@@ -83,21 +82,23 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       }
       const { environment } = request.params
       const period = { from: new Date(from).toISOString(), until: new Date(until).toISOString() }
-      const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
-      requireEnvironment(ruleset, place)
-      const before = freezes.get(place)
-      const freeze = await freezes.set({ ...place, ...period }, authorOptions(request, request.query), {
-        frozen: period,
+      return reply.runWrite(async (options) => {
+        const place = { namespace: namespaceOfSetting(ruleset, request.query.namespace), environment }
+        requireEnvironment(ruleset, place)
+        const before = freezes.get(place)
+        const freeze = await freezes.set({ ...place, ...period }, options, {
+          frozen: period,
+        })
+        const namespaces = place.namespace === allNamespaces ? ruleset.namespaces() : [place.namespace]
+        noteFeature(request, 'freezes')
+        const warnings = [
+          ...replacedPeriod(before, freeze, nowMs),
+          ...plannedSteps(namespaces.flatMap(ruleset.flags), freeze),
+        ]
+        addWarning(reply, ...warnings)
+        warnOfOthers(reply, ruleset, place, freezes.list())
+        return freeze
       })
-      const namespaces = place.namespace === allNamespaces ? ruleset.namespaces() : [place.namespace]
-      noteFeature(request, 'freezes')
-      const warnings = [
-        ...replacedPeriod(before, freeze, nowMs),
-        ...plannedSteps(namespaces.flatMap(ruleset.flags), freeze),
-      ]
-      addWarning(reply, ...warnings)
-      warnOfOthers(reply, ruleset, place, freezes.list())
-      return freeze
     },
   })
 
@@ -115,8 +116,10 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
     },
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
-      const namespace = namespaceOfSetting(ruleset, request.query.namespace)
-      await freezes.remove({ namespace, ...request.params }, authorOptions(request, request.query))
+      await reply.runWrite(async (options) => {
+        const namespace = namespaceOfSetting(ruleset, request.query.namespace)
+        await freezes.remove({ namespace, ...request.params }, options)
+      })
       return reply.code(204).send()
     },
   })

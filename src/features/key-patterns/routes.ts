@@ -6,7 +6,6 @@ import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, key, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { KeyPattern, KeyPatterns } from './key-patterns.ts'
 
 const writeQuery = z.strictObject({ ...ackFields, reason })
@@ -60,8 +59,8 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
     },
     schema: { params, querystring: writeQuery, body },
     async handler(request, reply) {
-      const { params, body, query } = request
-      const set = await keyPatterns.set(params.namespace, body.pattern, authorOptions(request, query))
+      const { params, body } = request
+      const set = await reply.runWrite((options) => keyPatterns.set(params.namespace, body.pattern, options))
       noteFeature(request, 'keyPatterns')
       const warnings = patternWarnings(set, ruleset.namespaces())
       addWarning(reply, ...warnings)
@@ -83,7 +82,7 @@ export function keyPatternRoutes(app: App, keyPatterns: KeyPatterns, ruleset: Ru
     },
     schema: { params, querystring: writeQuery },
     async handler(request, reply) {
-      await keyPatterns.remove(request.params.namespace, authorOptions(request, request.query))
+      await reply.runWrite((options) => keyPatterns.remove(request.params.namespace, options))
       return reply.code(204).send()
     },
   })

@@ -33,12 +33,12 @@ export function createEndedSessions({ keys, registers }: Pick<Catalog, 'keys' | 
   })
 
   return {
-    async end(who, { actor, reason, requestId, ack }) {
+    async end(who, options) {
+      const { actor, reason, requestId } = options
       const resource = { namespace: '', kind: 'session', key: keyOf(who), registers: ['session'] } as const
       const change = { change: 'deleted', before: null, after: null, actor, reason, requestId } as const
       const changes = [{ key: endedRegisterKey(keyOf(who)), value: null }, log.register({ ...resource, ...change })]
-      const { replication } = await writes.write(changes, ack)
-      await replication
+      await writes.write(changes, options)
     },
 
     endedMs: (who) => ended.get(keyOf(who)) ?? 0,

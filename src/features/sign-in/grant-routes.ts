@@ -10,7 +10,6 @@ import { unusedNames } from '../../http/routes/access/unused-names.ts'
 import { ackFields, line, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { AccessRights } from './access-rights.ts'
 import { personIn, sessionOf } from './authenticator.ts'
 import { grantResponse, grantsResponse, newGrantBody, peopleResponse } from './grant-schemas.ts'
@@ -61,7 +60,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
       checkLasting(request)
       checkIssuer(request.body.issuer, jobTokens?.issuers)
       checkReviewed(request.body)
-      const made = await rights.grants.create(request.body, authorOptions(request, request.query))
+      const made = await reply.runWrite((options) => rights.grants.create(request.body, options))
       const warnings = grantWarnings(catalog.ruleset, made, settings.signIn !== undefined)
       addWarning(reply, ...warnings)
       return reply.code(201).send(made)
@@ -77,7 +76,7 @@ export function grantRoutes(app: App, deps: GrantsDeps): void {
     },
     schema: { params: z.object({ id: z.string() }), querystring: grantsQuery },
     async handler(request, reply) {
-      await rights.grants.remove(request.params.id, authorOptions(request, request.query))
+      await reply.runWrite((options) => rights.grants.remove(request.params.id, options))
       return reply.code(204).send()
     },
   })
@@ -127,7 +126,7 @@ function sessionRoutes(app: App, { rights, keyUses }: GrantsDeps): void {
     },
     schema: { params: z.object({ who: line }), querystring: grantsQuery },
     async handler(request, reply) {
-      await rights.endedSessions.end(request.params.who, authorOptions(request, request.query))
+      await reply.runWrite((options) => rights.endedSessions.end(request.params.who, options))
       return reply.code(204).send()
     },
   })

@@ -5,6 +5,7 @@ import { isObject } from '../../base/is-object.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import type { Role } from '../../base/roles.ts'
 import { personPrefix } from '../../catalog/audit-log/log-entry.ts'
+import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Seals } from '../../http/access/seals.ts'
 import type { SignInSettings } from '../../http/transport/limits.ts'
 import type { AccessRights } from './access-rights.ts'
@@ -170,7 +171,9 @@ export class SignIn {
     // A repeated token writes nothing.
     if (rights.endedSessions.endedMs(who) >= iat * 1_000) return
     const actor = { id: 'provider', name: new URL(this.#issuer).host, from: ip }
-    await rights.endedSessions.end(who, { actor, requestId: id })
+    await rights.write({ kind: 'change', actor, view: unrestricted, requestId: id }, (options) =>
+      rights.endedSessions.end(who, options),
+    )
   }
 
   #welcome(identity: Identity): SignedIn {

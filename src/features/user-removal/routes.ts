@@ -9,7 +9,7 @@ import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, approvalFields, key, reason, trueOrFalse } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
-import { sendChanges, writeOptions } from '../../http/writes/writing.ts'
+import { sendChanges } from '../../http/writes/writing.ts'
 import type { OpenProposal } from './model/find-user.ts'
 import { type Place, placesInProposal, withoutUser } from './model/find-user.ts'
 import { removalResponse } from './schemas.ts'
@@ -59,7 +59,6 @@ export function removalRoute(
     schema: { querystring: removalQuery, body: removalBody },
     async handler(request, reply) {
       const { query, body: user, view } = request
-      const options = writeOptions(request, query)
       /** The places in each flag and segment, as last seen. */
       const found = new Map<Revision, readonly Place[]>()
 
@@ -82,20 +81,18 @@ export function removalRoute(
         return revision
       }
 
-      const all = (view.namespacesAsked(query.namespace) ?? ruleset.namespaces()).flatMap((namespace) => [
-        ...ruleset.flags(namespace).map((flag) => ['flag', flag] as const),
-        ...ruleset.segments(namespace).map((segment) => ['segment', segment] as const),
-      ])
-      const revisions: Revision[] = []
-      await forEachYielding(all, ([kind, resource]) => {
-        // The write repeats this under its locks, so it keeps what others change meanwhile.
-        const revision = revisionOf(kind, resource)
-        if (revision.revise(withoutProvenance(resource))) revisions.push(revision)
-      })
-      const written = await catalog.applyBatch(revisions, {
-        ...options,
-        change: 'updated',
-        dryRun: query.dryRun,
+      const written = await reply.runWrite(async (options) => {
+        found.clear()
+        const all = (view.namespacesAsked(query.namespace) ?? ruleset.namespaces()).flatMap((namespace) => [
+          ...ruleset.flags(namespace).map((flag) => ['flag', flag] as const),
+          ...ruleset.segments(namespace).map((segment) => ['segment', segment] as const),
+        ])
+        const revisions: Revision[] = []
+        await forEachYielding(all, ([kind, resource]) => {
+          const revision = revisionOf(kind, resource)
+          if (revision.revise(withoutProvenance(resource))) revisions.push(revision)
+        })
+        return catalog.applyBatch(revisions, { ...options, change: 'updated', intentOf: () => ({ named: 'user' }) })
       })
       const places = [...found.values()].flat()
       await forEachYielding(await listProposals(view), ({ id, changes }) => {

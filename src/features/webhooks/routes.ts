@@ -7,7 +7,6 @@ import { noteFeature } from '../../http/earlier-members.ts'
 import { missing } from '../../http/openapi/operation.ts'
 import { ackFields } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
-import { authorOptions } from '../../http/writes/writing.ts'
 import type { deliverWebhooks } from './dispatcher.ts'
 import { deliveriesResponse, madeWebhook, sendResponse, webhooksResponse } from './schemas.ts'
 import { earlierFormatOf, webhookFormats } from './webhook-format.ts'
@@ -65,7 +64,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
     },
     schema: { querystring: webhooksQuery, body: newWebhookBody },
     async handler(request, reply) {
-      const { hook, secret } = await webhooks.create(request.body, authorOptions(request, request.query))
+      const { hook, secret } = await reply.runWrite((options) => webhooks.create(request.body, options))
       if (hook.format !== 'event') noteFeature(request, 'chatMessages')
       if (hook.format !== earlierFormatOf(hook.url)) noteFeature(request, 'webhookFormats')
       addWarning(reply, ...duplicateWarnings(hook, webhooks.list()))
@@ -105,7 +104,7 @@ export function webhookRoutes(app: App, webhooks: Webhooks, sender: Sender): voi
     },
     schema: { params: z.object({ id: z.string() }), querystring: webhooksQuery },
     async handler(request, reply) {
-      await webhooks.remove(request.params.id, authorOptions(request, request.query))
+      await reply.runWrite((options) => webhooks.remove(request.params.id, options))
       return reply.code(204).send()
     },
   })

@@ -1,6 +1,7 @@
 import { FlagsError } from '../../base/errors.ts'
 import { webhooksMax } from '../../base/limits.ts'
 import { guardActor, type LogEntry } from '../../catalog/audit-log/log-entry.ts'
+import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
 import type { WriteOptions } from '../../catalog/writes/write-options.ts'
@@ -64,13 +65,13 @@ export interface Webhooks {
   list(): readonly Webhook[]
   remove(id: string, options: WriteOptions): Promise<void>
   /** Ends the messages to a webhook on all nodes. Does nothing if it is disabled or deleted. */
-  disable(id: string, options: WriteOptions): Promise<void>
+  disable(id: string, author: Pick<WriteOptions, 'actor' | 'reason'>): Promise<void>
   /** Returns undefined for a deleted webhook. */
   find(id: string): StoredWebhook | undefined
 }
 
 export interface WebhooksDeps {
-  readonly catalog: Pick<Catalog, 'table'>
+  readonly catalog: Pick<Catalog, 'table' | 'write'>
   readonly secrets: { newId(): string; newSecret(): string }
   /** Allows webhooks in private networks. */
   readonly allowPrivate: boolean
@@ -119,14 +120,15 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
       await webhooks.write(id, null, null, options)
     },
 
-    async disable(id, options) {
-      const stored = webhooks.get(id)
-      if (!stored || stored.hook.disabledAt !== undefined) return
-      const { url, events, format, createdAt, createdBy } = stored.hook
-      const data = { url, events, format, createdAt, isDisabled: true }
-      const content = { by: createdBy, secret: stored.secret, data }
-      await webhooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
-    },
+    disable: (id, author) =>
+      catalog.write({ ...author, kind: 'change', view: unrestricted }, async (options) => {
+        const stored = webhooks.get(id)
+        if (!stored || stored.hook.disabledAt !== undefined) return
+        const { url, events, format, createdAt, createdBy } = stored.hook
+        const data = { url, events, format, createdAt, isDisabled: true }
+        const content = { by: createdBy, secret: stored.secret, data }
+        await webhooks.write(id, content, { ...data, url: withoutSecrets(url) }, options)
+      }),
   }
 }
 

@@ -4,7 +4,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import { secretPattern } from '../../catalog/access/api-keys.ts'
-import { type KeyHolder, Permissions, sees } from '../../catalog/audit-log/permissions.ts'
+import { type KeyHolder, Permissions, sees, unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Actor, Catalog } from '../../catalog/ports.ts'
 import { addWarning } from '../add-warning.ts'
 import type { App } from '../types.ts'
@@ -25,6 +25,8 @@ declare module 'fastify' {
     accessEndsMs: number
     /** The data that the caller may see. Filters all answers. */
     readonly view: Permissions
+    /** Checks the caller against the current keys and grants. Null on an open node, and for roles that cannot write. */
+    checkAccessAgain: (() => void) | null
   }
 }
 
@@ -37,6 +39,7 @@ declare module 'fastify' {
 export function guard(app: App, callers: Callers | undefined, keys: KnownKeys, beforeRejecting = () => {}): void {
   app.decorateRequest('caller', null)
   app.decorateRequest('accessEndsMs', Number.POSITIVE_INFINITY)
+  app.decorateRequest('checkAccessAgain', null)
   app.decorateRequest('view', {
     getter() {
       return viewOf(this.caller)
@@ -95,12 +98,11 @@ function ignoringKeys(access: Access, keys: KnownKeys): onRequestHookHandler {
   }
 }
 
-const wholeView = new Permissions({ role: 'admin' })
 const views = new WeakMap<KeyHolder, Permissions>()
 
 /** Returns the view of a key, which all of its requests share. An open node shows everything. */
 export function viewOf(holder: KeyHolder | null): Permissions {
-  if (holder === null) return wholeView
+  if (holder === null) return unrestricted
   let view = views.get(holder)
   if (!view) {
     view = new Permissions(holder)
@@ -114,14 +116,11 @@ type Admit = (request: FastifyRequest, reply: FastifyReply) => void
 /** Returns a function that throws UNAUTHENTICATED, RATE_LIMITED or FORBIDDEN. */
 function admission(callers: Callers, access: Access, role: Exclude<RequiredRole, 'open'>): Admit {
   const rank = roles.indexOf(role)
-  return (request, reply) => {
-    const nowMs = nodeTime.wallMs()
-    const credential = authenticate(request, access, callers, nowMs)
-    const { caller, limit } = credential
+  const canWrite = rank >= roles.indexOf('write')
+
+  function authorize(request: FastifyRequest, credential: Credential): void {
+    const { caller } = credential
     request.caller = caller
-    request.accessEndsMs = credential.expiresAtMs
-    if (limit > 0) countRequest(credential.window, limit, nowMs, reply)
-    else credential.window.use(nowMs)
     if (credential.rank < rank) {
       throw new FlagsError('FORBIDDEN', `This request requires the role ${role}. The key has the role ${caller.role}.`)
     }
@@ -132,6 +131,22 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
       )
     }
     if (credential.isConfined) confine(request, access, caller)
+  }
+
+  return (request, reply) => {
+    const nowMs = nodeTime.wallMs()
+    const credential = authenticate(request, access, callers, nowMs)
+    const { caller, limit } = credential
+    request.caller = caller
+    request.accessEndsMs = credential.expiresAtMs
+    if (limit > 0) countRequest(credential.window, limit, nowMs, reply)
+    else credential.window.use(nowMs)
+    authorize(request, credential)
+    if (!canWrite) return
+    request.checkAccessAgain = () => {
+      const current = authenticate(request, access, callers, nowMs)
+      if (current !== credential) authorize(request, current)
+    }
   }
 }
 

@@ -13,13 +13,11 @@ const charactersMax = 2_000
 
 const flagsMax = 10
 
-const changesOf = new WeakMap<FastifyRequest, ResourceChange[]>()
+const changesOf = new WeakMap<FastifyRequest, readonly ResourceChange[]>()
 
-/** Returns a listener for the changes of a request, if the request asks for the environments that they affect. */
-export function changeListenerOf(request: FastifyRequest): ((change: ResourceChange) => void) | undefined {
-  if (request.headers['flags-report'] !== 'environments') return undefined
-  const changes = changesOf.getOrInsert(request, [])
-  return (change) => void changes.push(change)
+/** Remembers a write's changes if the request asks for the environments that they affect. */
+export function noteChanges(request: FastifyRequest, changes: readonly ResourceChange[]): void {
+  if (request.headers['flags-report'] === 'environments') changesOf.set(request, changes)
 }
 
 /**

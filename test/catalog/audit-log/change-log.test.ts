@@ -7,6 +7,7 @@ import { encodeEntry, isGenuine, type LoggedChange, writtenAtMs } from '../../..
 import { headOf, type RegisterRecord } from '../../../src/crdt/register.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { compression } from '../../../src/node/compression.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { createTestMesh, type TestNode } from '../testbed.ts'
 import { reworded } from './reworded.ts'
 
@@ -14,14 +15,15 @@ const ns = 'default'
 
 test('the history of a flag edited at every node of a cut mesh is complete and the same everywhere after it', async () => {
   const mesh = createTestMesh(5)
-  await mesh.nodes[0]!.catalog.flags.create(ns, { key: 'f' }, { actor: mesh.nodes[0]!.actor })
+  await mesh.nodes[0]!.catalog.flags.create(ns, { key: 'f' }, writeAs(mesh.nodes[0]!.actor))
   await mesh.converged()
   mesh.cut()
   for (const { catalog, actor } of mesh.nodes) {
     // Edits in the same millisecond are ordered by writer. The second edit of one node could then be newer than the
     // first edit of the next node.
     await delay(2)
-    for (const turn of [1, 2]) await catalog.flags.patch(ns, 'f', { description: `${actor.name}, ${turn}` }, { actor })
+    for (const turn of [1, 2])
+      await catalog.flags.patch(ns, 'f', { description: `${actor.name}, ${turn}` }, writeAs(actor))
   }
   mesh.heal()
   await mesh.converged()
@@ -37,9 +39,12 @@ test('the history of a flag edited at every node of a cut mesh is complete and t
 test('rolling back writes an earlier version again, and only the registers that differ', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  const { value: first } = await catalog.flags.create(ns, { key: 'f', description: 'first' }, { actor })
-  await catalog.flags.patch(ns, 'f', { description: 'second' }, { actor })
-  const { value } = await catalog.flags.rollback(ns, 'f', first.version, { actor, reason: 'second was wrong' })
+  const { value: first } = await catalog.flags.create(ns, { key: 'f', description: 'first' }, writeAs(actor))
+  await catalog.flags.patch(ns, 'f', { description: 'second' }, writeAs(actor))
+  const { value } = await catalog.flags.rollback(ns, 'f', first.version, {
+    ...writeAs(actor),
+    reason: 'second was wrong',
+  })
   expect(value.description).toBe('first')
   expect(value.version > first.version).toBe(true)
   const [newest] = catalog.flags.history(ns, 'f')
@@ -49,18 +54,18 @@ test('rolling back writes an earlier version again, and only the registers that 
 test('a deleted flag can be restored', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  const { value } = await catalog.flags.create(ns, { key: 'f', description: 'dear' }, { actor })
-  await catalog.flags.remove(ns, 'f', { actor })
+  const { value } = await catalog.flags.create(ns, { key: 'f', description: 'dear' }, writeAs(actor))
+  await catalog.flags.remove(ns, 'f', writeAs(actor))
   expect(catalog.flags.get(ns, 'f')).toBeUndefined()
-  await catalog.flags.rollback(ns, 'f', value.version, { actor })
+  await catalog.flags.rollback(ns, 'f', value.version, writeAs(actor))
   expect(catalog.flags.get(ns, 'f')?.description).toBe('dear')
 })
 
 test('a query pages through the changes of one actor, newest first', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  for (let i = 0; i < 5; i++) await catalog.flags.create(ns, { key: `f${i}` }, { actor })
-  await catalog.flags.create(ns, { key: 'other' }, { actor: { ...actor, id: 'k', name: 'somebody else' } })
+  for (let i = 0; i < 5; i++) await catalog.flags.create(ns, { key: `f${i}` }, writeAs(actor))
+  await catalog.flags.create(ns, { key: 'other' }, writeAs({ ...actor, id: 'k', name: 'somebody else' }))
   const first = catalog.log.query({ actor: actor.name, limit: 3 })
   const second = catalog.log.query({ actor: actor.name, limit: 3, cursor: first.nextCursor })
   expect([...first.entries, ...second.entries].map((entry) => entry.key)).toEqual(['f4', 'f3', 'f2', 'f1', 'f0'])
@@ -70,7 +75,8 @@ test('a query pages through the changes of one actor, newest first', async () =>
 test('verify finds nothing to complain about after edits on all sides of a cut', async () => {
   const mesh = createTestMesh(3)
   mesh.cut()
-  for (const { catalog, actor } of mesh.nodes) await catalog.flags.put(ns, 'f', { description: actor.name }, { actor })
+  for (const { catalog, actor } of mesh.nodes)
+    await catalog.flags.put(ns, 'f', { description: actor.name }, writeAs(actor))
   mesh.heal()
   await mesh.converged()
   const found = await Promise.all(mesh.nodes.map(({ catalog }) => catalog.log.verify()))
@@ -81,9 +87,9 @@ test('verify finds nothing to complain about after edits on all sides of a cut',
 test('a deleted flag that is made again has lost nothing: its author had seen the deletion', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  await catalog.flags.create(ns, { key: 'f' }, { actor })
-  await catalog.flags.remove(ns, 'f', { actor })
-  await catalog.flags.create(ns, { key: 'f' }, { actor })
+  await catalog.flags.create(ns, { key: 'f' }, writeAs(actor))
+  await catalog.flags.remove(ns, 'f', writeAs(actor))
+  await catalog.flags.create(ns, { key: 'f' }, writeAs(actor))
   expect(catalog.flags.history(ns, 'f').map(({ conflict }) => conflict)).toEqual([false, false, false])
 })
 
@@ -91,7 +97,7 @@ test('a query pages through an import, whose entries share one stamp', async () 
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
   const flags = Array.from({ length: 7 }, (_, i) => ({ key: `f${i}` }))
-  await catalog.importDocument({ flags }, 'merge', ns, { actor })
+  await catalog.importDocument({ flags }, 'merge', ns, writeAs(actor))
   const keys: string[] = []
   let cursor: string | undefined
   do {
@@ -105,9 +111,9 @@ test('a query pages through an import, whose entries share one stamp', async () 
 test('a query is confined to time, namespaces and a key', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  for (const namespace of ['a', 'b', 'c']) await catalog.flags.create(namespace, { key: 'f' }, { actor })
-  await catalog.flags.create('a', { key: 'g' }, { actor })
-  await catalog.keys.create({ name: 'ci', role: 'read' }, { actor })
+  for (const namespace of ['a', 'b', 'c']) await catalog.flags.create(namespace, { key: 'f' }, writeAs(actor))
+  await catalog.flags.create('a', { key: 'g' }, writeAs(actor))
+  await catalog.keys.create({ name: 'ci', role: 'read' }, writeAs(actor))
   const found = (query: object) =>
     catalog.log.query({ limit: 10, ...query }).entries.map(({ namespace, key }) => `${namespace}/${key}`)
   expect(found({ namespaces: ['a', 'c'] })).toEqual(['a/g', 'c/f', 'a/f'])
@@ -124,8 +130,8 @@ test('a query is confined to time, namespaces and a key', async () => {
 test('an entry contains the previous state', async () => {
   const mesh = createTestMesh(1)
   const { catalog, actor } = mesh.nodes[0]!
-  await catalog.flags.create(ns, { key: 'f', description: 'one' }, { actor })
-  await catalog.flags.patch(ns, 'f', { description: 'two' }, { actor })
+  await catalog.flags.create(ns, { key: 'f', description: 'one' }, writeAs(actor))
+  await catalog.flags.patch(ns, 'f', { description: 'two' }, writeAs(actor))
   const [second, first] = catalog.flags.history(ns, 'f')
   expect(catalog.log.definitionBefore(second!)).toEqual(first!.after)
   expect(catalog.log.definitionBefore(first!)).toBeNull()
@@ -134,7 +140,7 @@ test('an entry contains the previous state', async () => {
 test('a log entry that is changed or removed in the file of one node is detected', async () => {
   const mesh = createTestMesh(2)
   const [{ catalog, rules, actor }] = mesh.nodes as [TestNode, TestNode]
-  for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, { actor })
+  for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, writeAs(actor))
   await mesh.converged()
   const entries = [...rules.records()]
     .filter(({ key }) => key.startsWith('log|'))
@@ -158,7 +164,7 @@ test('a log entry that is changed or removed in the file of one node is detected
 test('entries that have outlived their retention are not missed', async () => {
   const mesh = createTestMesh(1)
   const { catalog, rules, actor } = mesh.nodes[0]!
-  for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, { actor })
+  for (const turn of [1, 2, 3]) await catalog.flags.put(ns, 'f', { description: `turn ${turn}` }, writeAs(actor))
   const entries = [...rules.records()]
     .filter(({ key }) => key.startsWith('log|'))
     .sort((a, b) => (a.stamp < b.stamp ? -1 : 1))
@@ -171,8 +177,8 @@ test('entries that have outlived their retention are not missed', async () => {
 test('an entry that does not match its key is rejected', async () => {
   const mesh = createTestMesh(1)
   const { catalog, rules, actor } = mesh.nodes[0]!
-  await catalog.flags.create(ns, { key: 'f' }, { actor })
-  await catalog.flags.create('shop', { key: 'f' }, { actor })
+  await catalog.flags.create(ns, { key: 'f' }, writeAs(actor))
+  await catalog.flags.create('shop', { key: 'f' }, writeAs(actor))
   const [record, other] = [...rules.records()].filter(({ key }) => key.startsWith('log|'))
   const genuine = (one: Partial<RegisterRecord>) => isGenuine({ ...record!, ...one }, sha256)
   expect(genuine({})).toBe(true)
@@ -186,8 +192,8 @@ test('an entry that does not match its key is rejected', async () => {
 test('a full log that keeps a part of an import does not miss the other part', async () => {
   const mesh = createTestMesh(1)
   const { catalog, rules, actor } = mesh.nodes[0]!
-  await catalog.importDocument({ flags: [{ key: 'f' }, { key: 'g' }] }, 'merge', ns, { actor })
-  await catalog.flags.put(ns, 'f', { description: 'after it' }, { actor })
+  await catalog.importDocument({ flags: [{ key: 'f' }, { key: 'g' }] }, 'merge', ns, writeAs(actor))
+  await catalog.flags.put(ns, 'f', { description: 'after it' }, writeAs(actor))
   const entries = [...rules.records()].filter(({ key }) => key.startsWith('log|'))
   const imported = entries.filter(({ key }) => catalog.log.entry(key)?.change === 'imported')
   expect(imported.map(({ stamp }) => stamp)).toEqual([imported[0]!.stamp, imported[0]!.stamp])
@@ -205,7 +211,7 @@ test('a full log that keeps a part of an import does not miss the other part', a
 test('entries that go and come back are there once, in the order of time', async () => {
   const mesh = createTestMesh(1)
   const { catalog, rules, actor } = mesh.nodes[0]!
-  for (let i = 0; i < 40; i++) await catalog.flags.create(ns, { key: `f${i}` }, { actor })
+  for (let i = 0; i < 40; i++) await catalog.flags.create(ns, { key: `f${i}` }, writeAs(actor))
   const keys = [...rules.records()].map(({ key }) => key).filter((key) => key.startsWith('log|'))
   const log = openLog([...rules.records()])
   const whole = log.query({ limit: 100 }).entries.map(({ key }) => key)

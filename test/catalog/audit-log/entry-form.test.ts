@@ -6,6 +6,7 @@ import { decodeEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { packedBytesMax } from '../../../src/crdt/delta.ts'
 import { makeStamp, noStamp } from '../../../src/crdt/stamp.ts'
 import { compression } from '../../../src/node/compression.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { createTestMesh } from '../testbed.ts'
 
 const noonMs = Date.UTC(2026, 5, 1, 12)
@@ -56,8 +57,8 @@ test('a change of a flag of 1 KB and its entry fit one datagram', async () => {
   const [node] = createTestMesh(1).nodes
   const { catalog, rules, actor } = node!
   const description = 'Shows the new checkout to those who are asked to try it, by country and plan. '.repeat(9)
-  await catalog.flags.create('default', { key: 'new-checkout', description, rolloutPercentage: 5 }, { actor })
-  const { value } = await catalog.flags.patch('default', 'new-checkout', { rolloutPercentage: 10 }, { actor })
+  await catalog.flags.create('default', { key: 'new-checkout', description, rolloutPercentage: 5 }, writeAs(actor))
+  const { value } = await catalog.flags.patch('default', 'new-checkout', { rolloutPercentage: 10 }, writeAs(actor))
   expect(JSON.stringify(value).length).toBeGreaterThan(1_000)
   const written = [...rules.records()].filter(({ stamp }) => stamp === value.version)
   expect(written).toHaveLength(2)

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest'
 import { compression } from '../../../src/node/compression.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 
-const options = { actor: { id: 'test', name: 'test', from: '' } }
+const options = writeAs({ id: 'test', name: 'test', from: '' })
 const changes = 450
 
 async function createHistory() {

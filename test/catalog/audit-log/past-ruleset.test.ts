@@ -5,6 +5,7 @@ import { type PastDeps, rulesetAt } from '../../../src/catalog/audit-log/past-ru
 import { flagModelOf, segmentModelOf } from '../../../src/catalog/model/resource-model.ts'
 import type { Flag, Segment } from '../../../src/evaluation/model/model.ts'
 import { inputCount } from '../../support/input-count.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { createTestMesh, type TestNode } from '../testbed.ts'
 
 const ns = 'default'
@@ -25,12 +26,12 @@ const flag = { key: 'f', enabled: true, rules: [{ if: { segment: 'beta' }, serve
 test('a past version of a flag uses the segments of the same time', async () => {
   const { catalog, actor } = createTestMesh(1).nodes[0]!
   clockAt(startMs)
-  await catalog.segments.create(ns, segment, { actor })
-  await catalog.flags.create(ns, flag, { actor })
+  await catalog.segments.create(ns, segment, writeAs(actor))
+  await catalog.flags.create(ns, flag, writeAs(actor))
   clockAt(startMs + 10_000)
-  await catalog.segments.put(ns, 'beta', { included: ['bob'] }, { actor })
+  await catalog.segments.put(ns, 'beta', { included: ['bob'] }, writeAs(actor))
   clockAt(startMs + 20_000)
-  await catalog.flags.remove(ns, 'f', { actor })
+  await catalog.flags.remove(ns, 'f', writeAs(actor))
 
   async function answered(atMs: number, targetingKey: string): Promise<unknown> {
     const past = await catalog.rulesetAt({ namespace: ns, key: 'f', atMs })
@@ -145,7 +146,7 @@ test('the log restores the flag and segment of any time', async () => {
       const held: { atMs: number; flag: Flag | undefined; segment: Segment | undefined }[] = []
       let atMs = startMs
       clockAt(atMs)
-      await first.catalog.segments.create(ns, segment, { actor: first.actor })
+      await first.catalog.segments.create(ns, segment, writeAs(first.actor))
       await mesh.converged()
       for (const { node, kind, value } of steps) {
         atMs += 1_000
@@ -170,7 +171,7 @@ async function write(
   kind: Step['kind'],
   value: number,
 ) {
-  const options = { actor }
+  const options = writeAs(actor)
   if (kind === 'segment') await catalog.segments.put(ns, 'beta', { included: [`user-${value}`] }, options)
   else if (kind === 'flag') await catalog.flags.put(ns, 'f', { ...flag, description: `${value}` }, options)
   else if (!catalog.flags.get(ns, 'f')) return

@@ -1,3 +1,5 @@
+import { changeBy, writeAs } from '../../support/write-as.ts'
+
 // @module-tag heavy
 
 import { expect, test } from 'vitest'
@@ -22,7 +24,7 @@ function nodes(size = 1, options: Parameters<typeof createTestMesh>[1] = {}) {
 test('a list of users above the size of a register is one segment for readers and writers', async () => {
   const { catalog, stored, actor } = nodes().peers[0]!
   const body = { key: 's', description: 'd', included: users, excluded: ['x'], if: plan }
-  const { value, created } = await catalog.segments.create(ns, body, { actor })
+  const { value, created } = await catalog.segments.create(ns, body, writeAs(actor))
   expect(created).toBe(true)
   expect(value).toMatchObject(body)
   expect(catalog.segments.list(ns, {}).items).toEqual([value])
@@ -39,7 +41,7 @@ test('a list of users above the size of a register is one segment for readers an
       variations: { on: true, off: false },
       offVariation: 'off',
     },
-    { actor },
+    writeAs(actor),
   )
   const flag = catalog.ruleset.find(ns, 'default', 'f')!
   expect(
@@ -49,52 +51,52 @@ test('a list of users above the size of a register is one segment for readers an
 
 test('a change of one user in a long list writes one part, and has a version of its own', async () => {
   const { catalog, stored, actor } = nodes().peers[0]!
-  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, { actor })
+  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
   const { value: second } = await catalog.segments.patch(
     ns,
     's',
     { included: [...users, 'new'] },
-    { actor, ifMatch: first.version },
+    { ...writeAs(actor), ifMatch: first.version },
   )
   expect(new Set(second.included)).toEqual(new Set([...users, 'new']))
   expect(second.version > first.version).toBe(true)
   const changed = stored.segments.list(ns, {}).items.filter(({ version }) => version === second.version)
   expect(changed).toHaveLength(1)
   await expect(
-    catalog.segments.put(ns, 's', { included: users }, { actor, ifMatch: first.version }),
+    catalog.segments.put(ns, 's', { included: users }, { ...writeAs(actor), ifMatch: first.version }),
   ).rejects.toMatchObject({ code: 'VERSION_MISMATCH' })
 
-  const { value: third } = await catalog.segments.put(ns, 's', { included: ['a', 'b'] }, { actor })
+  const { value: third } = await catalog.segments.put(ns, 's', { included: ['a', 'b'] }, writeAs(actor))
   expect(third.included).toEqual(['a', 'b'])
   expect(catalog.segments.history(ns, 's').map(({ version }) => version)).toEqual(
     [third, second, first].map(({ version }) => version),
   )
-  const { value: restored } = await catalog.segments.rollback(ns, 's', first.version, { actor })
+  const { value: restored } = await catalog.segments.rollback(ns, 's', first.version, writeAs(actor))
   expect(new Set(restored.included)).toEqual(new Set(users))
-  await catalog.undo({ version: restored.version }, { actor })
+  await catalog.undo({ version: restored.version }, writeAs(actor))
   expect(catalog.segments.get(ns, 's')?.included).toEqual(['a', 'b'])
 })
 
 test('adds a reason to any change of a long list', async () => {
   const { catalog, actor } = nodes().peers[0]!
-  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, { actor })
-  const { value: second } = await catalog.segments.patch(ns, 's', { included: [...users, 'new'] }, { actor })
+  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
+  const { value: second } = await catalog.segments.patch(ns, 's', { included: [...users, 'new'] }, writeAs(actor))
   for (const { version } of [second, first]) {
-    const options = { actor, reason: 'r', ifMatch: second.version }
+    const options = { ...writeAs(actor), reason: 'r', ifMatch: second.version }
     expect((await catalog.segments.explain(ns, 's', version, options)).value).toEqual(second)
     expect(catalog.segments.history(ns, 's', 1)).toMatchObject([{ reason: 'r', explains: { version } }])
   }
-  const outdated = catalog.segments.explain(ns, 's', first.version, { actor, ifMatch: first.version })
+  const outdated = catalog.segments.explain(ns, 's', first.version, { ...writeAs(actor), ifMatch: first.version })
   await expect(outdated).rejects.toMatchObject({ code: 'VERSION_MISMATCH' })
-  await expect(catalog.segments.explain(ns, 's', '0', { actor })).rejects.toMatchObject({ code: 'NOT_FOUND' })
+  await expect(catalog.segments.explain(ns, 's', '0', writeAs(actor))).rejects.toMatchObject({ code: 'NOT_FOUND' })
 })
 
 test('a long list keeps its history and its users after the entries of its creation have expired', async () => {
   const { catalog, actor } = nodes(1, { logEntriesMax: 8 }).peers[0]!
   const describe = async (description: string) =>
-    (await catalog.segments.patch(ns, 's', { description }, { actor })).value.version
-  const restore = async (version: string) => (await catalog.segments.rollback(ns, 's', version, { actor })).value
-  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, { actor })
+    (await catalog.segments.patch(ns, 's', { description }, writeAs(actor))).value.version
+  const restore = async (version: string) => (await catalog.segments.rollback(ns, 's', version, writeAs(actor))).value
+  const { value: first } = await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
   const second = await describe('0')
   for (let i = 1; i < 10; i++) await describe(String(i))
   const [, { version }] = catalog.segments.history(ns, 's') as [LogEntry, LogEntry]
@@ -103,7 +105,8 @@ test('a long list keeps its history and its users after the entries of its creat
     await expect(restore(gone)).rejects.toMatchObject({ code: 'NOT_FOUND' })
 
   // These entries belong to a part.
-  for (let i = 0; i < 10; i++) await catalog.segments.patch(ns, 's', { included: [...users, `new-${i}`] }, { actor })
+  for (let i = 0; i < 10; i++)
+    await catalog.segments.patch(ns, 's', { included: [...users, `new-${i}`] }, writeAs(actor))
   const [newest, before] = catalog.segments.history(ns, 's') as [LogEntry, LogEntry]
   expect(newest.version).toBe(catalog.segments.get(ns, 's')?.version)
   expect(new Set((await restore(before.version)).included)).toEqual(new Set([...users, 'new-8']))
@@ -111,43 +114,46 @@ test('a long list keeps its history and its users after the entries of its creat
 
 test('a rollback is rejected if the history no longer has all users of a long list', async () => {
   const { catalog, actor } = nodes(1, { logEntriesMax: 8 }).peers[0]!
-  await catalog.segments.create(ns, { key: 's', included: users }, { actor })
-  const { value } = await catalog.segments.patch(ns, 's', { description: 'd' }, { actor })
-  for (let i = 0; i < 6; i++) await catalog.flags.create(ns, { key: `f${i}` }, { actor })
-  await catalog.segments.patch(ns, 's', { included: users.slice(1) }, { actor })
-  const restored = catalog.segments.rollback(ns, 's', value.version, { actor })
+  await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
+  const { value } = await catalog.segments.patch(ns, 's', { description: 'd' }, writeAs(actor))
+  for (let i = 0; i < 6; i++) await catalog.flags.create(ns, { key: `f${i}` }, writeAs(actor))
+  await catalog.segments.patch(ns, 's', { included: users.slice(1) }, writeAs(actor))
+  const restored = catalog.segments.rollback(ns, 's', value.version, writeAs(actor))
   await expect(restored).rejects.toMatchObject({ code: 'NOT_FOUND' })
   expect(catalog.segments.get(ns, 's')?.included).toEqual(users.slice(1))
 })
 
 test('a long list does not replace an existing segment on creation', async () => {
   const { catalog, actor } = nodes().peers[0]!
-  const create = () => catalog.segments.create(ns, { key: 's', included: users }, { actor })
+  const create = () =>
+    catalog.write(changeBy(actor), (options) => catalog.segments.create(ns, { key: 's', included: users }, options))
   const results = await Promise.allSettled([create(), create()])
   expect(results).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected', reason: { code: 'ALREADY_EXISTS' } }])
 })
 
 test('the deletion of a long list with If-Match is rejected if another write changes it first', async () => {
   const { catalog, actor } = nodes().peers[0]!
-  const { value } = await catalog.segments.put(ns, 's', { included: users }, { actor })
+  const { value } = await catalog.segments.put(ns, 's', { included: users }, writeAs(actor))
   const results = await Promise.allSettled([
-    catalog.segments.patch(ns, 's', { included: users.slice(1) }, { actor }),
-    catalog.segments.remove(ns, 's', { actor, ifMatch: value.version }),
+    catalog.write(changeBy(actor), (options) => catalog.segments.patch(ns, 's', { included: users.slice(1) }, options)),
+    catalog.write({ ...changeBy(actor), ifMatch: value.version }, (options) =>
+      catalog.segments.remove(ns, 's', options),
+    ),
   ])
   expect(results).toMatchObject([{ status: 'fulfilled' }, { status: 'rejected', reason: { code: 'VERSION_MISMATCH' } }])
 })
 
 test('deletes a segment together with its parts, unless a flag uses it', async () => {
   const { catalog, stored, actor } = nodes().peers[0]!
-  await catalog.segments.put(ns, 's', { included: users }, { actor })
+  await catalog.segments.put(ns, 's', { included: users }, writeAs(actor))
   await catalog.flags.create(
     ns,
     { key: 'f', rules: [{ id: 'r', if: { segment: 's' }, serve: { variation: 'on' } }] },
-    { actor },
+    writeAs(actor),
   )
-  await expect(catalog.segments.remove(ns, 's', { actor })).rejects.toMatchObject({ code: 'INVALID' })
-  await catalog.flags.remove(ns, 'f', { actor })
-  const { value } = await catalog.segments.remove(ns, 's', { actor })
+  await expect(catalog.segments.remove(ns, 's', writeAs(actor))).rejects.toMatchObject({ code: 'INVALID' })
+  await catalog.flags.remove(ns, 'f', writeAs(actor))
+  const { value } = await catalog.segments.remove(ns, 's', writeAs(actor))
   expect(value.version).not.toBe('')
   expect(stored.segments.list(ns, {}).items).toEqual([])
 })
@@ -160,14 +166,14 @@ test('imports an exported long list unchanged, and a shorter one over it', async
       { key: 't', included: ['a'] },
     ],
   }
-  await catalog.importDocument(document, 'merge', ns, { actor })
+  await catalog.importDocument(document, 'merge', ns, writeAs(actor))
   expect(catalog.segments.get(ns, 's')?.included).toEqual(users)
   const [wroteMs, whole] = [Date.now(), catalog.exportDocument()]
-  const { value: again } = await catalog.importDocument(whole, 'replace', ns, { actor })
+  const { value: again } = await catalog.importDocument(whole, 'replace', ns, writeAs(actor))
   expect(again.segments).toMatchObject({ created: 0, updated: 0, deleted: 0 })
-  await catalog.importDocument({ segments: [{ key: 's', included: ['b'] }] }, 'merge', ns, { actor })
+  await catalog.importDocument({ segments: [{ key: 's', included: ['b'] }] }, 'merge', ns, writeAs(actor))
   expect(catalog.segments.get(ns, 's')?.included).toEqual(['b'])
-  await catalog.importDocument({ segments: [{ key: 't' }] }, 'replace', ns, { actor })
+  await catalog.importDocument({ segments: [{ key: 't' }] }, 'replace', ns, writeAs(actor))
   expect(catalog.exportDocument().segments.map(({ key }) => key)).toEqual(['t'])
   expect(whole).toMatchObject(await catalog.exportAt(wroteMs))
 })
@@ -178,7 +184,10 @@ test.each([
 ])('an import that skips an invalid long list, which %s, does not store its users', async (_, segment) => {
   const { catalog, stored, actor } = nodes().peers[0]!
   const document = { segments: [segment, { key: 't', included: ['a'] }] }
-  const { value: report } = await catalog.importDocument(document, 'merge', ns, { actor, skipInvalid: true })
+  const { value: report } = await catalog.importDocument(document, 'merge', ns, {
+    ...writeAs(actor),
+    skipInvalid: true,
+  })
   expect(report).toMatchObject({ segments: { created: 1 }, skipped: [{}] })
   expect(stored.segments.list(ns, {}).items.map(({ key }) => key)).toEqual(['t'])
 })
@@ -188,11 +197,11 @@ test('users that two separated nodes add to different parts are all in the list'
     mesh,
     peers: [a, b],
   } = nodes(2)
-  await a!.catalog.segments.put(ns, 's', { included: users }, { actor: a!.actor })
+  await a!.catalog.segments.put(ns, 's', { included: users }, writeAs(a!.actor))
   await mesh.converged()
   mesh.cut()
-  await a!.catalog.segments.patch(ns, 's', { included: users.slice(1) }, { actor: a!.actor })
-  await b!.catalog.segments.patch(ns, 's', { included: users.slice(0, -1) }, { actor: b!.actor })
+  await a!.catalog.segments.patch(ns, 's', { included: users.slice(1) }, writeAs(a!.actor))
+  await b!.catalog.segments.patch(ns, 's', { included: users.slice(0, -1) }, writeAs(b!.actor))
   mesh.heal()
   await mesh.converged()
   for (const { catalog } of [a!, b!]) expect(catalog.segments.get(ns, 's')?.included).toEqual(users.slice(1, -1))
@@ -202,11 +211,11 @@ test('a version of a long segment identifies its users, also after concurrent ch
   const { mesh, peers } = nodes(2)
   const [a, b] = peers as [(typeof peers)[0], (typeof peers)[0]]
   const change = async ({ catalog, actor }: typeof a, included: readonly string[]) =>
-    (await catalog.segments.patch(ns, 's', { included }, { actor })).value.version
+    (await catalog.segments.patch(ns, 's', { included }, writeAs(actor))).value.version
   const versionAt = ({ catalog }: typeof a) => catalog.segments.get(ns, 's')?.version as string
   const has = ({ catalog }: typeof a, version: string) => hasVersion(catalog, ns, 's', version)
 
-  const { value: created } = await a.catalog.segments.put(ns, 's', { included: users }, { actor: a.actor })
+  const { value: created } = await a.catalog.segments.put(ns, 's', { included: users }, writeAs(a.actor))
   await mesh.converged()
   expect([versionAt(b), has(b, created.version)]).toEqual([created.version, true])
   mesh.cut()
@@ -218,7 +227,7 @@ test('a version of a long segment identifies its users, also after concurrent ch
   expect(versionAt(b)).toBe(merged)
   expect([atA, atB]).not.toContain(merged)
   for (const ifMatch of [atA, atB]) {
-    const outdated = a.catalog.segments.put(ns, 's', { included: users }, { actor: a.actor, ifMatch })
+    const outdated = a.catalog.segments.put(ns, 's', { included: users }, { ...writeAs(a.actor), ifMatch })
     await expect(outdated).rejects.toMatchObject({ code: 'VERSION_MISMATCH' })
   }
 
@@ -236,7 +245,10 @@ test('reports, the audit log and undo know a long segment, not its parts', async
   const document = { segments: [{ key: 's', included: users }, { key: 't' }] }
   const run = (included: readonly string[], dryRun = false) => {
     const [, other] = document.segments
-    return catalog.importDocument({ segments: [{ key: 's', included }, other] }, 'merge', ns, { actor, dryRun })
+    return catalog.importDocument({ segments: [{ key: 's', included }, other] }, 'merge', ns, {
+      ...writeAs(actor),
+      kind: dryRun ? 'preview' : 'change',
+    })
   }
   const { value: planned } = await run(users, true)
   expect(planned.segments).toMatchObject({ created: 2 })
@@ -249,8 +261,8 @@ test('reports, the audit log and undo know a long segment, not its parts', async
   expect(update).toMatchObject({ segments: { created: 0, updated: 1, unchanged: 1 } })
   expect(update.changes).toMatchObject([{ key: 's', change: 'updated', differs: [{ path: 'included' }] }])
   const { value: replaced } = await catalog.importDocument({ segments: [{ key: 't' }] }, 'replace', ns, {
-    actor,
-    dryRun: true,
+    ...writeAs(actor),
+    kind: 'preview',
   })
   expect(replaced).toMatchObject({ segments: { unchanged: 1, deleted: 1 }, changes: [{ key: 's', change: 'deleted' }] })
   await run(more)
@@ -267,19 +279,19 @@ test('reports, the audit log and undo know a long segment, not its parts', async
   })
 
   // The later import changed one part, so the whole segment stays.
-  const { value: undone } = await catalog.undo({ version: first.version }, { actor })
+  const { value: undone } = await catalog.undo({ version: first.version }, writeAs(actor))
   expect(undone).toMatchObject({ deleted: 1, kept: [{ path: 'segments.s' }] })
   expect(catalog.segments.get(ns, 's')?.included).toHaveLength(more.length)
-  const { value: last } = await catalog.undo({ version: newest.version, kind: 'segment', key: 's' }, { actor })
+  const { value: last } = await catalog.undo({ version: newest.version, kind: 'segment', key: 's' }, writeAs(actor))
   expect(last).toEqual({ created: 0, updated: 1, unchanged: 0, deleted: 0 })
-  await catalog.segments.remove(ns, 's', { actor })
+  await catalog.segments.remove(ns, 's', writeAs(actor))
   expect(catalog.log.query({ limit: 1 }).entries).toMatchObject([{ key: 's', change: 'deleted' }])
 })
 
 test('parts of a long segment take no place in lists, and cannot be read', async () => {
   const { catalog, actor } = nodes().peers[0]!
   for (const body of [{ key: 's', included: users }, { key: 't' }, { key: 'u' }])
-    await catalog.segments.create(ns, body, { actor })
+    await catalog.segments.create(ns, body, writeAs(actor))
   const first = catalog.segments.list(ns, { limit: 2 })
   expect(first.items.map(({ key }) => key)).toEqual(['s', 't'])
   expect(catalog.segments.list(ns, { limit: 2, cursor: first.nextCursor! }).items.map(({ key }) => key)).toEqual(['u'])
@@ -288,9 +300,9 @@ test('parts of a long segment take no place in lists, and cannot be read', async
 
 test('an explanation shows a long segment like any other', async () => {
   const { catalog, actor } = nodes().peers[0]!
-  await catalog.segments.create(ns, { key: 's', included: users, if: plan }, { actor })
+  await catalog.segments.create(ns, { key: 's', included: users, if: plan }, writeAs(actor))
   const rules = [{ id: 'r', if: { segment: 's' }, serve: { variation: 'on' } }]
-  await catalog.flags.create(ns, { key: 'f', enabled: true, rules }, { actor })
+  await catalog.flags.create(ns, { key: 'f', enabled: true, rules }, writeAs(actor))
   const placesFor = (targetingKey: string) => {
     const flag = catalog.ruleset.find(ns, 'default', 'f')
     return explanationOf(flag!, { targetingKey, plan: 'pro' }, 0).steps.map(({ at }) => at)
@@ -307,9 +319,9 @@ test('an explanation shows a long segment like any other', async () => {
 
 test('an audit entry of a long segment shows the users that a write added and removed in all parts', async () => {
   const { catalog, actor } = nodes().peers[0]!
-  await catalog.segments.create(ns, { key: 's', included: users }, { actor })
-  await catalog.segments.patch(ns, 's', { included: [...users.slice(1, -1), 'new'] }, { actor })
-  await catalog.segments.patch(ns, 's', { description: 'd' }, { actor })
+  await catalog.segments.create(ns, { key: 's', included: users }, writeAs(actor))
+  await catalog.segments.patch(ns, 's', { included: [...users.slice(1, -1), 'new'] }, writeAs(actor))
+  await catalog.segments.patch(ns, 's', { description: 'd' }, writeAs(actor))
   const [described, changed, created] = catalog.log
     .query({ limit: 3 })
     .entries.map((entry) => catalog.log.definitionsOf(entry))

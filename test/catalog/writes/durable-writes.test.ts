@@ -3,8 +3,10 @@ import { createDurableWrites } from '../../../src/catalog/writes/durable-writes.
 import { ServingPeers } from '../../../src/catalog/writes/serving-peers.ts'
 import type { Stamp } from '../../../src/crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../../src/replica/ports.ts'
+import { writeAs } from '../../support/write-as.ts'
 
 const stamp = '0'.repeat(32) as Stamp
+const options = writeAs({ id: 'test', name: 'test', from: '' })
 const mebibyte = new Uint8Array(2 ** 20)
 
 /** Creates writes on a disk that does not respond, in simulated time. */
@@ -22,7 +24,6 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   const writes = createDurableWrites({
     collection,
     servingPeers,
-    onWrite: () => undefined,
     now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
     delay: (ms) => new Promise((ring) => timers.push({ atMs: nowMs + ms, ring })),
   })
@@ -38,7 +39,7 @@ function createWrites(rootsOfPeers: readonly string[] = []) {
   /** Starts a write. `result` is the code of its error, 'stored', or 'waiting'. */
   function write(value: Uint8Array | null = null): { result: string } {
     const started = { result: 'waiting' }
-    writes.write([{ key: 'a', value }]).then(
+    writes.write([{ key: 'a', value }], options).then(
       () => Object.assign(started, { result: 'stored' }),
       ({ code }) => Object.assign(started, { result: code }),
     )
@@ -65,14 +66,14 @@ test('all writes are unconfirmed after ten silent seconds, and others rejected u
   await pass(50)
   const unconfirmed = 'WRITE_UNCONFIRMED'
   expect([first.result, second.result, rejected.result]).toEqual([unconfirmed, unconfirmed, 'STORAGE_UNAVAILABLE'])
-  expect(() => writes.writeNothing()).toThrow('Nothing was stored')
+  expect(() => writes.writeNothing(options)).toThrow('Nothing was stored')
   await report({ type: 'written', id: 1, stamp })
-  expect(() => writes.writeNothing()).toThrow('Nothing was stored')
+  expect(() => writes.writeNothing(options)).toThrow('Nothing was stored')
   await report({ type: 'written', id: 2, stamp })
   const third = write()
   await report({ type: 'written', id: 3, stamp })
   expect(third.result).toBe('stored')
-  expect(await writes.writeNothing()).toEqual({ replicated: { nodes: 1, of: 1 } })
+  expect(await writes.writeNothing(options)).toEqual({ replicated: { nodes: 1, of: 1 } })
 })
 
 test('a slow disk delays writes, but does not fail them while it stores others', async () => {
@@ -91,12 +92,12 @@ test('a slow disk delays writes, but does not fail them while it stores others',
 
 test('a write without changes reports the nodes that have the current state', async () => {
   const { writes } = createWrites(['own', 'earlier', ''])
-  expect(await writes.writeNothing()).toEqual({ replicated: { nodes: 2, of: 4 } })
+  expect(await writes.writeNothing(options)).toEqual({ replicated: { nodes: 2, of: 4 } })
 })
 
 test('a write that waits for one peer ends with its acknowledgement, long before the timeout', async () => {
   const { writes, pass, report } = createWrites(['', ''])
-  const written = writes.write([{ key: 'a', value: null }], { ack: 'one', timeoutMs: 60_000 })
+  const written = writes.write([{ key: 'a', value: null }], { ...options, ack: { ack: 'one', timeoutMs: 60_000 } })
   await report({ type: 'written', id: 1, stamp })
   await report({ type: 'served', name: stamp, lacking: [] })
   const results: unknown[] = []
@@ -114,7 +115,7 @@ test.each([
 ])('peers have more time to serve a larger write: %i registers, %j', (length, ack, servedWithinMs) => {
   const { collection, writes } = createWrites([''])
   const changes = Array.from({ length }, (_, i) => ({ key: `k${i}`, value: null }))
-  void writes.write(changes, ack)
+  void writes.write(changes, { ...options, ack })
   expect(vi.mocked(collection.write).mock.lastCall?.[2]).toMatchObject({ servedWithinMs })
 })
 

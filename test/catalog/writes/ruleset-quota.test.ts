@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { writeAs } from '../../support/write-as.ts'
 import type { TestNode } from '../testbed.ts'
 import { createTestMesh } from '../testbed.ts'
 
@@ -7,7 +8,9 @@ const flag = (key: string, bytes: number) => ({ key, description: 'x'.repeat(byt
 /** Creates flags of 1 KB until one is rejected. Returns their number and the error. */
 async function fill({ catalog, actor }: TestNode): Promise<{ count: number; refusal: unknown }> {
   for (let count = 0; ; count++) {
-    const refusal = await catalog.flags.create('default', flag(`f-${count}`, 1_000), { actor }).catch((error) => error)
+    const refusal = await catalog.flags
+      .create('default', flag(`f-${count}`, 1_000), writeAs(actor))
+      .catch((error) => error)
     if (refusal instanceof Error) return { count, refusal }
   }
 }
@@ -19,19 +22,19 @@ test('a full ruleset rejects new flags, but existing ones can be changed, disabl
   expect(refusal).toMatchObject({ code: 'RULESET_TOO_LARGE', message: expect.stringContaining('--ruleset-mb-max') })
   expect(catalog.ruleset.bytes()).toBeLessThanOrEqual(18_000)
   const document = { flags: [flag('imported', 1_000)] }
-  await expect(catalog.importDocument(document, 'merge', 'default', { actor })).rejects.toMatchObject({
+  await expect(catalog.importDocument(document, 'merge', 'default', writeAs(actor))).rejects.toMatchObject({
     code: 'RULESET_TOO_LARGE',
   })
   expect(catalog.ruleset.flags('default')).toHaveLength(count)
 
-  await catalog.flags.patch('default', 'f-0', { description: 'y'.repeat(1_500) }, { actor })
-  await expect(catalog.flags.patch('default', 'f-1', flag('f-1', 4_000), { actor })).rejects.toMatchObject({
+  await catalog.flags.patch('default', 'f-0', { description: 'y'.repeat(1_500) }, writeAs(actor))
+  await expect(catalog.flags.patch('default', 'f-1', flag('f-1', 4_000), writeAs(actor))).rejects.toMatchObject({
     code: 'RULESET_TOO_LARGE',
   })
-  await catalog.flags.patch('default', 'f-1', { enabled: false }, { actor })
-  await catalog.flags.remove('default', 'f-2', { actor })
-  await catalog.flags.remove('default', 'f-3', { actor })
-  await catalog.flags.create('default', flag('f-new', 1_000), { actor })
+  await catalog.flags.patch('default', 'f-1', { enabled: false }, writeAs(actor))
+  await catalog.flags.remove('default', 'f-2', writeAs(actor))
+  await catalog.flags.remove('default', 'f-3', writeAs(actor))
+  await catalog.flags.create('default', flag('f-new', 1_000), writeAs(actor))
 })
 
 test('a full node still merges changes from peers', async () => {

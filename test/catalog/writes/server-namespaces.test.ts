@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 
-const options = { actor: { id: 'a', name: 'a', from: 'test' } }
+const options = writeAs({ id: 'a', name: 'a', from: 'test' })
 
 test('new flags of a namespace for servers are for servers only, unless they say otherwise', async () => {
   const serverNamespaces: string[] = []

@@ -8,6 +8,7 @@ import { createNode, newest, proposed, rollout, served } from '../../http/protec
 import type { PeopleTestbed } from '../../http/signed-in.ts'
 import type { ReceivedResponse } from '../../http/testbed.ts'
 import { heavy } from '../../support/heavy.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { approvalsOf } from './approvals-of.ts'
 
 const needsApproval = { status: 403, json: { code: 'APPROVAL_REQUIRED' } }
@@ -17,7 +18,7 @@ async function jobOf({ catalog, session }: PeopleTestbed, grant: Partial<NewGran
   const [issuer, actor] = ['https://ci.example', { id: 'admin', name: 'admin', from: '' }]
   await approvalsOf(catalog).grants.create(
     { claim: 'groups', value: 'main', role: 'write', issuer, ...grant },
-    { actor },
+    writeAs(actor),
   )
   return session('job', ['main'], issuer)
 }

@@ -8,6 +8,7 @@ import { flagReferences } from '../../../src/evaluation/model/references.ts'
 import { ApprovalRequired } from '../../../src/features/approvals/write-check.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { inputCount } from '../../support/input-count.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { approvalsOf } from './approvals-of.ts'
 
 const numRuns = inputCount()
@@ -72,21 +73,27 @@ test('a proposal shows every setting that comes into force in a protected enviro
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 25 }), async (steps) => {
       const { catalog } = createMemoryCatalog()
-      await catalog.flags.create(ns, { key: 'other', enabled: true }, { actor })
-      await catalog.segments.create(ns, { key: 's' }, { actor })
-      await catalog.flags.create(ns, { key: 'f' }, { actor })
-      await approvalsOf(catalog).protections.set({ namespace: ns, environment: production, approvals: 1 }, { actor })
+      await catalog.flags.create(ns, { key: 'other', enabled: true }, writeAs(actor))
+      await catalog.segments.create(ns, { key: 's' }, writeAs(actor))
+      await catalog.flags.create(ns, { key: 'f' }, writeAs(actor))
+      await approvalsOf(catalog).protections.set(
+        { namespace: ns, environment: production, approvals: 1 },
+        writeAs(actor),
+      )
       let served: InForce | undefined
       for (const step of steps) {
         try {
-          if ('patch' in step) await catalog.flags.patch(ns, 'f', step.patch, { actor })
-          else await catalog.segments.patch(ns, 's', step, { actor })
+          if ('patch' in step) await catalog.flags.patch(ns, 'f', step.patch, writeAs(actor))
+          else await catalog.segments.patch(ns, 's', step, writeAs(actor))
         } catch (error) {
           if (!(error instanceof ApprovalRequired)) continue
           const proposal = await approvalsOf(catalog).proposals.propose(error.changes, error.options)
           const shown = approvalsOf(catalog).proposals.shownChanges(proposal)
           const wasOn = inForce(catalog, catalog.flags.get(ns, 'f'))
-          await approvalsOf(catalog).proposals.apply(proposal.id, { actor, approval: { because: 'emergency' } })
+          await approvalsOf(catalog).proposals.apply(proposal.id, {
+            ...writeAs(actor),
+            approval: { because: 'emergency' },
+          })
           const after = inForce(catalog, catalog.flags.get(ns, 'f') as Flag)
           if ('patch' in step && after && !wasOn) {
             proposals++

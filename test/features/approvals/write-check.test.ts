@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { WritePolicies } from '../../../src/catalog/writes/policies.ts'
 import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { ApprovalRequired, createWriteCheck } from '../../../src/features/approvals/write-check.ts'
+import { writeAs } from '../../support/write-as.ts'
 
 const person = (name: string) => ({ id: `person:${name}`, name, from: '' })
 const production = { namespace: 'default', environment: 'production', approvals: 2, createdAt: '', createdBy: 'admin' }
@@ -18,7 +19,7 @@ test('a write whose approvals were counted before the environment required more 
     after: after satisfies FlagDefinition,
   } as const
   const approvedBy = (...names: readonly string[]) => ({
-    actor: person('ada'),
+    ...writeAs(person('ada')),
     approval: { proposal: 'p', by: names.map(person) },
   })
   expect(() => check.one(change, approvedBy('bob'))).toThrow(ApprovalRequired)

@@ -3,6 +3,7 @@ import { type ErrorCode, FlagsError } from '../../../src/base/errors.ts'
 import type { CatalogCore } from '../../../src/catalog/catalog.ts'
 import { type GuardDeps, guardRollouts } from '../../../src/features/experiments/guards.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 
 /** Starts guards, of which one has found that a flag must be turned off. */
 function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
@@ -39,7 +40,7 @@ const deadline = { timeout: 60_000 }
 test('a guard that cannot store its change logs the reason and tries again', async () => {
   const { catalog, replica } = createMemoryCatalog()
   const actor = { id: 'k', name: 'k', from: '127.0.0.1' }
-  const { value: flag } = await catalog.flags.create('default', { key: 'risky', enabled: true }, { actor })
+  const { value: flag } = await catalog.flags.create('default', { key: 'risky', enabled: true }, writeAs(actor))
   replica.failWrites('the disk is full')
   const logger = startFired(catalog, flag)
   const err = expect.objectContaining({ code: 'STORAGE_UNAVAILABLE' })
@@ -65,7 +66,7 @@ test('a guard logs an error, unless another node or a user has changed the flag'
 
 test('a release that a guard has stopped stays off against an import, and resumes at its percentage', async () => {
   const { catalog } = createMemoryCatalog()
-  const options = { actor: { id: 'k', name: 'k', from: '127.0.0.1' } }
+  const options = writeAs({ id: 'k', name: 'k', from: '127.0.0.1' })
   const split = (on: number) => [
     { variation: 'on', weight: on },
     { variation: 'off', weight: 10_000 - on },

@@ -4,8 +4,9 @@ import { transferUpdate } from '../../../src/features/launchdarkly/transfer-even
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 
-const options = { actor: { id: 'test', name: 'test', from: '' } }
+const options = writeAs({ id: 'test', name: 'test', from: '' })
 const scope = { namespace: 'default', environment: 'default' }
 
 interface Event {

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
 import type { NewGrant } from '../../../src/features/sign-in/grants.ts'
 import { createTestMesh } from '../../catalog/testbed.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { approvalsOf } from '../approvals/approvals-of.ts'
 
 async function rightsOf(grants: readonly Partial<NewGrant>[], claims: Record<string, string[]>) {
   const { catalog, actor } = createTestMesh(1).nodes[0]!
   for (const grant of grants)
-    await approvalsOf(catalog).grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, { actor })
+    await approvalsOf(catalog).grants.create({ claim: 'groups', value: 'a', role: 'read', ...grant }, writeAs(actor))
   const matching = approvalsOf(catalog).grants.claimsIn((claim) => (Object.hasOwn(claims, claim) ? claims[claim]! : []))
   expect(approvalsOf(catalog).grants.rightsOf(matching)).toEqual(approvalsOf(catalog).grants.rightsOf(claims))
   return approvalsOf(catalog).grants.rightsOf(claims)
@@ -44,13 +45,13 @@ test('a grant and the end of a session reach every node', async () => {
   const [a, b] = mesh.nodes
   const { id } = await approvalsOf(a!.catalog).grants.create(
     { claim: 'groups', value: 'a', role: 'read' },
-    { actor: a!.actor },
+    writeAs(a!.actor),
   )
-  await approvalsOf(b!.catalog).endedSessions.end('Ada|1@example.org', { actor: b!.actor })
+  await approvalsOf(b!.catalog).endedSessions.end('Ada|1@example.org', writeAs(b!.actor))
   await mesh.converged()
   expect(approvalsOf(b!.catalog).grants.rightsOf({ groups: ['a'] })).toEqual({ role: 'read' })
   expect(approvalsOf(a!.catalog).endedSessions.endedMs('ada|1@example.org')).toBeGreaterThan(0)
-  await approvalsOf(b!.catalog).grants.remove(id, { actor: b!.actor })
+  await approvalsOf(b!.catalog).grants.remove(id, writeAs(b!.actor))
   await mesh.converged()
   expect(approvalsOf(a!.catalog).grants.list()).toEqual([])
 })
@@ -59,9 +60,9 @@ test('an ended session stays ended without its entry in the audit log, also on n
   const mesh = createTestMesh(2, { logEntriesMax: 5 })
   const [a, b] = mesh.nodes
   mesh.cut()
-  await approvalsOf(a!.catalog).endedSessions.end('ada', { actor: a!.actor })
+  await approvalsOf(a!.catalog).endedSessions.end('ada', writeAs(a!.actor))
   for (let index = 0; index < 20; index++)
-    await a!.catalog.flags.create('default', { key: `f${index}` }, { actor: a!.actor })
+    await a!.catalog.flags.create('default', { key: `f${index}` }, writeAs(a!.actor))
   mesh.heal()
   await mesh.converged()
   expect(b!.catalog.log.query({ limit: 100 }).entries.some(({ kind }) => kind === 'session')).toBe(false)

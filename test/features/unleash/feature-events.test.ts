@@ -3,8 +3,9 @@ import { frameSince } from '../../../src/features/unleash/feature-events.ts'
 import { unleashFormat } from '../../../src/features/unleash/sdk-format.ts'
 import { TranslationCache } from '../../../src/translation/translation-cache.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 
-const options = { actor: { id: 'test', name: 'test', from: '' } }
+const options = writeAs({ id: 'test', name: 'test', from: '' })
 const scope = { namespace: 'default', environment: 'default' }
 const inSegment = (segment: string) => [{ if: { segment }, serve: { variation: 'on' } }]
 

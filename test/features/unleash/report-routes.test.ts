@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { createTestbed } from '../../http/testbed.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
+import { writeAs } from '../../support/write-as.ts'
 
 test.each([
   ['a number that is none', { a: { yes: 1, no: 0, variants: { red: 'x' } } }],
@@ -21,7 +22,12 @@ test('a report may name as many features as a node has', heavy, async () => {
   const { send, catalog } = await createTestbed({}, { usage })
   const names = Array.from({ length: 2_000 }, (_, i) => `x${i}`)
   const actor = { id: 'test', name: 'test', from: '' }
-  await catalog.importDocument({ flags: names.map((key) => ({ key, enabled: true })) }, 'merge', 'default', { actor })
+  await catalog.importDocument(
+    { flags: names.map((key) => ({ key, enabled: true })) },
+    'merge',
+    'default',
+    writeAs(actor),
+  )
   const toggles = Object.fromEntries(names.map((name) => [name, { yes: 1, no: 0 }]))
   expect((await send('POST', '/api/client/metrics', { bucket: { toggles } })).status).toBe(202)
   const counted = usage.evaluations.pending({ monotonicMs: performance.now(), wallMs: Date.now() })

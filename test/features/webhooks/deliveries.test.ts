@@ -10,6 +10,7 @@ import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { goneStatus } from '../../conformance/contracts/standard-webhooks.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 import { receive } from './receiver.ts'
 
@@ -30,7 +31,7 @@ async function nodesWith(
   reaches: (index: number) => boolean = () => true,
 ) {
   const { catalog } = createMemoryCatalog()
-  const { secret, hook } = await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  const { secret, hook } = await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
   const marks: DeliveryMarks[] = []
   for (let index = 0; index < count; index++) {
     const publish = (changes: readonly RegisterChange[]) => {
@@ -47,7 +48,7 @@ async function nodesWith(
     return deliveries
   })
   async function change(key: string): Promise<LogEntry> {
-    await catalog.flags.create('default', { key }, { actor, reason: 'a test' })
+    await catalog.flags.create('default', { key }, { ...writeAs(actor), reason: 'a test' })
     const [entry] = catalog.log.query({ limit: 1 }).entries
     for (const node of nodes) node.offer(entry!)
     return entry!
@@ -86,7 +87,7 @@ test('a message about a change describes all differences, or counts those that i
   const { catalog, nodes, change } = await nodesWith(url, 1)
   await change('beta')
   for (const body of [{ owner: 'web' }, { owner: 'shop', description: 'x'.repeat(4_000) }])
-    await catalog.flags.patch('default', 'beta', body, { actor })
+    await catalog.flags.patch('default', 'beta', body, writeAs(actor))
   for (const entry of catalog.log.query({ limit: 2 }).entries.toReversed()) nodes[0]!.offer(entry)
   await pass(3)
   await expect.poll(() => received.length).toBe(3)
@@ -111,11 +112,11 @@ test(
     })
     const other = await receive(() => [200])
     const { catalog, nodes } = await nodesWith(other.url, 1)
-    await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
+    await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, writeAs(actor))
     const flags = Array.from({ length: 300 }, (_, index) => ({ key: `f${index}`, enabled: true }))
-    await catalog.importDocument({ flags }, 'merge', 'default', { actor })
-    await catalog.flags.patch('default', 'f8', { owner: 'web' }, { actor })
-    await catalog.flags.patch('default', 'f7', { enabled: false }, { actor })
+    await catalog.importDocument({ flags }, 'merge', 'default', writeAs(actor))
+    await catalog.flags.patch('default', 'f8', { owner: 'web' }, writeAs(actor))
+    await catalog.flags.patch('default', 'f7', { enabled: false }, writeAs(actor))
     for (const entry of catalog.log.query({ limit: 400 }).entries.toReversed()) nodes[0]?.offer(entry)
     // Another sender has just used the channel.
     acceptedMs = Date.now() + 1_000
@@ -134,8 +135,8 @@ test(
 test('a chat that fails gets the summary again', async () => {
   const slack = await receive((count) => [count === 1 ? 500 : 200])
   const { catalog, hook, nodes, change } = await nodesWith(slack.url, 1)
-  await webhooksOf(catalog).remove(hook.id, { actor })
-  await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, { actor })
+  await webhooksOf(catalog).remove(hook.id, writeAs(actor))
+  await webhooksOf(catalog).create({ url: slack.url, events: ['flag.changed'], format: 'slack' }, writeAs(actor))
   for (let index = 0; index < 20; index++) await change(`f${index}`)
   await pass(1)
   await expect.poll(() => nodes[0]?.counters.failed).toBe(1)
@@ -250,8 +251,8 @@ test('a receiver with too many pending messages loses its oldest ones, and other
   const [node] = nodes
   const at = new Date().toISOString()
   for (let index = 0; index < deliveriesMax + 2; index++) node!.tell(hook, { id: `${index}`, at, body: '{}' }, 600_000)
-  await webhooksOf(catalog).create({ url, events: ['segment.changed'] }, { actor })
-  for (const key of ['a', 'b']) await catalog.segments.create('default', { key }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['segment.changed'] }, writeAs(actor))
+  for (const key of ['a', 'b']) await catalog.segments.create('default', { key }, writeAs(actor))
   for (const entry of catalog.log.query({ limit: 2 }).entries) node!.offer(entry)
   await pass(1)
   await expect.poll(() => received.length).toBe(2)
@@ -276,7 +277,7 @@ test('a webhook that is deleted gets nothing that waited for it', async () => {
   const { received, url } = await receive(() => [200])
   const { nodes, change, catalog, hook } = await nodesWith(url, 1)
   await change('a')
-  await webhooksOf(catalog).remove(hook.id, { actor })
+  await webhooksOf(catalog).remove(hook.id, writeAs(actor))
   await pass(3)
   expect([nodes[0]!.waiting, received.length]).toEqual([0, 0])
 })
@@ -300,7 +301,7 @@ test('a pause also applies to later messages, to other webhooks with the same UR
   await change('a')
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
-  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
   await change('b')
   await pass(80)
   expect(received.length).toBe(1)
@@ -338,7 +339,7 @@ test('a webhook does not receive changes from before its creation', async () => 
   const entry = await change('a')
   await pass(1)
   await expect.poll(() => nodes[0]!.counters.delivered).toBe(1)
-  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
   nodes[0]!.offer(entry)
   await pass(3)
   expect(received.length).toBe(1)
@@ -392,7 +393,7 @@ test('a message about a scheduled change can be sent again', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, hook, nodes } = await nodesWith(url, 1)
   const switchSchedule = [{ at: new Date(Date.now() + 60_000).toISOString(), enabled: true }]
-  await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, { actor })
+  await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, writeAs(actor))
   vi.setSystemTime(Date.now() + 120_000)
   const [scheduled] = withScheduled(catalog.log.query({ limit: 1 }).entries, Date.now())
   nodes[0]!.offer(scheduled!)

@@ -6,15 +6,19 @@ import { DeliveryMarks } from '../../../src/features/webhooks/delivery-marks.ts'
 import { offerUndelivered } from '../../../src/features/webhooks/dispatcher.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 
 test('after a restart of all nodes, webhooks get every change that no node had delivered', heavy, async () => {
   const { catalog } = createMemoryCatalog()
-  const { hook } = await webhooksOf(catalog).create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
+  const { hook } = await webhooksOf(catalog).create(
+    { url: 'http://127.0.0.1:9/', events: ['flag.changed'] },
+    writeAs(actor),
+  )
   const flags = Array.from({ length: 1_500 }, (_, index) => ({ key: `f${index}` }))
-  await catalog.importDocument({ flags }, 'merge', 'default', { actor })
+  await catalog.importDocument({ flags }, 'merge', 'default', writeAs(actor))
   const marks = new DeliveryMarks({ run: 'run1', publish: () => undefined, monotonicMs: () => 0 })
   const entries = catalog.log.query({ limit: 100 }).entries.filter(({ kind }) => kind === 'flag')
   for (const { id } of entries) marks.finish(hook.id, id)
@@ -35,14 +39,14 @@ test('after a restart of all nodes, webhooks get a scheduled change whose schedu
   const { catalog } = createMemoryCatalog()
   const { log, flags } = catalog
   const hooks = webhooksOf(catalog)
-  await hooks.create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, { actor })
+  await hooks.create({ url: 'http://127.0.0.1:9/', events: ['flag.changed'] }, writeAs(actor))
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
   const atMs = Date.now() + 60_000
   const switchSchedule = [{ at: new Date(atMs).toISOString(), enabled: true }]
-  await flags.create('default', { key: 'sale', enabled: false, switchSchedule }, { actor })
+  await flags.create('default', { key: 'sale', enabled: false, switchSchedule }, writeAs(actor))
   vi.setSystemTime(atMs + 60_000)
-  await flags.patch('default', 'sale', { enabled: false, switchSchedule: null }, { actor })
+  await flags.patch('default', 'sale', { enabled: false, switchSchedule: null }, writeAs(actor))
   const offered: LogEntry[] = []
   const deliveries = { isWaitingFor: () => true, offer: (entry: LogEntry) => offered.push(entry) }
   await offerUndelivered({ hooks, log, deliveries: deliveries as unknown as Deliveries }, Date.now() + 1)

@@ -4,13 +4,14 @@ import { staleReport } from '../../../src/features/usage/stale-report.ts'
 import { staleNews } from '../../../src/features/webhooks/news.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
+import { writeAs } from '../../support/write-as.ts'
 
 const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 
 test('webhooks receive one message per month about a stale flag, with the same id from every node', async () => {
   const { catalog } = createMemoryCatalog()
-  await catalog.flags.create('default', { key: 'summer-sale', expectedUntil: '2020-09-01T00:00:00Z' }, { actor })
-  await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
+  await catalog.flags.create('default', { key: 'summer-sale', expectedUntil: '2020-09-01T00:00:00Z' }, writeAs(actor))
+  await catalog.flags.create('default', { key: 'new-checkout' }, writeAs(actor))
   const { counters, evaluations } = createMemoryUsage()
   const { flags } = await staleReport(catalog, new Usage(counters, evaluations), { days: 30 })
   const newsOn = (day: string) => flags.map((flag) => staleNews(flag, Date.parse(day)))

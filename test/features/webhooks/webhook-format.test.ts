@@ -4,6 +4,7 @@ import { createWebhooks } from '../../../src/features/webhooks/webhooks.ts'
 import { secrets } from '../../../src/node/crypto.ts'
 import { createTestbed } from '../../http/testbed.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
+import { writeAs } from '../../support/write-as.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 
 const logicApp = 'https://prod-03.westus.logic.azure.com/workflows/x'
@@ -27,17 +28,17 @@ test('a webhook of an earlier release keeps its cards for Teams', async () => {
   let write = (_id: string, _content: object): unknown => undefined
   const table: Catalog['table'] = (options) => {
     const rows = catalog.table(options)
-    write = (id, content) => rows.write(id, content as never, {}, { actor })
+    write = (id, content) => rows.write(id, content as never, {}, writeAs(actor))
     return rows as never
   }
-  const webhooks = createWebhooks({ catalog: { table }, secrets, allowPrivate: true })
+  const webhooks = createWebhooks({ catalog: { ...catalog, table }, secrets, allowPrivate: true })
   await write('00000000000000aa', { secret: 'whsec_', data: { url: logicApp, events } })
   expect(webhooks.list()).toMatchObject([{ format: 'teams' }])
 })
 
 test('a disabled webhook keeps its format', async () => {
   const webhooks = webhooksOf(createMemoryCatalog().catalog)
-  const { hook } = await webhooks.create({ url: logicApp, events }, { actor })
+  const { hook } = await webhooks.create({ url: logicApp, events }, writeAs(actor))
   await webhooks.disable(hook.id, { actor })
   expect(webhooks.list()).toMatchObject([{ format: 'event' }])
 })

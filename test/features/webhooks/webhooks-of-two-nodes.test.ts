@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { writeAs } from '../../support/write-as.ts'
 import { approvalsOf } from '../approvals/approvals-of.ts'
 import { webhooksOf } from './memory-webhooks.ts'
 import { receive } from './receiver.ts'
@@ -9,8 +10,8 @@ const actor = { id: 'anonymous', name: 'anonymous', from: '127.0.0.1' }
 test('two nodes deliver a change once, also after the second node could have taken over', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, replica, nodes } = connectWebhooks(2)
-  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
-  await catalog.flags.create('default', { key: 'new-checkout' }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
+  await catalog.flags.create('default', { key: 'new-checkout' }, writeAs(actor))
   const keys = Array.from(replica.records(), ({ key }) => key)
   for (const node of nodes) node.onEvent({ type: 'changed', keys, local: true })
   await expect.poll(() => nodes.map(({ waiting }) => waiting()), { interval: 1 }).toEqual([1, 1])
@@ -25,7 +26,7 @@ test('two nodes deliver a change once, also after the second node could have tak
 test('a webhook receives a scheduled change whose time passes while the write is being stored', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, replica, nodes } = connectWebhooks(1)
-  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['flag.changed'] }, writeAs(actor))
   const atMs = Date.now() + 10
   const { write } = replica
   vi.spyOn(replica, 'write').mockImplementationOnce((...change) => {
@@ -34,7 +35,7 @@ test('a webhook receives a scheduled change whose time passes while the write is
     return ticket
   })
   const switchSchedule = [{ at: new Date(atMs).toISOString(), enabled: true }]
-  await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, { actor })
+  await catalog.flags.create('default', { key: 'sale', enabled: false, switchSchedule }, writeAs(actor))
   await expect.poll(nodes[0]!.waiting, { interval: 1 }).toBe(1)
   vi.advanceTimersByTime(1_000)
   await expect.poll(() => received.length).toBe(1)
@@ -47,10 +48,10 @@ test('a webhook receives a scheduled change whose time passes while the write is
 test('a webhook receives a message when a proposal expires, also if another change is proposed then', async () => {
   const { received, url } = await receive(() => [200])
   const { catalog, nodes } = connectWebhooks(2)
-  await webhooksOf(catalog).create({ url, events: ['proposal.changed'] }, { actor })
+  await webhooksOf(catalog).create({ url, events: ['proposal.changed'] }, writeAs(actor))
   const propose = (key: string) => {
     const change = { kind: 'flag', namespace: 'default', key, before: null, after: { key } } as const
-    return approvalsOf(catalog).proposals.propose([change], { actor, reason: 'for the sale' })
+    return approvalsOf(catalog).proposals.propose([change], { ...writeAs(actor), reason: 'for the sale' })
   }
   const { id } = await propose('sale')
   vi.setSystemTime(Date.now() + 30 * 86_400_000 + 1_000)

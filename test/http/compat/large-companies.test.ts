@@ -1,3 +1,5 @@
+import { writeAs } from '../../support/write-as.ts'
+
 // @module-tag heavy
 
 import { expect, test } from 'vitest'
@@ -13,7 +15,7 @@ import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { usualCompany } from '../../support/usual-company.ts'
 import { createTestbed } from '../testbed.ts'
 
-const options = { actor: { id: 'test', name: 'test', from: '' } }
+const options = writeAs({ id: 'test', name: 'test', from: '' })
 const defaultScope = { namespace: 'default', environment: 'default' }
 const newSdk = { 'unleash-client-spec': '5.2.0' }
 

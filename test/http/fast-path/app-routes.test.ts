@@ -1,3 +1,5 @@
+import { writeAs } from '../../support/write-as.ts'
+
 // @module-tag heavy
 
 import { subscribe } from 'node:diagnostics_channel'
@@ -118,7 +120,7 @@ test('both ways agree on a node without keys', async () => {
   await short.send('POST', '/import', { flags })
   const actor = { id: 'admin', name: 'admin', from: 'test' }
   const key = { name: 'shop', role: 'evaluate', browser: true, environments: ['qa'] } as const
-  const { secret } = await short.catalog.keys.create(key, { actor })
+  const { secret } = await short.catalog.keys.create(key, writeAs(actor))
   const keys = [
     { secret, id: secret.split('_')[1]! },
     { secret: 'any', id: 'any' },

@@ -27,16 +27,16 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (pause(change.after) !== change.after) yield { change, faults: [], adjust: pause }
     const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
-    if (stopsFor(change.after).length === 0 && !intent?.stop?.held) continue
+    if (stopsFor(change.after).length === 0 && !intent.stop?.held) continue
     // An earlier check can have adjusted the definition.
-    const adjust = (after: object) => respecting(write, stopsFor(after), before, after as FlagDefinition)
+    const adjust = (after: object) => applyStops(write, stopsFor(after), before, after as FlagDefinition)
     const { flag, warnings } = adjust(change.after)
     if (flag !== change.after) yield { change, faults: [], adjust: (after) => adjust(after).flag }
     for (const warning of warnings) yield { change, faults: [], warning }
   }
 }
 
-function respecting(
+function applyStops(
   { options, nowMs }: PendingWrite,
   stops: readonly FlagStop[],
   before: FlagDefinition | null,
@@ -47,7 +47,7 @@ function respecting(
   const warnings = new Map<string, Warning>()
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {
     const path = environment === defaultEnvironment ? name : `${joinPath('environments', environment)}.${name}`
-    const cause = stopText(view?.authors === false ? { ...stop, by: undefined, reason: undefined } : stop)
+    const cause = stopText(view.authors ? stop : { ...stop, by: undefined, reason: undefined })
     warnings.set(path, { code, path, message: text.replace('CAUSE', () => cause) })
   }
 
@@ -55,7 +55,7 @@ function respecting(
   // A key cannot change the environments that it does not see.
   const inForce = stops.filter(
     ({ isOverruled, environment }) =>
-      !isOverruled && (environment === defaultEnvironment || (view?.seesEnvironment(environment) ?? true)),
+      !isOverruled && (environment === defaultEnvironment || view.seesEnvironment(environment)),
   )
   // `default` comes first, because other environments inherit the result.
   inForce.sort((a, b) => Number(b.environment === defaultEnvironment) - Number(a.environment === defaultEnvironment))
@@ -70,9 +70,9 @@ function respecting(
         flag = withSettingsIn(flag, name, { enabled: false, switchSchedule: undefined })
       if (wouldBeOn) warn('STOP_HOLDS', name, 'enabled', stop, `stays off, because CAUSE. ${advice}`)
     }
-    if (!stop.held || !before || intent?.isDirect) continue
+    if (!stop.held || !before || intent.isDirect) continue
     // While the flag stays off, an undo may restore percentages from after the stop, and lower ones from before it.
-    const undone = stop.action === 'off' ? intent?.undoes : undefined
+    const undone = stop.action === 'off' ? intent.undoes : undefined
     if (undone !== undefined && undone > stop.stamp) continue
     const kept = withFormerPercentages(before, flag, name, { mayReduce: undone !== undefined })
     if (kept !== flag) warn('STOP_HOLDS', name, 'fallthrough', stop, `keeps its percentages, because CAUSE. ${advice}`)
@@ -88,7 +88,7 @@ function respecting(
         'turns the flag on, although CAUSE. Use off --hold to prevent this',
       )
   }
-  if (intent?.stop?.held) for (const name of intent.stop.environments) flag = withoutPendingSteps(flag, name, nowMs)
+  if (intent.stop?.held) for (const name of intent.stop.environments) flag = withoutPendingSteps(flag, name, nowMs)
   return { flag, warnings: [...warnings.values()] }
 }
 

@@ -3,6 +3,7 @@ import { stopRegisterKey } from '../../../base/register-keys.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+import type { WriteSlot } from '../write-slot.ts'
 
 /** What a write may do to the flag in an environment that a stop covers. */
 export type Verdict =
@@ -16,7 +17,17 @@ export interface Named {
   readonly environments: readonly string[]
   /** True for a complete definition, whose author expects that it is stored as it is. */
   readonly isDefinition: boolean
+  /** True if the top level may change only as far as renaming or removing a variation requires. */
+  readonly followsVariations?: boolean
 }
+
+/** What the author can name instead of environments. Such a write reaches every environment that it concerns. */
+export type NamedInstead =
+  | 'earlier-version' // An undo or a rollback.
+  | 'proposal' // Its environments were checked when it was proposed.
+  | 'new-key' // A rename.
+  | 'user' // The removal of a user.
+  | 'whole-environment' // Its creation or deletion.
 
 /** What the author of a write asks for, which the resulting definition does not show. */
 export interface SwitchIntent {
@@ -26,8 +37,8 @@ export interface SwitchIntent {
   readonly isDirect?: boolean
   /** The version that the write undoes. */
   readonly undoes?: string
-  /** Missing if the write restores or repairs a flag. See `declared-environments.ts`. */
-  readonly named?: Named | undefined
+  /** Default: nothing. See `check-named-environments.ts`. */
+  readonly named?: Named | NamedInstead
   /** True to store all switches as off that stops override. */
   readonly repairs?: boolean
   /** Former keys of the flag, whose stops move to it. */
@@ -41,18 +52,14 @@ export type IntentOf = (flag: { readonly namespace: string; readonly key: string
 
 /** Returns the intent of a write for a flag. Its author cannot have meant to end a stop that came later. */
 export function findIntent(
-  {
-    intentOf,
-    laterStops,
-  }: { readonly intentOf?: IntentOf | undefined; readonly laterStops?: ReadonlySet<string> | undefined },
+  { intentOf, slot }: { readonly intentOf?: IntentOf | undefined; readonly slot: WriteSlot },
   flag: Parameters<IntentOf>[0],
-): SwitchIntent | undefined {
+): SwitchIntent {
   const intent = intentOf?.(flag)
-  if (!laterStops?.size) return intent
   return {
     ...intent,
     decide: (stop, environment) =>
-      laterStops.has(stopRegisterKey(stop)) ? 'keep' : intent?.decide?.(stop, environment),
+      slot.isLaterStop(stopRegisterKey(stop)) ? 'keep' : intent?.decide?.(stop, environment),
   }
 }
 

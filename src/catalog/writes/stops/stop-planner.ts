@@ -1,5 +1,6 @@
 import type { Now } from '../../../base/clock.ts'
 import type { RegisterChange } from '../../../base/register.ts'
+import { stopRegisterKey } from '../../../base/register-keys.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
@@ -44,9 +45,11 @@ export function createStopPlanner({ ruleset, now, newId }: StopPlannerDeps): Pla
     const nowMs = now().wallMs
     const intent = findIntent(options, change)
     const target = before && renamedTo(before) === undefined ? renamedTo(after) : undefined
-    // A rollback or an import makes the flag a former key. Only a stop that holds may pass to the other flag.
+    // A rollback or an import makes the flag a former key. Only a held or later stop may pass to the other flag.
     if (target !== undefined && !options.intentOf?.({ namespace, key: target })?.takesStopsOf?.includes(key)) {
-      const plain = ruleset.stops(namespace, key).filter(({ held }) => !held)
+      const plain = ruleset
+        .stops(namespace, key)
+        .filter((stop) => !stop.held && !options.slot.isLaterStop(stopRegisterKey(stop)))
       return { ends: plain, registers: plain.map((stop) => stopRegister(stop, null)) }
     }
     const stops = stopsOf(ruleset.stops, before, after, intent)

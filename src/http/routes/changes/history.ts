@@ -13,7 +13,7 @@ import { keyParams, namespace, reason, writeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 import { summaryOf, wholeOf } from '../../views/log-entry-view.ts'
-import { sendWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten } from '../../writes/writing.ts'
 
 const historyQuery = z.strictObject({
   namespace,
@@ -132,8 +132,11 @@ function historyWritesOf<T extends Resource>(
     schema: { params: keyParams.extend({ version: z.string() }), querystring: writeQuery, body: reasonBody },
     async handler(request, reply) {
       const { key, version } = request.params
-      const options = writeOptions(request, request.query, request.body.reason)
-      return sendWritten(reply, await resources.explain(request.query.namespace, key, version, options), warn)
+      const written = await reply.runWrite(
+        (options) => resources.explain(request.query.namespace, key, version, options),
+        request.body,
+      )
+      return sendWritten(reply, written, warn)
     },
   })
 
@@ -153,8 +156,10 @@ function historyWritesOf<T extends Resource>(
     schema: { params: keyParams, querystring: writeQuery, body: rollbackBody },
     async handler(request, reply) {
       const { version, reason } = request.body
-      const options = writeOptions(request, request.query, reason)
-      const written = await resources.rollback(request.query.namespace, request.params.key, version, options)
+      const written = await reply.runWrite(
+        (options) => resources.rollback(request.query.namespace, request.params.key, version, options),
+        { reason },
+      )
       return sendWritten(reply, written, warn)
     },
   })

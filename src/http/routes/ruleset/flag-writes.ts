@@ -1,24 +1,7 @@
 import { z } from 'zod'
-import { withSalt } from '../../../authoring/edits/renamed.ts'
-import { isObject } from '../../../base/is-object.ts'
-import { environmentPatch, environmentReplaced, viewedIn } from '../../../catalog/model/environment-writes.ts'
-import { findNewKey } from '../../../catalog/model/former-definition.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
-import {
-  environmentOfWrite,
-  namedByDefinition,
-  namedByPatch,
-  removesVariation,
-  requireEnvironment,
-} from '../../../catalog/writes/declared-environments.ts'
-import {
-  intentOfDefinition,
-  intentOfPatch,
-  isSwitchOff,
-  type SwitchIntent,
-} from '../../../catalog/writes/stops/intent.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { isSwitchOff } from '../../../catalog/writes/stops/intent.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
@@ -26,8 +9,7 @@ import * as examples from '../../openapi/examples.ts'
 import { ifMatch, invalid, missing, patchBody, stale } from '../../openapi/operation.ts'
 import { key, keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
 import type { App } from '../../types.ts'
-import { followRename } from '../../writes/follow-rename.ts'
-import { sendWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten } from '../../writes/writing.ts'
 
 export const flagWriteQuery = writeQuery.extend({
   environment: key.optional().describe('Change only the settings of this environment'),
@@ -47,7 +29,7 @@ export interface FlagWriteDeps {
 
 /** Adds the routes that replace or change a flag, whole or in one environment. */
 export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): void {
-  const { flags, ruleset } = catalog
+  const { flags } = catalog
   const schema = { params: keyParams, querystring: flagWriteQuery, body: z.unknown() }
 
   app.route({
@@ -67,33 +49,8 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
       },
     },
     schema,
-    async handler(request, reply) {
-      const { query, params, body, view } = request
-      const { namespace } = query
-      const environment = viewedIn(body, query.environment)
-      const intent = environment === undefined ? intentOfDefinition(body) : intentIn(environment, body)
-      const named =
-        environment === undefined
-          ? namedByDefinition(body)
-          : requireEnvironment(ruleset, { namespace, environment, view })
-      const options = { ...writeOptions(request, query), intentOf: () => ({ ...intent, named }) }
-      if (environment !== undefined) {
-        const key = followRename(reply, catalog, namespace, params.key)
-        const written = await flags.revise(namespace, key, environmentReplaced(environment, body), options)
-        return sendWritten(reply, written, warn, environment)
-      }
-      if (
-        isObject(body) &&
-        (body.key ?? params.key) === params.key &&
-        findNewKey(ruleset, namespace, params.key, body)
-      ) {
-        const key = followRename(reply, catalog, namespace, params.key)
-        const next = () => withSalt(flags.draft(namespace, { body: { ...body, key } }, view).definition, params.key)
-        return sendWritten(reply, await flags.revise(namespace, key, next, options), warn)
-      }
-      const written = await (view.environments && flags.get(namespace, params.key)
-        ? flags.revise(namespace, params.key, () => body, options)
-        : flags.put(namespace, params.key, body, options))
+    async handler({ query, params, body }, reply) {
+      const written = await reply.runWrite((options) => flags.put(query.namespace, params.key, body, options))
       return sendWritten(reply, written, warn)
     },
   })
@@ -103,7 +60,6 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
     url: '/flags/:key',
     config: {
       access: writing,
-      isSwitchOff,
       operation: {
         tag: 'Flags',
         summary: 'Change properties of a flag',
@@ -115,26 +71,13 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
       },
     },
     schema: { ...schema, querystring: flagPatchQuery },
-    async handler(request, reply) {
-      const { query, view } = request
-      const { namespace } = query
-      const environment = environmentOfWrite(ruleset, { ...query, view }, [request.body])
-      const patch = environmentPatch(environment, request.body)
-      const named = removesVariation(patch) ? undefined : namedByPatch(ruleset, { namespace, environment, view }, patch)
-      const options = { ...writeOptions(request, query), intentOf: () => ({ ...intentOfPatch(patch, query), named }) }
-      const key = followRename(reply, catalog, namespace, request.params.key)
-      const written = await flags.patch(namespace, key, patch, options)
-      return sendWritten(reply, written, warn, environment)
+    async handler({ query, params, body }, reply) {
+      const details = { isSwitchOff: isSwitchOff(body) }
+      const written = await reply.runWrite(
+        (options) => flags.patch(query.namespace, params.key, body, options),
+        details,
+      )
+      return sendWritten(reply, written, warn)
     },
   })
-}
-
-/** Returns the intent of the settings of one environment. */
-function intentIn(environment: string, settings: unknown): SwitchIntent {
-  if (!isObject(settings)) return {}
-  const patch = patchIn(environment, { enabled: settings.enabled })
-  // The flag as seen in an environment also shows what it inherits.
-  return settings.environment === undefined
-    ? intentOfPatch(patch)
-    : intentOfDefinition({ ...patch, version: settings.version })
 }

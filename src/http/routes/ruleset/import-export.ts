@@ -19,7 +19,7 @@ import { bytesOf, jsonParts } from '../../server/response-cache.ts'
 import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges } from '../../writes/writing.ts'
 import { warnOfExport } from './export-warnings.ts'
 
 const importQuery = writeQuery.extend({
@@ -78,7 +78,7 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
       bodyLimit: importBytesMax,
       async handler(request, reply) {
         const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
-        const { mode, namespace, dryRun, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
+        const { mode, namespace, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
         const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
         const warnings = keepStoredForms(body, ambiguous, (one) =>
           catalog.ruleset.flag(one.namespace ?? namespace, one.key),
@@ -86,14 +86,17 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         for (const message of ignored) warnings.push({ code: 'PROPERTY_IGNORED', path: '', message })
         if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
-        const options = { ...writeOptions(request, request.query), ...read, dryRun, keepUnset, turnOn, skipInvalid }
-        if (lacksSegments && mode === 'replace') {
-          const plan = await catalog.importDocument(document, mode, namespace, { ...options, dryRun: true })
-          if (plan.value.segments.deleted > 0) throw new FlagsError('MALFORMED', lacksSegmentsError)
-        }
-        const written = await catalog.importDocument(document, mode, namespace, {
-          ...options,
-          warnings: [...warnings, ...(read.warnings ?? [])],
+        const settings = { ...read, keepUnset, turnOn, skipInvalid, warnings: [...warnings, ...(read.warnings ?? [])] }
+        const written = await reply.runWrite(async (options) => {
+          if (lacksSegments && mode === 'replace') {
+            const plan = await catalog.importDocument(document, mode, namespace, {
+              ...options,
+              ...settings,
+              kind: 'preview',
+            })
+            if (plan.value.segments.deleted > 0) throw new FlagsError('MALFORMED', lacksSegmentsError)
+          }
+          return catalog.importDocument(document, mode, namespace, { ...options, ...settings })
         })
         return sendChanges(reply, { ...written, value: { format, ...written.value } }, warningCollector)
       },

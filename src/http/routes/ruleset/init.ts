@@ -11,7 +11,6 @@ import { invalid } from '../../openapi/operation.ts'
 import { ackFields, key, reason, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { authorOptions } from '../../writes/writing.ts'
 
 /** Each of them enlarges all flags. */
 const declaredMax = 20
@@ -45,13 +44,15 @@ export function initRoute(app: App, { catalog, node }: Pick<RouteServices, 'cata
       },
     },
     schema: { querystring: query, body },
-    async handler(request) {
+    async handler(request, reply) {
       const earlier = earlierMembersWarning(node, 'init')
       if (earlier !== undefined) throw new FlagsError('INVALID', `Nothing was changed, because ${earlier}.`)
-      const plan = [...new Set(request.body.environments)].map(planOf)
-      const options = authorOptions(request, request.query)
-      if (!request.query.dryRun) for (const { name } of plan) await environments.declare(name, options)
-      return { environments: plan, namespaces: ruleset.namespaces() }
+      const names = [...new Set(request.body.environments)]
+      return reply.runWrite(async (options) => {
+        const plan = names.map(planOf)
+        if (!request.query.dryRun) await environments.declare(names, options)
+        return { environments: plan, namespaces: ruleset.namespaces() }
+      })
     },
   })
 }

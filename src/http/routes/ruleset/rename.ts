@@ -9,7 +9,7 @@ import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operatio
 import { keyParams, trueOrFalse, writeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges } from '../../writes/writing.ts'
 
 const renameQuery = writeQuery.extend({ dryRun: trueOrFalse.describe('Return the report without writing') })
 const renameBody = z.strictObject({ to: flagKeySchema.describe('The new key') })
@@ -40,9 +40,12 @@ export function renameRoute(
         body: { to },
         query,
       } = request
-      const { namespace, dryRun } = query
-      const flag = catalog.flags.get(namespace, key)
-      const written = await catalog.rename({ namespace, key, to }, { ...writeOptions(request, query), dryRun })
+      const written = await reply.runWrite((options) =>
+        catalog.rename({ namespace: query.namespace, key, to }, options),
+      )
+      const flag = written.changes.find((change) => change.kind === 'flag' && change.key === key)?.before as
+        | Flag
+        | undefined
       const { warnings = [], approvals } = written.value
       const others = written.changes.filter((change) => change.kind !== 'flag' || ![key, to].includes(change.key))
       const moved = written.changes.filter(({ after }) => renamedTo(after as Flag | null) === undefined)

@@ -10,7 +10,7 @@ import { exists, ifMatch, invalid, missing, stale } from '../../openapi/operatio
 import { keyParams, writeQuery } from '../../schemas.ts'
 import { etagOf } from '../../server/etag.ts'
 import type { App } from '../../types.ts'
-import { sendWritten, tellReplicated, writeOptions } from '../../writes/writing.ts'
+import { sendWritten, tellReplicated } from '../../writes/writing.ts'
 
 interface Resource {
   readonly key: string
@@ -49,10 +49,8 @@ export function createAndDeleteRoutes<T extends Resource>(
     schema: { querystring: writeQuery, body: z.unknown() },
     ...(kind === 'segment' && { bodyLimit: segmentBodyBytesMax }),
     async handler(request, reply) {
-      const written = await resources.create(
-        request.query.namespace,
-        request.body,
-        writeOptions(request, request.query),
+      const written = await reply.runWrite((options) =>
+        resources.create(request.query.namespace, request.body, options),
       )
       reply.header('location', locationOf(request, written.value))
       return sendWritten(reply, written, warn)
@@ -78,9 +76,13 @@ export function createAndDeleteRoutes<T extends Resource>(
     },
     schema: { params: keyParams, querystring: writeQuery },
     async handler(request, reply) {
-      const options = writeOptions(request, request.query)
-      const written = await resources.remove(request.query.namespace, request.params.key, options)
-      return tellReplicated(reply, written).header('etag', etagOf(written.value.version)).code(204).send()
+      const written = await reply.runWrite((options) =>
+        resources.remove(request.query.namespace, request.params.key, options),
+      )
+      return tellReplicated(reply, await written.replication)
+        .header('etag', etagOf(written.value.version))
+        .code(204)
+        .send()
     },
   })
 }

@@ -2,15 +2,14 @@ import { z } from 'zod'
 import { nodeTime } from '../../../base/node-time.ts'
 import { applyMergePatch } from '../../../catalog/model/merge-patch.ts'
 import { rolloutPatch } from '../../../catalog/model/rollout-patch.ts'
-import { environmentOfWrite, requireEnvironment } from '../../../catalog/writes/declared-environments.ts'
+import type { Flag } from '../../../evaluation/model/model.ts'
 import { rolloutAlgorithms } from '../../../evaluation/model/names.ts'
 import { weightsSchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
 import { ifMatch, invalid, missing, stale } from '../../openapi/operation.ts'
 import { key, keyParams, reason, timeWithZone } from '../../schemas.ts'
 import type { App } from '../../types.ts'
-import { followRename } from '../../writes/follow-rename.ts'
-import { sendWritten, writeOptions } from '../../writes/writing.ts'
+import { sendWritten } from '../../writes/writing.ts'
 
 import { type FlagWriteDeps, flagWriteQuery } from './flag-writes.ts'
 
@@ -76,18 +75,12 @@ export function rolloutRoute(app: App, { catalog, warn }: FlagWriteDeps): void {
       },
     },
     schema: { params: keyParams, querystring: flagWriteQuery, body: anyRolloutBody },
-    async handler(request, reply) {
-      const { namespace } = request.query
-      const asked = environmentOfWrite(catalog.ruleset, { ...request.query, view: request.view })
-      const { reason, environment: given = asked, ...rollout } = request.body
-      const named = requireEnvironment(catalog.ruleset, { namespace, environment: given, view: request.view })
-      const environment = given ?? 'default'
-      const options = { ...writeOptions(request, request.query, reason), intentOf: () => ({ isDirect: true, named }) }
-      const written = await catalog.flags.revise(
-        namespace,
-        followRename(reply, catalog, namespace, request.params.key),
-        (held) => applyMergePatch(held, rolloutPatch(held, { ...rollout, environment }, nodeTime.now().wallMs)),
-        options,
+    async handler({ query, params, body }, reply) {
+      const withRollout = (flag: Flag, environment: string) =>
+        applyMergePatch(flag, rolloutPatch(flag, { ...body, environment }, nodeTime.now().wallMs))
+      const written = await reply.runWrite(
+        (options) => catalog.flags.revise(query.namespace, params.key, withRollout, options),
+        body,
       )
       return sendWritten(reply, written, warn)
     },

@@ -11,7 +11,7 @@ import { ifMatch, ifNoneMatch, invalid, missing, patchBody, stale } from '../../
 import { keyParams, namespace, pageFields, writeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendRead, sendWritten, writeOptions } from '../../writes/writing.ts'
+import { sendRead, sendWritten } from '../../writes/writing.ts'
 import { createAndDeleteRoutes } from './resource-writes.ts'
 
 const listQuery = z.strictObject({ namespace, ...pageFields })
@@ -87,8 +87,9 @@ function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): voi
     schema,
     bodyLimit: segmentBodyBytesMax,
     async handler(request, reply) {
-      const options = writeOptions(request, request.query)
-      const written = await catalog.segments.put(request.query.namespace, request.params.key, request.body, options)
+      const written = await reply.runWrite((options) =>
+        catalog.segments.put(request.query.namespace, request.params.key, request.body, options),
+      )
       return sendWritten(reply, written, warningCollector.ofSegment)
     },
   })
@@ -111,8 +112,9 @@ function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): voi
     schema,
     bodyLimit: segmentBodyBytesMax,
     async handler(request, reply) {
-      const options = writeOptions(request, request.query)
-      const written = await catalog.segments.patch(request.query.namespace, request.params.key, request.body, options)
+      const written = await reply.runWrite((options) =>
+        catalog.segments.patch(request.query.namespace, request.params.key, request.body, options),
+      )
       return sendWritten(reply, written, warningCollector.ofSegment)
     },
   })
@@ -137,7 +139,9 @@ function changeRoutes(app: App, { catalog, warningCollector }: SegmentDeps): voi
     async handler(request, reply) {
       const { query, params, body } = request
       const named = { namespace: query.namespace, key: params.key }
-      const { isWhole, changes, ...written } = await changeUsers(catalog, named, body, writeOptions(request, query))
+      const { isWhole, changes, ...written } = await reply.runWrite((options) =>
+        changeUsers(catalog, named, body, options),
+      )
       const isMinimal = minimal.test(String(request.headers.prefer))
       if (isWhole && !isMinimal) return sendWritten(reply, written, warningCollector.ofSegment)
       // Checks only the new users. Their path is that of the list, without a position.

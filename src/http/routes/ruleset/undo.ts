@@ -4,7 +4,7 @@ import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { sendChanges, writeOptions } from '../../writes/writing.ts'
+import { sendChanges } from '../../writes/writing.ts'
 import { bulkReport } from './bulk-flags.ts'
 
 const undoQuery = z.strictObject({
@@ -49,10 +49,12 @@ export function undoRoute(
     },
     schema: { querystring: undoQuery, body: undoBody },
     async handler(request, reply) {
-      const { reason, ...undone } = request.body
+      const { reason, dryRun, ...undone } = request.body
       const { namespace } = request.query
-      const options = writeOptions(request, request.query, reason ?? request.query.reason)
-      const written = await catalog.undo({ ...undone, namespace }, options)
+      const written = await reply.runWrite((options) => catalog.undo({ ...undone, namespace }, options), {
+        reason,
+        dryRun,
+      })
       return sendChanges(reply, written, warningCollector)
     },
   })

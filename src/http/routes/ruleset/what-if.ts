@@ -1,22 +1,14 @@
 import { z } from 'zod'
-import { withSalt } from '../../../authoring/edits/renamed.ts'
 import { scheduleWarnings } from '../../../authoring/warnings/schedule-warnings.ts'
 import { newWarnings } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
-import { isObject } from '../../../base/is-object.ts'
 import { batchRequestsMax, issuesListedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
-import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { brokenBy } from '../../../catalog/model/broken-dependents.ts'
-import { findNewKey } from '../../../catalog/model/former-definition.ts'
-import type { Catalog } from '../../../catalog/ports.ts'
-import { namedByDefinition, namedByPatch, removesVariation } from '../../../catalog/writes/declared-environments.ts'
-import { intentOfDefinition, intentOfPatch } from '../../../catalog/writes/stops/intent.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { explaining } from '../../access/access.ts'
-import { actorOf } from '../../access/guard.ts'
 import { checkContext } from '../../evaluation/context.ts'
 import { type NativeResponse, responseOf, withDefault } from '../../evaluation/native-evaluation.ts'
 import { warnOfEnvironment } from '../../evaluation/warnings.ts'
@@ -26,8 +18,8 @@ import { invalid, missing } from '../../openapi/operation.ts'
 import { context, scopeQuery } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
-import { followRename } from '../../writes/follow-rename.ts'
-import { approvalOf, sendJson } from '../../writes/writing.ts'
+import { describeCaller } from '../../writes/queue-writes.ts'
+import { sendJson } from '../../writes/writing.ts'
 
 const contexts = z.array(context).max(batchRequestsMax, `must be at most ${batchRequestsMax}`)
 const patched = {
@@ -67,27 +59,12 @@ export function whatIfRoute(app: App, { catalog, meter, warningCollector }: What
     schema: { querystring: scopeQuery, body: whatIfBody },
     async handler(request, reply) {
       const { namespace, environment } = request.query
-      const { flag, patch } = request.body
-      const key = request.body.key && followRename(reply, catalog, namespace, request.body.key)
-      const { definition, ignored } =
-        key === undefined
-          ? draftOf(catalog, namespace, flag, request.view)
-          : catalog.flags.draft(namespace, { key, patch }, request.view)
+      const { flag, key, patch } = request.body
+      const change = key === undefined ? { body: flag } : { key, patch }
       // `environment` selects the evaluations, so the top level of a patch means `default`.
-      const place = { namespace, environment: 'default', view: request.view }
-      const intent =
-        key === undefined
-          ? { ...intentOfDefinition(flag), named: namedByDefinition(flag) }
-          : {
-              ...intentOfPatch(patch),
-              named: removesVariation(patch) ? undefined : namedByPatch(ruleset, place, patch),
-            }
-      const preview = await catalog.flags.preview(definition, {
-        actor: actorOf(request),
-        approval: approvalOf(request),
-        view: request.view,
-        intentOf: () => intent,
-      })
+      const write = { ...describeCaller(reply), kind: 'preview', environment: 'default' } as const
+      const preview = await catalog.write(write, (options) => catalog.flags.whatIf(namespace, change, options))
+      const { definition, ignored } = preview
       const adjusted = preview.adjusted ?? definition
       const draft = ruleset.draft(adjusted, environment)
       const stored = ruleset.find(namespace, environment, definition.key)
@@ -158,12 +135,4 @@ function sameOutcome(before: Outcome | null, after: Outcome | null): boolean {
   const outcome = (response: Outcome | null) =>
     JSON.stringify([response?.value, response?.variation, response?.errorCode])
   return before !== null && outcome(before) === outcome(after)
-}
-
-/** Parses a whole definition. As with `PUT`, one for a former key defines the renamed flag. */
-function draftOf({ flags, ruleset }: Catalog, namespace: string, body: unknown, view: Permissions) {
-  const key = isObject(body) && findNewKey(ruleset, namespace, body.key, body)
-  if (!key) return flags.draft(namespace, { body }, view)
-  const { definition, ignored } = flags.draft(namespace, { body: { ...body, key } }, view)
-  return { definition: withSalt(definition, String(body.key)), ignored }
 }

@@ -1,0 +1,111 @@
+import { copied } from '../../authoring/edits/copy-settings.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
+import { FlagsError } from '../../base/errors.ts'
+import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../evaluation/model/former-key.ts'
+import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { placed } from '../model/broken-dependents.ts'
+import { environmentPatch } from '../model/environment-writes.ts'
+import type { Revision } from '../model/resource-change.ts'
+import { namedByPatch, namedByRequest, removesVariation, resolveEnvironment } from '../writes/declared-environments.ts'
+import { type FlagStore, followRename } from '../writes/flag-store.ts'
+import { type IntentOf, intentOfPatch } from '../writes/stops/intent.ts'
+import type { ApplyBatch, BatchWritten } from '../writes/types.ts'
+import type { WriteOptions } from '../writes/write-options.ts'
+
+export interface FlagPatches {
+  readonly namespace: string
+  /** Merge patches by key. Null deletes the flag. */
+  readonly patches: Readonly<Record<string, object | null>>
+  /** Copies this environment's settings instead. The patches then only select flags, and none selects all. */
+  readonly from?: string | undefined
+}
+
+export interface PatchFlagsDeps {
+  readonly ruleset: Ruleset
+  readonly flags: Pick<FlagStore, 'draft'>
+  readonly applyBatch: ApplyBatch
+}
+
+type Patches = ReadonlyMap<string, object | null>
+type Scope = WriteOptions & { readonly namespace: string }
+
+interface Edits {
+  readonly patches: Patches
+  readonly intentOf: IntentOf
+  readonly copy?: (flag: FlagDefinition) => FlagDefinition
+}
+
+/** Changes and deletes several flags in one write. Throws the errors of `applyBatch`. */
+export async function patchFlags(
+  { ruleset, flags, applyBatch }: PatchFlagsDeps,
+  { namespace, patches: sent, from }: FlagPatches,
+  options: WriteOptions,
+): Promise<BatchWritten> {
+  const { view } = options
+  const environment = resolveEnvironment(ruleset, options, Object.values(sent))
+  const scope = { ...options, namespace, environment }
+  const current = byCurrentKeys(ruleset, scope, sent)
+  const { patches, intentOf, copy } =
+    from === undefined ? planPatches(ruleset, scope, current) : planCopy(ruleset, scope, current, from)
+  const warnings: Warning[] = []
+  const revisions = [...patches].map(([key, patch]): Revision => {
+    const revise = (stored: object | undefined) => {
+      // Throws if the flag does not exist.
+      const draft = flags.draft(namespace, { key, patch: copy ? {} : environmentPatch(environment, patch ?? {}) }, view)
+      warnings.push(...placed('flags', key, draft.ignored))
+      return patch && view.complete(stored ?? {}, copy?.(draft.definition) ?? draft.definition)
+    }
+    return { kind: 'flag', namespace, key, revise }
+  })
+  const written = await applyBatch(revisions, { ...options, intentOf, change: 'updated' })
+  return { ...written, value: { ...written.value, warnings: [...warnings, ...(written.value.warnings ?? [])] } }
+}
+
+/** Moves the patches of former keys to their flags. A deletion removes only the name. */
+function byCurrentKeys(ruleset: Ruleset, scope: Scope, sent: FlagPatches['patches']): Patches {
+  const patches = new Map<string, object | null>()
+  for (const [sentKey, patch] of Object.entries(sent)) {
+    const key = patch === null ? sentKey : followRename(ruleset, scope.namespace, sentKey, scope)
+    // The patch of the new key wins.
+    if (key === sentKey || !Object.hasOwn(sent, key)) patches.set(key, patch)
+  }
+  return patches
+}
+
+function planPatches(ruleset: Ruleset, scope: Scope, patches: Patches): Edits {
+  // The flags that depend on a renamed variation change in the same request.
+  const changesVariations = patches.values().some(removesVariation)
+  const intents = new Map(
+    patches.entries().map(([key, sent]) => {
+      const patch = patchIn(scope.environment, sent ?? {})
+      return [key, { ...intentOfPatch(patch, scope), named: namedByPatch(ruleset, scope, patch, changesVariations) }]
+    }),
+  )
+  return { patches, intentOf: ({ key }) => intents.get(key) }
+}
+
+function planCopy(ruleset: Ruleset, scope: Scope, selected: Patches, from: string): Edits {
+  const { namespace, view, environment: to = defaultEnvironment } = scope
+  const exists = (name: string) => ruleset.environment(namespace, name) === name
+  if (from === to) throw rejection('MALFORMED', 'query.from', `must differ from the environment that changes, ${to}`)
+  const filled = selected.entries().find(([, patch]) => patch === null || Object.keys(patch).length > 0)
+  if (filled) throw rejection('MALFORMED', filled[0], 'must be {}, because `from` copies the settings')
+  // A key sees no settings of other environments, so a copy from or to one of them would be wrong.
+  view.checkEnvironments([from, to].filter((name) => name !== defaultEnvironment))
+  // A misspelled environment would otherwise have the settings of `default`.
+  if (!exists(from)) throw rejection('INVALID', 'query.from', `names "${from}", for which no flag has settings`)
+  const named = namedByRequest(ruleset, scope)
+  const isNew = !exists(to)
+  const allFlags = () => ruleset.flags(namespace).filter((flag) => !renamedTo(flag))
+  return {
+    patches: selected.size > 0 ? selected : new Map(allFlags().map(({ key }) => [key, {}])),
+    intentOf: () => ({ named }),
+    copy: (flag) => copied(flag, from, to, isNew),
+  }
+}
+
+function rejection(code: 'MALFORMED' | 'INVALID', path: string, message: string): FlagsError {
+  return new FlagsError(code, `${path} ${message}. Nothing was changed.`, { faults: [{ path, message }] })
+}

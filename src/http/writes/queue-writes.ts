@@ -1,0 +1,107 @@
+import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
+import { FlagsError } from '../../base/errors.ts'
+import { turnWaitMs } from '../../base/limits.ts'
+import type { Catalog } from '../../catalog/ports.ts'
+import type { Arrival } from '../../catalog/writes/arrivals.ts'
+import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
+import type { WriteWork } from '../../catalog/writes/write-queue.ts'
+import { actorOf, requireRole } from '../access/guard.ts'
+import { addWarning } from '../add-warning.ts'
+import { noteFeature } from '../earlier-members.ts'
+import type { WriteQuery } from '../schemas.ts'
+import { versionIn } from '../server/etag.ts'
+import type { App } from '../types.ts'
+import { noteChanges } from './changed-environments.ts'
+import { noteWrite } from './replication-warnings.ts'
+
+/** What a route reads from its body instead of the query. */
+interface BodyDetails extends Pick<WriteRequest, 'reason' | 'environment'> {
+  readonly dryRun?: boolean | undefined
+  /** True if the request does nothing but turn flags off. */
+  readonly isSwitchOff?: boolean
+}
+
+type Query = Partial<WriteQuery> & BodyDetails & Pick<WriteRequest, 'hold'>
+
+declare module 'fastify' {
+  interface FastifyReply {
+    /** Runs `catalog.write` for the caller. Read everything that the write depends on inside `work`. */
+    runWrite<Result>(work: WriteWork<Result>, details?: BodyDetails): Promise<Result>
+  }
+}
+
+const missedTurnWarning = `other writes took more than ${turnWaitMs / 1_000} s, so this one ran at the same time: check that the change is still in effect`
+
+/** Adds `reply.runWrite`, through which all routes write. Covers the routes that are registered later. */
+export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>): void {
+  const arrivals = new WeakMap<FastifyRequest, Arrival>()
+  const arrive: onRequestHookHandler = (request, _reply, done) => {
+    // A caller that waits for a version has already seen the stops that come with it, so it arrives after that wait.
+    if (!arrivals.has(request) || request.headers['flags-min-version']) arrivals.set(request, catalog.arrive())
+    done()
+  }
+
+  app.addHook('onRoute', (route) => {
+    if (route.config?.access?.role !== 'write') return
+    route.onRequest = [...[route.onRequest ?? []].flat(), arrive]
+    route.preHandler = [...[route.preHandler ?? []].flat(), arrive]
+  })
+
+  app.decorateReply('runWrite', function runWrite<
+    Result,
+  >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
+    const { request } = this
+    return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request) }, async (options) => {
+      // The key can have been revoked, or its rights changed, while the write was waiting.
+      request.checkAccessAgain?.()
+      const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
+      const result = await work({ ...options, view: request.view, approval })
+      noteChanges(request, options.slot.changes)
+      if (options.slot.turn?.isGranted === false) addWarning(this, missedTurnWarning)
+      return result
+    })
+  })
+}
+
+/** Throws MALFORMED. */
+function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest {
+  const { request } = reply
+  const query = request.query as Query
+  const { ack, timeoutMs, hold, propose } = query
+  const { reason = query.reason, environment = query.environment, dryRun = query.dryRun, isSwitchOff } = details
+  const ifNoneMatch = request.headers['if-none-match']
+  if (ifNoneMatch !== undefined && ifNoneMatch !== '*')
+    throw new FlagsError('MALFORMED', 'Writes support only If-None-Match: *, not versions.')
+  if (hold) noteFeature(request, 'stops')
+  return {
+    ...describeCaller(reply),
+    kind: dryRun ? 'preview' : isSwitchOff ? 'switch-off' : 'change',
+    environment,
+    reason,
+    hold,
+    propose,
+    ifMatch: versionIn(request.headers['if-match'], 'If-Match'),
+    ifNoneMatch,
+    ack: { ack, timeoutMs, ...noteWrite(request) },
+  }
+}
+
+export function describeCaller(reply: FastifyReply): Omit<WriteRequest, 'kind'> {
+  const { request } = reply
+  return {
+    actor: actorOf(request),
+    view: request.view,
+    approval: approvalOf(request),
+    requestId: request.id,
+    onRenamed: (former, key) => addWarning(reply, `${former} was renamed, so the change applies to ${key}`),
+  }
+}
+
+/** Returns why the caller can change protected environments without approval. Throws INVALID and FORBIDDEN. */
+function approvalOf(request: FastifyRequest, emergency = false, reason = ''): WriteApproval | undefined {
+  if (!emergency) return request.caller?.reviewed ? { because: 'reviewed' } : undefined
+  requireRole(request, 'admin', 'An emergency change')
+  if (reason.trim() !== '') return { because: 'emergency' }
+  const faults = [{ path: 'query.reason', message: 'is required for an emergency change' }]
+  throw new FlagsError('INVALID', 'An emergency change requires a reason. Nothing was changed.', { faults })
+}
