@@ -2,8 +2,11 @@ import type { Warning } from '../../authoring/warnings/warnings.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
+import type { ParseCache } from './definition-parser.ts'
 
 export interface ImportOptions {
+  /** From `catalog.parseImport`. Without it, the import parses everything while other writes wait. */
+  readonly parsed?: ParseCache
   /** Skips invalid definitions and those that refer to them, and lists them in `skipped`. */
   readonly skipInvalid?: boolean
   /** Keeps the switch, rules and environments that the document does not set for an existing flag. */

@@ -92,8 +92,8 @@ export class RegisterTable<Row, Content extends object> {
     return originOf(stamp, actor.name)
   }
 
-  /** Takes changed registers, and ignores those of other resources. */
-  onChanged(registerKeys: readonly string[]): void {
+  /** Takes changed registers, and ignores those of other resources. Returns whether a row has changed. */
+  onChanged(registerKeys: readonly string[]): boolean {
     const start = `${this.#options.prefix}|`
     const own = registerKeys.filter((registerKey) => registerKey.startsWith(start))
     for (const registerKey of own) {
@@ -105,6 +105,7 @@ export class RegisterTable<Row, Content extends object> {
       else this.#rows.delete(id)
     }
     if (own.length > 0) this.#options.onChange?.()
+    return own.length > 0
   }
 }
 
@@ -134,6 +135,8 @@ export type CreateTable = <Row, Content extends object>(
 /** Keeps tables, and other readers of registers, up to date. */
 export interface Tables {
   readonly create: CreateTable
+  /** Increases whenever a row of any table changes. */
+  version(): number
   /** Calls `listener` with the keys of all registers now, and later with those that change. */
   follow(listener: (registerKeys: readonly string[]) => void): void
   /** Takes changed registers. */
@@ -142,6 +145,7 @@ export interface Tables {
 
 export function createTables(deps: RegisterTableDeps & { readonly collection: Pick<Collection, 'heads'> }): Tables {
   const listeners: ((registerKeys: readonly string[]) => void)[] = []
+  let version = 0
 
   const follow: Tables['follow'] = (listener) => {
     listener(Array.from(deps.collection.heads(), ({ key }) => key))
@@ -150,9 +154,12 @@ export function createTables(deps: RegisterTableDeps & { readonly collection: Pi
 
   return {
     follow,
+    version: () => version,
     create(options) {
       const table = new RegisterTable(deps, options)
-      follow((registerKeys) => table.onChanged(registerKeys))
+      follow((registerKeys) => {
+        if (table.onChanged(registerKeys)) version++
+      })
       return table
     },
     onChanged(registerKeys) {

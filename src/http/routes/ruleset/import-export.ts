@@ -86,7 +86,15 @@ export function importExportRoutes(app: App, deps: RouteServices): void {
         for (const message of ignored) warnings.push({ code: 'PROPERTY_IGNORED', path: '', message })
         if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
         const { document, ...read } = await readDocument(body, { format, namespace, skipInvalid })
-        const settings = { ...read, keepUnset, turnOn, skipInvalid, warnings: [...warnings, ...(read.warnings ?? [])] }
+        const parsed = await catalog.parseImport(document, namespace, { view: request.view, keepUnset, skipInvalid })
+        const settings = {
+          ...read,
+          parsed,
+          keepUnset,
+          turnOn,
+          skipInvalid,
+          warnings: [...warnings, ...(read.warnings ?? [])],
+        }
         const written = await reply.runWrite(async (options) => {
           if (lacksSegments && mode === 'replace') {
             const plan = await catalog.importDocument(document, mode, namespace, {
