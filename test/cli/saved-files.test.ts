@@ -137,7 +137,7 @@ test('an export without its segments is accepted with a warning, unless segments
   expect(await outcomeOf('import')).toEqual([1, expect.stringContaining('is incomplete')])
 })
 
-const steps = [2030, 2031].map((year) => `{date: ${year}-01-01T00:00:00Z, defaultRule: {variation: b}}`)
+const steps = [2098, 2099].map((year) => `{date: ${year}-01-01T00:00:00Z, defaultRule: {variation: b}}`)
 
 test.each([
   ['variations: {1.0: old, 2.0: new}\n  defaultRule: {variation: 1.0}', 'old'],

@@ -33,16 +33,16 @@ test('a key is listed with when it was last used, be it by an open stream alone'
   const lastUsed = async () =>
     ((await as(adminKey, 'GET', '/keys')).json as { keys: { lastUsedAt?: string }[] }).keys[0]?.lastUsedAt
   expect(await lastUsed()).toBeUndefined()
-  vi.setSystemTime(Date.parse('2030-01-01T00:00:00Z'))
+  vi.setSystemTime(Date.parse('2099-01-01T00:00:00Z'))
   try {
     await as(secret, 'GET', '/flags')
-    expect(await lastUsed()).toBe('2030-01-01T00:00:00.000Z')
+    expect(await lastUsed()).toBe('2099-01-01T00:00:00.000Z')
     const url = await app.listen({ host: '127.0.0.1', port: 0 })
     const stream = await fetch(`${url}/stream`, { headers: { 'x-api-key': secret } })
-    vi.setSystemTime(Date.parse('2030-01-02T00:00:00Z'))
+    vi.setSystemTime(Date.parse('2099-01-02T00:00:00Z'))
     // Creating another key makes the node check all streams.
     await makeKey({ name: 'other' })
-    expect(await lastUsed()).toBe('2030-01-02T00:00:00.000Z')
+    expect(await lastUsed()).toBe('2099-01-02T00:00:00.000Z')
     await stream.body?.cancel()
   } finally {
     vi.useRealTimers()
@@ -51,15 +51,15 @@ test('a key is listed with when it was last used, be it by an open stream alone'
 
 test('a key stops at the moment at which it expires, though it was used right before', async () => {
   const { as, makeKey } = await createGuardedTestbed()
-  vi.setSystemTime(Date.parse('2030-01-01T00:00:00Z'))
+  vi.setSystemTime(Date.parse('2099-01-01T00:00:00Z'))
   try {
-    const secret = await makeKey({ expiresAt: '2030-01-01T01:00:00+01:00' })
+    const secret = await makeKey({ expiresAt: '2099-01-01T01:00:00+01:00' })
     expect((await as(secret, 'GET', '/flags')).status).toBe(401)
-    const now = { name: 'x', role: 'read', expiresAt: '2030-01-01T00:00:00Z' }
+    const now = { name: 'x', role: 'read', expiresAt: '2099-01-01T00:00:00Z' }
     expect((await as(adminKey, 'POST', '/keys', now)).status).toBe(422)
-    const later = await makeKey({ expiresAt: '2030-01-01T00:00:05Z' })
+    const later = await makeKey({ expiresAt: '2099-01-01T00:00:05Z' })
     expect((await as(later, 'GET', '/flags')).status).toBe(200)
-    vi.setSystemTime(Date.parse('2030-01-01T00:00:05Z'))
+    vi.setSystemTime(Date.parse('2099-01-01T00:00:05Z'))
     expect((await as(later, 'GET', '/flags')).status).toBe(401)
   } finally {
     vi.useRealTimers()
