@@ -2,7 +2,7 @@ import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effec
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { createMergePatch, withPart } from './merge-edits.ts'
+import { withPart } from './merge-edits.ts'
 
 /** Returns the flag with all settings of one environment copied to the other. */
 export function withSettings<T extends FlagDefinition>(flag: T, from: string, to: string): T {
@@ -31,11 +31,6 @@ export function targetingOf({ targeting }: EffectiveSettings) {
 export function copied(flag: FlagDefinition, from: string, to: string, isNew: boolean): FlagDefinition {
   if (!isNew) return withSettings(flag, from, to)
   return { ...flag, environments: { ...flag.environments, [to]: firstSettings(flag, from) } }
-}
-
-/** Returns the merge patch that copies all settings of one environment to the other. */
-export function copyPatch(flag: FlagDefinition, from: string, to: string): object {
-  return createMergePatch(flag, withSettings(flag, from, to)) as object
 }
 
 /**

@@ -28,7 +28,9 @@ export function isRecentUndo(
 ): boolean {
   // An emergency during a freeze is part of the entry, but needs no approval by another person.
   const isAffected = ({ environment }: { readonly environment: string }) =>
-    affects({ kind: 'flag', namespace, key, before, after: after as object | null }, environment, () => false)
+    affects({ kind: 'flag', namespace, key, before, after: after as object | null }, environment, () => false, [
+      environment,
+    ])
   const restrictions = policies.restrictions(namespace)
   const protections = restrictions.filter(({ approvals }) => approvals !== undefined)
   const isFree = approval === undefined || ('because' in approval && !protections.some(isAffected))

@@ -5,6 +5,7 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
 import type { Origin } from './register-table.ts'
+import type { SwitchIntent } from './stops/intent.ts'
 import type { WriteOptions } from './write-options.ts'
 
 /** An environment in which a policy restricts changes. */
@@ -50,6 +51,13 @@ export interface RejectionPolicy {
 }
 
 export type WritePolicy = RejectionPolicy | DefinitionPolicy | DefaultsPolicy | EnvironmentPolicy
+
+/** A change, with the environments in which its author has asked to turn the flag off. */
+export type RequestedChange = ResourceChange & Pick<SwitchIntent, 'turnsOff'>
+
+export function withSwitchOffs(change: ResourceChange, { intentOf }: WriteOptions): RequestedChange {
+  return { ...change, turnsOff: (change.kind === 'flag' && intentOf?.(change)?.turnsOff) || [] }
+}
 
 type Affected = readonly (readonly [EnvironmentPolicy, readonly Restriction[]])[]
 
@@ -108,18 +116,20 @@ export class WritePolicies {
    * absent if it requires none.
    */
   one(change: ResourceChange, options: WriteOptions): WriteOptions {
-    const affected = this.#ofEnvironments.map((policy) => [policy, this.finder(policy)(change)] as const)
+    const affected = this.#ofEnvironments.map(
+      (policy) => [policy, this.finder(policy)(withSwitchOffs(change, options))] as const,
+    )
     return this.#admit(affected, [change], options)
   }
 
   /** The same as `one` for several changes. */
   *all(changes: readonly ResourceChange[], options: WriteOptions): Steps<WriteOptions> {
-    return this.#admit(yield* this.#affectedBy(changes), changes, options)
+    return this.#admit(yield* this.#affectedBy(changes, options), changes, options)
   }
 
   /** Returns what a dry run reports. */
   *preview(changes: readonly ResourceChange[], options: WriteOptions) {
-    const affected = yield* this.#affectedBy(changes)
+    const affected = yield* this.#affectedBy(changes, options)
     const isReviewed = options.approval && 'because' in options.approval && options.approval.because === 'reviewed'
     return {
       warnings: affected.flatMap(([policy, own]) => policy.warnings?.(own, options) ?? []),
@@ -142,7 +152,7 @@ export class WritePolicies {
   /** Returns a function that returns the restrictions that a change affects. It is valid until a flag changes. */
   finder<Own extends Restriction>(
     policy: Pick<EnvironmentPolicy<Own>, 'restrictions'>,
-  ): (change: ResourceChange) => readonly Own[] {
+  ): (change: RequestedChange) => readonly Own[] {
     const used = new Map<Own, ReadonlySet<string>>()
     const isUsedIn = (place: Own) => (segment: string) => {
       const found = used.get(place) ?? segmentsUsedIn(this.#definitions, place.namespace, place.environment)
@@ -150,7 +160,9 @@ export class WritePolicies {
       return found.has(segment)
     }
     return (change) =>
-      policy.restrictions(change.namespace).filter((one) => affects(change, one.environment, isUsedIn(one)))
+      policy
+        .restrictions(change.namespace)
+        .filter((one) => affects(change, one.environment, isUsedIn(one), change.turnsOff))
   }
 
   /** Returns the restrictions that `find` returns for any of the changes. */
@@ -166,10 +178,12 @@ export class WritePolicies {
     return [...found]
   }
 
-  *#affectedBy(changes: readonly ResourceChange[]): Steps<Affected> {
+  *#affectedBy(changes: readonly ResourceChange[], options: WriteOptions): Steps<Affected> {
     const affected: Affected[number][] = []
-    for (const policy of this.#ofEnvironments)
-      affected.push([policy, yield* this.collect(changes, this.finder(policy))])
+    for (const policy of this.#ofEnvironments) {
+      const find = this.finder(policy)
+      affected.push([policy, yield* this.collect(changes, (change) => find(withSwitchOffs(change, options)))])
+    }
     return affected
   }
 

@@ -29,7 +29,10 @@ function sharedBy({ type, metadata, availableTo }: FlagDefinition): object {
 }
 
 /** What an environment serves: `off` while the flag is off, and `on` if it is on or a schedule can turn it on. */
-function effectIn(flag: FlagDefinition, environment: string): { readonly off: object; readonly on?: object } {
+function effectIn(
+  flag: FlagDefinition,
+  environment: string,
+): { readonly off: { readonly value: unknown }; readonly on?: object } {
   const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
   const { offVariation } = targeting
   const value = offVariation === undefined ? undefined : flag.variations[offVariation]
@@ -43,39 +46,34 @@ export function isOnIn(flag: FlagDefinition, environment: string): boolean {
   return effectIn(flag, environment).on !== undefined
 }
 
-/**
- * Returns whether a change of a flag affects what the environment serves. Turning a flag off never does, and neither
- * does a new flag that is off.
- */
-function affectsFlagIn(before: FlagDefinition | null, after: FlagDefinition | null, environment: string): boolean {
+function affectsFlagIn(
+  before: FlagDefinition | null,
+  after: FlagDefinition | null,
+  environment: string,
+  mayGoOff: boolean,
+): boolean {
   // The program then uses its own default.
   if (!after) return before !== null
   const next = effectIn(after, environment)
-  if (!before) return next.on !== undefined
-  const held = effectIn(before, environment)
-  return !sameJson(held.off, next.off) || (next.on !== undefined && !sameJson(held.on, next.on))
+  // A new flag that serves `true` while it is off still releases a feature.
+  if (!before) return next.on !== undefined || next.off.value === true
+  const former = effectIn(before, environment)
+  return mayGoOff && next.on === undefined ? !sameJson(former.off, next.off) : !sameJson(former, next)
 }
 
-/** Returns whether a change affects what an environment serves. `isUsed` returns whether it uses a segment. */
+/**
+ * Returns whether a change affects what an environment serves. `isUsed` returns whether it uses a segment. Going off
+ * does not count where the author has asked for it: in `turnsOff`, whose `default` covers all environments.
+ */
 export function affects(
   { kind, key, before, after }: ResourceChange,
   environment: string,
   isUsed: (segment: string) => boolean,
+  turnsOff: readonly string[] = [],
 ): boolean {
-  if (kind === 'flag')
-    return affectsFlagIn(before as FlagDefinition | null, after as FlagDefinition | null, environment)
-  return !sameJson(subjectsOf(before), subjectsOf(after)) && isUsed(key)
-}
-
-/** Like `affects`, but also true if the change turns a flag off. */
-export function changesServed(
-  change: ResourceChange,
-  environment: string,
-  isUsed: (segment: string) => boolean,
-): boolean {
-  const { kind, before, after } = change
-  if (kind !== 'flag' || !before || !after) return affects(change, environment, isUsed)
-  return !sameJson(effectIn(before as FlagDefinition, environment), effectIn(after as FlagDefinition, environment))
+  if (kind === 'segment') return !sameJson(subjectsOf(before), subjectsOf(after)) && isUsed(key)
+  const mayGoOff = turnsOff.includes(environment) || turnsOff.includes(defaultEnvironment)
+  return affectsFlagIn(before as FlagDefinition | null, after as FlagDefinition | null, environment, mayGoOff)
 }
 
 function subjectsOf(segment: object | null): object | null {

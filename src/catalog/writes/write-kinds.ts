@@ -1,5 +1,3 @@
-import type { WriteApproval } from './write-options.ts'
-
 interface KindRules {
   /** Whether the write waits for the node's turn and for earlier writes. */
   readonly isQueued: boolean
@@ -7,7 +5,7 @@ interface KindRules {
    * Set for writes that carry out what a person has already configured. They pass protections and freezes for this
    * reason, and reach every environment that inherits the settings they change.
    */
-  readonly exemption?: WriteApproval
+  readonly exemption?: { readonly because: 'emergency' | 'automatic' }
 }
 
 export type WriteKind =

@@ -92,7 +92,7 @@ function withReleaseJoined(changed: readonly Difference[]): readonly Difference[
 /** Authors can undo turning off a flag for some minutes. Otherwise, an undo requires approval like other changes. */
 function isUndoProposed({ kind, before, after, actor, approval, at }: AuditEntry): boolean {
   const isRecent = actor.id === self.value?.id && !approval && now.value - Date.parse(at) < undoWithoutApprovalMs
-  return kind === 'flag' && !isRecent && needsApproval(after as Flag | null, before as Flag | null)
+  return kind === 'flag' && !isRecent && needsApproval(after as Flag | null, before as Flag | null, 'indirect')
 }
 
 function grantText({ before, after }: AuditEntry): string {

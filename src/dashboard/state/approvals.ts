@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals'
 import { environmentsAffected } from '../../authoring/edits/affected.ts'
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { canBeOn } from '../../evaluation/model/stop.ts'
 import type { FlagDefinition } from '../api/types.ts'
 import { texts } from '../texts.ts'
 
@@ -15,16 +16,19 @@ export const proposedCount = signal(0)
 
 /**
  * Returns whether the page expects that a change requires approval. The node decides: it applies a proposed change that
- * requires none.
+ * requires none. An `indirect` edit, such as a copy or a rollback, needs approval even to turn a flag off.
  */
-export function needsApproval(before: FlagDefinition | null, after: FlagDefinition | null): boolean {
+export function needsApproval(
+  before: FlagDefinition | null,
+  after: FlagDefinition | null,
+  edit: 'direct' | 'indirect' = 'direct',
+): boolean {
   const names = [...protections.value.keys()]
   if (!after) return names.length > 0
-  // Turning a flag off never waits, and changes of a flag that is off take effect when it is turned on.
-  return (before ? environmentsAffected(before, after, names) : names).some((name) => {
-    const { enabled, switchSchedule } = settingsIn(after, name)
-    return enabled || switchSchedule.some((step) => step.enabled)
-  })
+  // Changes of a flag that is off take effect when it is turned on.
+  const states = before && edit === 'indirect' ? [before, after] : [after]
+  const affected = before ? environmentsAffected(before, after, names) : names
+  return affected.some((name) => states.some((flag) => canBeOn(settingsIn(flag, name))))
 }
 
 /** Returns what changes of an environment require, as a tooltip. */

@@ -5,6 +5,8 @@ import { write } from './writes.ts'
 interface Options {
   /** The patches apply to the settings of this environment. */
   readonly environment?: string
+  /** Copies this environment's settings to `environment`. The patches must be empty. */
+  readonly from?: string
   readonly reason?: string
   /** The text of the message. */
   readonly done: string
@@ -16,9 +18,9 @@ interface Options {
  */
 export async function changeFlags(
   patches: Readonly<Record<string, object | null>>,
-  { environment, reason, done }: Options,
+  { environment, from, reason, done }: Options,
 ): Promise<void> {
-  const options = { method: 'PATCH', query: { environment, reason }, body: patches }
+  const options = { method: 'PATCH', query: { environment, from, reason }, body: patches }
   await write(Object.keys(patches)[0] ?? '', '/flags', options)
   showWritten(done)
 }

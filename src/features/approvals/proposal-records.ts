@@ -4,8 +4,9 @@ import { type RegisterChange, wallMsOf } from '../../base/register.ts'
 import { opinionRegisterKey, parseProposalKey, proposalRegisterKey } from '../../base/register-keys.ts'
 import { type Compression, openEntry, packEntry } from '../../catalog/audit-log/entry-form.ts'
 import type { Actor } from '../../catalog/audit-log/log-entry.ts'
-import type { ResourceChange } from '../../catalog/model/resource-change.ts'
+import type { RequestedChange } from '../../catalog/writes/policies.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Collection } from '../../replica/ports.ts'
 import type { Claims } from '../sign-in/grants.ts'
 
@@ -13,7 +14,7 @@ import type { Claims } from '../sign-in/grants.ts'
 export interface ProposalData {
   readonly author: Pick<Actor, 'id' | 'name'>
   readonly reason?: string | undefined
-  readonly changes: readonly ResourceChange[]
+  readonly changes: readonly RequestedChange[]
   /** The segments that the changed flags use, each with its version. */
   readonly segments: readonly string[]
   /** The ids of the stops that the author has seen. Missing in proposals of earlier releases. */
@@ -153,7 +154,9 @@ export class ProposalRecords {
     try {
       const text = openEntry(value).text(this.#deps.compression, proposalCharactersMax * bytesPerCharacterMax)
       const { from, data } = parseJson(text) as { from: string; data: ProposalData }
-      return this.idOf(data) === id ? { ...data, id, from, stamp, size: text.length } : undefined
+      // Before 0.6.0, proposals did not record their switch-offs, and all were exempt.
+      const changes = data.changes.map((change) => ({ turnsOff: [defaultEnvironment], ...change }))
+      return this.idOf(data) === id ? { ...data, changes, id, from, stamp, size: text.length } : undefined
     } catch {
       return undefined
     }

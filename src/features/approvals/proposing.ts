@@ -43,8 +43,13 @@ export function proposalResponse(
   const { proposals } = deps
   const { ruleset } = deps.catalog
   const listed = isWhole ? proposals.shownChanges(status) : new ChangeSummary(status.changes, ruleset.segment).list()
-  const changes = listed.map(({ before, after, ...change }) => {
-    const common = { ...change, change: before === null ? 'created' : after === null ? 'deleted' : 'updated' }
+  const changes = listed.map(({ kind, namespace, key, before, after }) => {
+    const common = {
+      kind,
+      namespace,
+      key,
+      change: before === null ? 'created' : after === null ? 'deleted' : 'updated',
+    }
     return isWhole ? { ...common, before: seen(before), after: seen(after) } : common
   })
   return {

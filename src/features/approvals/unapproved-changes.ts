@@ -100,8 +100,9 @@ function unapprovedIn(
     const open = unknown.filter(({ environment, sinceMs }) => !found.has(environment) && sinceMs < Date.parse(entry.at))
     if (open.length === 0 || entry.node !== newest.node || isPermitted(entry)) break
     const change = { kind, namespace, key, ...log.definitionsOf(entry) } as ResourceChange
+    // The log does not say whether a switch-off was requested, so any counts as permitted.
     for (const { environment } of open)
-      if (affects(change, environment, () => true))
+      if (affects(change, environment, () => true, [environment]))
         found.set(environment, { version: entry.version, isNewest: entry.id === newest.id })
   }
   return found

@@ -2,7 +2,7 @@ import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../catalog/audit-log/permissions.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
-import { changesServed, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
+import { affects, segmentsUsedIn } from '../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { warnAfterWrites } from '../add-warning.ts'
@@ -64,7 +64,7 @@ function* changedEnvironments(
       }
       for (const change of own) {
         if (changed.has(name)) break
-        if (changesServed(change, name, isUsed)) changed.add(name)
+        if (affects(change, name, isUsed)) changed.add(name)
         yield
       }
     }

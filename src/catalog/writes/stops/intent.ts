@@ -33,6 +33,8 @@ export type NamedInstead =
 export interface SwitchIntent {
   /** The stops to record, even if the flag does not change. A flag that goes off gets a plain one in any case. */
   readonly stop?: { readonly action: StopAction; readonly held: boolean; readonly environments: readonly string[] }
+  /** The environments in which the request itself says to turn the flag off. That passes protections and freezes. */
+  readonly turnsOff?: readonly string[] | undefined
   /** True if the author edits this very flag, and so may change the percentages that a stop holds. */
   readonly isDirect?: boolean
   /** The version that the write undoes. */
@@ -69,7 +71,8 @@ export function verdictOf(intent: SwitchIntent | undefined, stop: FlagStop, envi
 
 /** Returns the intent of an alert or a guard. It ends no other stop. */
 export function emergency(action: StopAction, environment: string): SwitchIntent {
-  return { isDirect: true, stop: { action, held: true, environments: [environment] } }
+  const environments = [environment]
+  return { isDirect: true, stop: { action, held: true, environments }, turnsOff: action === 'off' ? environments : [] }
 }
 
 /**
@@ -81,6 +84,7 @@ export function intentOfDefinition(body: unknown): SwitchIntent {
   const read = isObject(body) && /^[0-9a-f]{32}/.exec(String(body.version))?.[0]
   return {
     isDirect: true,
+    turnsOff: environmentsTurnedOff(body),
     decide(stop, environment) {
       if (read && stop.stamp > read) return stop.held ? 'keep' : 'warn'
       return on.includes(environment) ? 'end' : undefined
@@ -96,12 +100,21 @@ export function intentOfPatch(patch: unknown, { hold = false }: { readonly hold?
 
 /** Returns the environments for which an unvalidated definition or patch sets `enabled` to this value. */
 export function environmentsSetting(body: unknown, enabled: boolean): readonly string[] {
+  return environmentsWhere(body, (settings) => settings.enabled === enabled)
+}
+
+/** Returns where an unvalidated definition or patch turns the flag off, or cancels a schedule that could turn it on. */
+export function environmentsTurnedOff(body: unknown): readonly string[] {
+  return environmentsWhere(body, ({ enabled, switchSchedule }) => enabled === false || switchSchedule === null)
+}
+
+function environmentsWhere(body: unknown, matches: (settings: Record<string, unknown>) => boolean): readonly string[] {
   if (!isObject(body)) return []
   const all = [
     [defaultEnvironment, body],
     ...Object.entries(isObject(body.environments) ? body.environments : {}),
   ] as const
-  return all.flatMap(([name, settings]) => (isObject(settings) && settings.enabled === enabled ? name : []))
+  return all.flatMap(([name, settings]) => (isObject(settings) && matches(settings) ? name : []))
 }
 
 /** True for an unvalidated merge patch that turns a flag off, and changes nothing but switches. */

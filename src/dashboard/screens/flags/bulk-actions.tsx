@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
-import { copyPatch, withSettings } from '../../../authoring/edits/copy-settings.ts'
+import { withSettings } from '../../../authoring/edits/copy-settings.ts'
 import { withPart } from '../../../authoring/edits/merge-edits.ts'
 import { pathIn } from '../../../authoring/edits/parts.ts'
 import type { Flag } from '../../api/types.ts'
@@ -89,10 +89,10 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
         ? withSettings(flag, from, target)
         : withPart(flag, pathIn(from, 'enabled'), action === 'on')
   async function change(reason: string): Promise<void> {
-    const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, { from, value })]))
+    const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
     try {
-      const only = action === 'copy' ? undefined : target
-      await changeFlags(patches, { environment: only, reason, done: t.done(label, keys.length) })
+      const place = { environment: target, ...(action === 'copy' && { from }) }
+      await changeFlags(patches, { ...place, reason, done: t.done(label, keys.length) })
     } catch (error) {
       showProblem(error)
     }
@@ -103,7 +103,7 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
       environment={action === 'copy' ? undefined : target}
       isInProduction={target !== undefined && (isProduction(target) || production.length > 0)}
       text={target && inheritedText(target, production)}
-      isProposed={chosen.some((flag) => needsApproval(flag, resultOf(flag)))}
+      isProposed={chosen.some((flag) => needsApproval(flag, resultOf(flag), action === 'copy' ? 'indirect' : 'direct'))}
       action={label}
       onClose={onClose}
       onGo={(reason) => void change(reason)}
@@ -130,14 +130,10 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
   )
 }
 
-/** Returns the merge patch of an action. Those of `on` and `off` apply to one environment. */
-function patchOf(
-  action: ChangeDialogProps['action'],
-  flag: Flag,
-  { from, value }: { readonly from: string; readonly value: string },
-): object {
+/** Returns the merge patch of an action. Those of `on` and `off` apply to one environment, and a copy needs none. */
+function patchOf(action: ChangeDialogProps['action'], flag: Flag, value: string): object {
   if (action === 'on' || action === 'off') return { enabled: action === 'on' }
   if (action === 'setOwner') return { owner: value.trim() }
   if (action === 'addTag') return { tags: [...new Set([...(flag.tags ?? []), value.trim()])] }
-  return copyPatch(flag, from, value)
+  return {}
 }
