@@ -16,10 +16,14 @@ import type { SwitchIntent } from './writes/stops/intent.ts'
 import type { ApplyBatch, BatchWritten } from './writes/types.ts'
 import type { WriteOptions } from './writes/write-options.ts'
 
-interface Place {
+export interface Place {
   /** Can be `allNamespaces`. */
   readonly namespace: string
   readonly name: string
+}
+
+export interface DeletedEnvironment extends Place {
+  readonly startedOff: boolean
 }
 
 export interface EnvironmentsDeps {
@@ -99,6 +103,31 @@ export class Environments {
     const named = this.#flagsOf(namespace).filter(({ environments = {} }) => Object.hasOwn(environments, name))
     const intent: SwitchIntent = { decide: (_stop, environment) => (environment === name ? 'end' : undefined) }
     return this.#revise(named, (flag) => withoutEnvironment(flag, name), options, intent)
+  }
+
+  /**
+   * Brings deleted environments back after `restoreFlags` has restored their settings. Flags that were created in the
+   * meantime keep their state. Throws FORBIDDEN, and the errors of `restoreFlags`.
+   */
+  async restore<Result extends BatchWritten>(
+    deleted: readonly DeletedEnvironment[],
+    options: WriteOptions,
+    restoreFlags: () => Promise<Result>,
+  ): Promise<Result> {
+    const missing = deleted.filter(({ namespace, name }) => !this.#deps.ruleset.startingOff(namespace).includes(name))
+    for (const place of missing) {
+      options.view.checkWrite(place.namespace, ['environment'])
+      this.#checkUnrestricted(place)
+    }
+    if (missing.length === 0 || options.kind === 'preview') return restoreFlags()
+    options.slot.claim(missing.flatMap(({ namespace }) => this.#flagsOf(namespace)))
+    const written = await restoreFlags()
+    const unconditional = withoutPreconditions(options)
+    for (const place of missing) {
+      if (place.startedOff) await this.#startOff([place], () => true, unconditional)
+      else await this.createInheriting(place, unconditional)
+    }
+    return written
   }
 
   #checkRemovable(place: Place): void {

@@ -193,3 +193,26 @@ test('many environments in which flags start off cause a warning', async () => {
   for (let i = 0; i < 20; i++) expect(await create(`pr-${i}`)).toBeUndefined()
   expect(await create('pr-20')).toContain('inherit=true')
 })
+
+test.each([
+  ['PUT', '/environments/production', undefined],
+  ['POST', '/init', { environments: ['production'] }],
+] as const)(
+  'undoing the deletion of an environment from %s %s makes new flags start off again',
+  async (method, url, body) => {
+    const { send, catalog } = await createTestbed()
+    await send('POST', '/flags', { key: 'old', enabled: true })
+    await send(method, url, body)
+    const creation = await send('POST', '/undo', { version: catalog.flags.get('default', 'old')?.version })
+    expect(creation).toMatchObject({ status: 422, text: expect.stringContaining('Delete the environment instead') })
+    await send('PATCH', '/flags/old?environment=production', { enabled: false })
+    const listed = (await send('GET', '/environments')).json
+    const { headers } = await send('DELETE', '/environments/production')
+    await send('POST', '/flags', { key: 'meanwhile', enabled: true })
+    expect((await send('POST', '/undo', { version: headers['flags-write'] })).status).toBe(200)
+    await send('POST', '/flags', { key: 'new', enabled: true })
+    expect((await send('GET', '/environments')).json).toEqual(listed)
+    const isOn = (key: string) => catalog.ruleset.find('default', 'production', key)?.isOn(0)
+    expect(['old', 'meanwhile', 'new'].map(isOn)).toEqual([false, true, false])
+  },
+)

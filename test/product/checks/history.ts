@@ -13,18 +13,30 @@ import { settler, type World } from '../world.ts'
 export async function* checkUndo({ world, step, before, after }: Transition): AsyncIterable<string> {
   if (writtenBetween(before, after).length === 0) return
   const { entries } = world.bed.catalog.log.query({ fromMs: after.atMs, limit: 100 })
-  // Undo covers flags and segments, not the list of environments.
-  if (entries.some(({ kind }) => kind === 'environment')) return
+  const hasNewEnvironment = entries.some(({ kind, change }) => kind === 'environment' && change === 'created')
   const writes = entries
     .filter(({ kind, actor }) => (kind === 'flag' || kind === 'segment') && actor.id !== settler.id)
     .map(({ version }) => version)
   world.wait(1_000)
   for (const version of new Set(writes)) {
     const undone = await world.send('POST /undo', { query: { emergency: 'true', reason: 'undo' }, body: { version } })
+    if (hasNewEnvironment) {
+      if (undone.isDone) yield 'undoes the switches of a new environment, which stays'
+      return
+    }
     // The comparison below accepts this only after an emergency.
     if (!undone.isDone && !undone.out.includes('A stop keeps the flag')) return yield `cannot be undone: ${undone.out}`
   }
   await world.settle()
+  const { ruleset } = world.bed.catalog
+  for (const { kind, namespace, key, before: replaced } of entries)
+    if (
+      kind === 'environment' &&
+      replaced !== null &&
+      writes.length > 0 &&
+      !ruleset.startingOff(namespace).includes(key)
+    )
+      yield `is not undone: flags no longer start off in ${key}`
   const left = differencesOf(before, world.observe(before.atMs))
   const isHeld = ({ namespace }: { readonly namespace: string }) =>
     step.effect?.holds || world.heldPercentages.values().some((place) => place.startsWith(namespace))
