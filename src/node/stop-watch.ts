@@ -1,13 +1,12 @@
 import { forEachYielding, yieldEvery } from '../base/pauses/yield-every.ts'
 import { resourceKey } from '../base/register-keys.ts'
+import { staggerMs } from '../base/stagger-ms.ts'
 import type { CatalogCore } from '../catalog/catalog.ts'
 import { renamedTo } from '../evaluation/model/former-key.ts'
 import type { NodeServices } from './feature.ts'
 
 /** Milliseconds that each node leaves to the one before it, and the first one to the rest of a write. */
-const turnMs = 1_000
-/** Later nodes wait no longer, because all nodes before them can be of an earlier release. */
-const turnsMax = 10
+const staggerStepMs = 1_000
 /** Interval of the search in all flags, which repeats failed writes and finds the stops of deleted flags. */
 const searchEveryMs = 600_000
 
@@ -40,7 +39,7 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
         .settle(namespace, key, actor)
         .catch((error) => logger.warn({ err: error, namespace, flag: key }, 'failed to store the effect of a stop'))
     }
-    timers.set(id, setTimeout(settle, turnMs * Math.min(rank() + 1, turnsMax)).unref())
+    timers.set(id, setTimeout(settle, staggerMs(rank() + 1, staggerStepMs)).unref())
   }
 
   /** Checks a changed flag and its former keys. */

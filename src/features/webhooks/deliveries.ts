@@ -1,6 +1,7 @@
 import type { Logger } from 'pino'
 import { deliveriesMax, pageEntriesMax } from '../../base/limits.ts'
 import { nodeTime } from '../../base/node-time.ts'
+import { staggerMs } from '../../base/stagger-ms.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { withScheduled } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { Catalog } from '../../catalog/ports.ts'
@@ -27,7 +28,7 @@ const lifeMs = retryMs.reduce((sum, ms) => sum + ms, 0)
 /**
  * Each further node waits longer by this time. The node before it needs about 10 s to claim the delivery on all nodes.
  */
-const turnMs = 30_000
+const staggerStepMs = 30_000
 const lookEveryMs = 1_000
 /** The longest pause that a receiver can request. */
 const pauseMsMax = 86_400_000
@@ -145,7 +146,7 @@ export class Deliveries {
   tell(webhook: Webhook, { id, at, body }: News, restMs = 0): void {
     if (at < webhook.createdAt || webhook.disabledAt !== undefined || this.#deps.marks.isDone(webhook.id, id)) return
     const offeredMs = nodeTime.wallMs()
-    const dueMs = offeredMs + restMs + this.#deps.rank() * turnMs
+    const dueMs = offeredMs + restMs + staggerMs(this.#deps.rank(), staggerStepMs)
     const queue = this.#waiting.get(webhook.id) ?? new Map<string, Delivery>()
     // A repeated message must not start its retries again.
     if (queue.has(id)) return

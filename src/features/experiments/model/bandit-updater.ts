@@ -1,3 +1,4 @@
+import { staggerMs } from '../../../base/stagger-ms.ts'
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
@@ -11,7 +12,7 @@ import { thompsonWeights } from './statistics/thompson.ts'
 /** Milliseconds after the end of a slice during which nodes still exchange its results. */
 const graceMs = 120_000
 /** Milliseconds that each node waits for the nodes before it to write the weights. */
-const turnMs = 10_000
+const staggerStepMs = 10_000
 const unitsMs: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
 
 /**
@@ -35,7 +36,7 @@ export class BanditUpdater {
     // A write during or after a slice applies until the next one ends.
     if (endMs <= (parseInstant(flag.updatedAt) ?? 0)) return undefined
     const isDecided = (parseInstant(rollout.bandit.decidedAt ?? '') ?? 0) >= endMs || this.#settled.get(id) === endMs
-    if (isDecided || nowMs < endMs + graceMs + rank * turnMs) return undefined
+    if (isDecided || nowMs < endMs + graceMs + staggerMs(rank, staggerStepMs)) return undefined
     this.#settled.set(id, endMs)
     const arms = this.#outcomes.bandit(flag, environment, nowMs)
     const weights = weightsFor(rollout.bandit, rollout.weights, arms)

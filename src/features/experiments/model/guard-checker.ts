@@ -1,3 +1,4 @@
+import { staggerMs } from '../../../base/stagger-ms.ts'
 import type { Compared } from './comparisons-in-force.ts'
 import type { GuardReport } from './guard-report.ts'
 import { type FlagChange, stopFor } from './guard-stop.ts'
@@ -7,7 +8,7 @@ import type { OutcomeTracker } from './outcome-tracker.ts'
  * Milliseconds that each node waits for the nodes before it to stop the rollout. The write reaches all nodes within a
  * second.
  */
-const turnMs = 4_000
+const staggerStepMs = 4_000
 
 /** The evidence of a guard against one variation. */
 export interface KnownGuard {
@@ -68,7 +69,7 @@ export class GuardChecker {
     }
     const since = this.#firing.get(id) ?? nowMs
     this.#firing.set(id, since)
-    return nowMs - since >= rank * turnMs ? stop : undefined
+    return nowMs - since >= staggerMs(rank, staggerStepMs) ? stop : undefined
   }
 
   known(): readonly KnownGuard[] {

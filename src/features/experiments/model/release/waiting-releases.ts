@@ -1,5 +1,6 @@
 import { nameText } from '../../../../authoring/description/value-text.ts'
 import { counted } from '../../../../authoring/description/words.ts'
+import { staggerMs } from '../../../../base/stagger-ms.ts'
 import { patchIn } from '../../../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout } from '../../../../evaluation/model/model.ts'
 import { nextStepPatch } from '../../../../evaluation/model/pending-steps.ts'
@@ -12,9 +13,7 @@ import type { OutcomeTracker } from '../outcome-tracker.ts'
 /** A user counts after this time, in which their events reach all nodes, and a guard can act on them. */
 const eventDelayMs = 15_000
 /** Milliseconds that each node leaves to the one before it. */
-const turnMs = 4_000
-/** Later nodes wait no longer, because all nodes before them can be of an earlier release. */
-const turnsMax = 10
+const staggerStepMs = 4_000
 /** Clocks that differ by more would shorten a step. */
 const clockOffsetMsMax = 2_000
 
@@ -72,7 +71,7 @@ export class WaitingReleases {
     const ready = this.list(nowMs).filter(({ dueMs, lacks }) => dueMs <= nowMs && lacks.length === 0)
     const sinceMs = (id: string) => this.#readySince.get(id) ?? nowMs
     this.#readySince = new Map(ready.map(({ id }) => [id, sinceMs(id)]))
-    return ready.filter(({ id }) => nowMs - sinceMs(id) >= Math.min(rank, turnsMax) * turnMs).map(advanceOf)
+    return ready.filter(({ id }) => nowMs - sinceMs(id) >= staggerMs(rank, staggerStepMs)).map(advanceOf)
   }
 
   /** Returns what all releases wait for. */
