@@ -1,8 +1,10 @@
+import { wallMsOf } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
 import { formatInstant, parseInstant } from '../../../evaluation/compile/time/instant.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { Compared } from './comparisons-in-force.ts'
 import type { FlagChange } from './guard-stop.ts'
 import type { OutcomeTracker } from './outcome-tracker.ts'
@@ -21,10 +23,12 @@ const unitsMs: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 
  */
 export class BanditUpdater {
   readonly #outcomes: Pick<OutcomeTracker, 'bandit'>
+  readonly #ruleset: Pick<Ruleset, 'lastWrites'>
   /** Maps comparisons to the end of the last evaluated slice. */
   readonly #settled = new Map<string, number>()
 
-  constructor(outcomes: Pick<OutcomeTracker, 'bandit'>) {
+  constructor(outcomes: Pick<OutcomeTracker, 'bandit'>, ruleset: Pick<Ruleset, 'lastWrites'>) {
+    this.#ruleset = ruleset
     this.#outcomes = outcomes
   }
 
@@ -33,8 +37,9 @@ export class BanditUpdater {
     const rollout = rolloutIn(flag, environment)
     if (!rollout?.bandit) return undefined
     const endMs = lastEndMs(rollout.bandit, nowMs)
-    // A write during or after a slice applies until the next one ends.
-    if (endMs <= (parseInstant(flag.updatedAt) ?? 0)) return undefined
+    // A change of this environment's settings applies until the next slice ends.
+    const lastWrites = this.#ruleset.lastWrites(flag.namespace, flag.key, environment)
+    if (!lastWrites || endMs <= Math.max(wallMsOf(lastWrites.switch), wallMsOf(lastWrites.targeting))) return undefined
     const isDecided = (parseInstant(rollout.bandit.decidedAt ?? '') ?? 0) >= endMs || this.#settled.get(id) === endMs
     if (isDecided || nowMs < endMs + graceMs + staggerMs(rank, staggerStepMs)) return undefined
     this.#settled.set(id, endMs)
@@ -48,6 +53,7 @@ export class BanditUpdater {
       namespace: flag.namespace,
       key: flag.key,
       version: flag.version,
+      basis: { environment, rollout },
       patch,
       reason: sentenceOf(rollout.bandit, arms),
     }

@@ -1,6 +1,6 @@
 import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
-import type { Flag } from '../../../evaluation/model/model.ts'
+import type { Flag, Rollout } from '../../../evaluation/model/model.ts'
 import { pausePatch, pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
@@ -13,6 +13,8 @@ export interface FlagChange {
   readonly key: string
   /** The version that the guard checked. The change fails if the flag has another one. */
   readonly version: string
+  /** Replaces the version check: the change applies as long as the environment has this rollout. */
+  readonly basis?: { readonly environment: string; readonly rollout: Rollout }
   /** A JSON merge patch. */
   readonly patch: object
   /** The reason for the audit log, with the figures. */

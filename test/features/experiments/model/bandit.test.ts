@@ -1,5 +1,8 @@
-import { expect, test } from 'vitest'
+import { pino } from 'pino'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { seededRandom, unit } from '../../../../src/base/random.ts'
+import { rolloutIn } from '../../../../src/evaluation/model/served.ts'
+import { type GuardDeps, guardRollouts } from '../../../../src/features/experiments/guards.ts'
 import { BanditUpdater } from '../../../../src/features/experiments/model/bandit-updater.ts'
 import { firstServed } from '../../../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
@@ -36,7 +39,7 @@ test('after each slice all nodes find the same weights: more for what does bette
   exchange()
   exchange()
   const [moved] = new ComparisonsInForce(ruleset, sha256).at('root', 0).bandits
-  const keepers = all.map(({ tracker }) => new BanditUpdater(tracker))
+  const keepers = all.map(({ tracker }) => new BanditUpdater(tracker, ruleset))
   const judged = (afterMs: number) =>
     keepers.map((keeper, rank) => keeper.judge(moved!, startMs + hourMs + afterMs, rank))
   // The slice in which the flag was written has not ended.
@@ -99,4 +102,30 @@ test('a manual change of the percentage ends the bandit', async () => {
   const { json } = await send('POST', '/flags/banner/rollout', { percentage: 20 })
   expect(json).toMatchObject({ fallthrough: { rollout: { weights: [{ weight: 2_000 }, { weight: 8_000 }] } } })
   expect(JSON.stringify(json)).not.toContain('bandit')
+})
+
+test('the bandits of two environments both learn, even after an unrelated change of their flag', async () => {
+  vi.setSystemTime(startMs)
+  onTestFinished(() => void vi.useRealTimers())
+  const { send, catalog } = await createTestbed()
+  await send('POST', '/flags', { ...flag, environments: { production: { fallthrough: { rollout } } } })
+  vi.setSystemTime(startMs + hourMs + 130_000)
+  await send('PATCH', '/flags/headline', { owner: 'web' })
+  const arms = new Map([
+    ['a', { n: 1_000, x: 0 }],
+    ['b', { n: 1_000, x: 0 }],
+    ['c', { n: 1_000, x: 500 }],
+  ])
+  const inForce = () => new ComparisonsInForce(catalog.ruleset, sha256).at('root', Date.now())
+  await guardRollouts({
+    catalog,
+    outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
+    releases: { judge: () => [] },
+    rank: () => 0,
+    outOfReach: () => 0,
+    now: () => ({ wallMs: Date.now() }),
+    logger: pino({ enabled: false }),
+  } as unknown as GuardDeps).look()
+  const bestIn = (name: string) => rolloutIn(catalog.flags.get('default', 'headline')!, name)?.weights[2]?.weight
+  await expect.poll(() => ['default', 'production'].map(bestIn)).toEqual([9_000, 9_000])
 })
