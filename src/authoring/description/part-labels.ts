@@ -1,29 +1,12 @@
 import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { propertyColumn } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 
 const labels: Readonly<Record<string, string>> = {
-  enabled: 'Switch',
-  switchSchedule: 'On/off schedule',
-  rules: 'Rules',
-  fallthrough: 'Everyone else',
-  overrides: 'Individual targets',
-  prerequisites: 'Prerequisites',
-  offVariation: 'Off variation',
-  variations: 'Variations',
-  type: 'Type',
-  name: 'Name',
-  experiment: 'Experiment',
-  lifecycle: 'Lifecycle',
-  expectedUntil: 'Planned removal date',
-  availableTo: 'Available to',
-  schema: 'JSON Schema',
-  description: 'Description',
-  tags: 'Tags',
-  owner: 'Owner',
+  ...propertyColumn('label'),
   included: 'Included users',
   excluded: 'Excluded users',
   if: 'Condition',
-  metadata: 'Metadata',
 }
 
 /** Returns the name that users see for a property of a flag or segment. */

@@ -1,6 +1,6 @@
 import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withPart } from './merge-edits.ts'
 
@@ -24,7 +24,7 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
 /** Returns the targeting with empty lists for missing ones, so that a copy inherits nothing. */
 export function targetingOf({ targeting }: EffectiveSettings) {
   const { overrides = {}, rules = [], prerequisites = [], fallthrough, offVariation } = targeting
-  return { overrides, rules, prerequisites, fallthrough, offVariation }
+  return { overrides, rules, prerequisites, fallthrough, offVariation } satisfies Record<keyof Targeting, unknown>
 }
 
 /** Copies the settings to an environment that may be new. */

@@ -2,6 +2,7 @@ import { FlagsError } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
 import { ownSettings } from '../../evaluation/model/environment-view.ts'
+import { definitionProperties } from '../../evaluation/model/flag-properties.ts'
 import type { EnvironmentSettings, Flag } from '../../evaluation/model/model.ts'
 import { canonicalJson } from '../../evaluation/model/values/canonical-json.ts'
 
@@ -17,20 +18,7 @@ const addedByServer: ReadonlySet<string> = new Set([
 /** Compared with the request elsewhere. */
 const identity: ReadonlySet<string> = new Set(['key', 'namespace'])
 /** Properties that all environments of a flag share. */
-const shared: ReadonlySet<string> = new Set([
-  'type',
-  'name',
-  'description',
-  'tags',
-  'owner',
-  'lifecycle',
-  'expectedUntil',
-  'availableTo',
-  'schema',
-  'metadata',
-  'variations',
-  'experiment',
-])
+const shared: ReadonlySet<string> = new Set(definitionProperties)
 /** Values that remove a setting in one environment while the flag itself has it. */
 const emptySettings: Readonly<Record<string, unknown>> = { overrides: {}, rules: [], prerequisites: [] }
 

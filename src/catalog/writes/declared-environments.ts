@@ -3,6 +3,7 @@ import { isObject } from '../../base/is-object.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { switchProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { PendingWrite } from './pending-write.ts'
@@ -27,10 +28,7 @@ type WritePlace = Place & { readonly kind: WriteKind }
 
 /** Environments that an error names. */
 const listedMax = 10
-const settingNames = [
-  ...['enabled', 'switchSchedule', 'offVariation', 'overrides', 'rules', 'fallthrough', 'prerequisites'],
-  ...['rolloutPercentage', 'rollout_percentage'],
-]
+const settingNames = [...switchProperties, ...targetingProperties, 'rolloutPercentage', 'rollout_percentage']
 
 /** Returns the environments of the whole mesh in which flags start off. There are none before `init`. */
 export function declaredEnvironments(ruleset: Pick<Ruleset, 'startingOff'>): readonly string[] {
@@ -85,7 +83,7 @@ export function namedByPatch(
   patch: unknown,
   changesVariations = removesVariation(patch),
 ): Named {
-  const setsSwitch = isObject(patch) && ('enabled' in patch || 'switchSchedule' in patch)
+  const setsSwitch = isObject(patch) && switchProperties.some((name) => name in patch)
   const followsVariations = changesVariations && place.environment === undefined && !setsSwitch
   const names = [...environmentsIn(patch), ...(setsTopLevel(patch) && !followsVariations ? [place.environment] : [])]
   const environments = names.flatMap((environment) => namedByRequest(ruleset, { ...place, environment }).environments)

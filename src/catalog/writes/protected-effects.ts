@@ -1,4 +1,5 @@
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { pickProperties, servedProperties } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -15,17 +16,12 @@ export interface Definitions {
 export function allSettingsIn(flag: FlagDefinition, environment: string): object {
   const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
   return {
-    ...sharedBy(flag),
+    ...pickProperties(flag, servedProperties),
     variations: flag.variations,
     enabled,
     switchSchedule,
     targeting: pickTargeting(targeting),
   }
-}
-
-/** Properties that programs receive or notice in all environments, also while the flag is off. */
-function sharedBy({ type, metadata, availableTo }: FlagDefinition): object {
-  return { type, metadata, availableTo }
 }
 
 /** What an environment serves: `off` while the flag is off, and `on` if it is on or a schedule can turn it on. */
@@ -36,7 +32,7 @@ function effectIn(
   const { enabled, switchSchedule, targeting } = settingsIn(flag, environment)
   const { offVariation } = targeting
   const value = offVariation === undefined ? undefined : flag.variations[offVariation]
-  const off = { ...sharedBy(flag), offVariation, value }
+  const off = { ...pickProperties(flag, servedProperties), offVariation, value }
   const staysOff = !enabled && switchSchedule.every((step) => !step.enabled)
   return staysOff ? { off } : { off, on: allSettingsIn(flag, environment) }
 }

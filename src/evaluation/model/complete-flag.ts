@@ -1,5 +1,6 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { defaultEnvironment, pickTargeting } from './effective-settings.ts'
+import { definitionProperties, pickProperties, switchProperties } from './flag-properties.ts'
 import type { EnvironmentSettings, FlagDefinition, Json, Targeting } from './model.ts'
 import type { FlagDocument } from './schema.ts'
 import { percentageServe } from './values/percentage.ts'
@@ -7,8 +8,7 @@ import { joinPath, withoutUndefined } from './values/well-formed.ts'
 
 /** Adds the defaults of a new flag (see `parseFlag`), and replaces percentages by rollouts. Adds issues to `faults`. */
 export function toDefinition(namespace: string, document: FlagDocument, issues: InputIssue[]): FlagDefinition {
-  const { key, type = 'boolean', name, description, tags, owner, lifecycle, expectedUntil, metadata } = document
-  const { availableTo, schema, experiment, enabled, switchSchedule } = document
+  const { key, type = 'boolean', enabled = percentageOf(document) !== undefined } = document
   const variations: Readonly<Record<string, Json>> = document.variations ?? { on: true, off: false }
   const defaults: Targeting = document.variations ? {} : { offVariation: 'off', fallthrough: { variation: 'on' } }
   const top = expand(document, { defaults }, '', variations, issues)
@@ -25,29 +25,13 @@ export function toDefinition(namespace: string, document: FlagDocument, issues: 
         variations,
         issues,
       )
-      return [
-        name,
-        withoutUndefined({ enabled: settings.enabled, switchSchedule: settings.switchSchedule, ...targeting }),
-      ]
+      return [name, withoutUndefined({ ...pickProperties(settings, switchProperties), ...targeting })]
     },
   )
   return withoutUndefined({
     key,
     namespace,
-    type,
-    name,
-    description,
-    tags,
-    owner,
-    lifecycle,
-    expectedUntil,
-    availableTo,
-    schema,
-    metadata,
-    variations,
-    experiment,
-    enabled: enabled ?? percentageOf(document) !== undefined,
-    switchSchedule,
+    ...pickProperties({ ...document, type, variations, enabled }, [...definitionProperties, ...switchProperties]),
     ...top,
     environments: environments.length > 0 ? Object.fromEntries(environments) : undefined,
   })

@@ -1,3 +1,4 @@
+import { pickProperties, targetingProperties } from './flag-properties.ts'
 import type { EnvironmentSettings, FlagDefinition, SwitchStep, Targeting } from './model.ts'
 import { joinPath } from './values/well-formed.ts'
 
@@ -13,13 +14,9 @@ export interface EffectiveSettings {
   pathOf(property: keyof EnvironmentSettings): string
 }
 
-const targetingProperties = ['offVariation', 'overrides', 'rules', 'fallthrough', 'prerequisites'] as const
-
 /** Returns the targeting properties in a fixed order, so that equal targeting has equal JSON. */
 export function pickTargeting(holder: Targeting): Targeting {
-  const picked: Record<string, unknown> = {}
-  for (const property of targetingProperties) if (holder[property] !== undefined) picked[property] = holder[property]
-  return picked
+  return pickProperties(holder, targetingProperties)
 }
 
 /** Merges the settings of an environment with those of the top level. An unknown environment equals the default. */

@@ -1,4 +1,5 @@
 import { defaultEnvironment, settingsIn } from './effective-settings.ts'
+import { aboutProperties, pickProperties, servedProperties } from './flag-properties.ts'
 import type { FlagDefinition } from './model.ts'
 import { withoutUndefined } from './values/well-formed.ts'
 
@@ -39,20 +40,9 @@ export function forwarding(
   flag: FlagDefinition,
   startingOff: readonly string[],
 ): FlagDefinition {
-  const { namespace, key, name, description, tags, owner, lifecycle, expectedUntil } = former
-  const { type, variations, availableTo } = flag
   return withoutUndefined({
-    namespace,
-    key,
-    name,
-    description,
-    tags,
-    owner,
-    lifecycle,
-    expectedUntil,
-    type,
-    variations,
-    availableTo,
+    ...pickProperties(former, ['namespace', 'key', ...aboutProperties]),
+    ...pickProperties(flag, ['variations', ...servedProperties]),
     metadata: { ...flag.metadata, [mark]: flag.key },
     enabled: true,
     ...targetingFor(flag),

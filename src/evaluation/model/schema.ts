@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { environmentsMax, keyCharactersMax, measuredEventsMax } from '../../base/limits.ts'
+import type { PropertyWith } from './flag-properties.ts'
 import type { Condition, Json, Operator } from './model.ts'
 import { bucketsCount, rolloutAlgorithms, weekdays } from './names.ts'
 import { operatorNames } from './operator-names.ts'
@@ -247,6 +248,8 @@ const ruleSchema = z.strictObject({
   serve: serveSchema,
 })
 
+type RegisterShape<Register> = Record<PropertyWith<'register', Register>, z.ZodType>
+
 const targetingShape = {
   offVariation: nameSchema.optional(),
   overrides: z.record(nameSchema, z.record(z.string().min(1).max(nameCharactersMax), nameSchema)).optional(),
@@ -261,7 +264,7 @@ const targetingShape = {
       }),
     )
     .optional(),
-}
+} satisfies RegisterShape<'targeting'>
 
 const definitionShape = {
   type: z.enum(['boolean', 'string', 'number', 'json']),
@@ -279,7 +282,7 @@ const definitionShape = {
   schema: z.record(z.string(), jsonSchema).optional(),
   variations: z.record(nameSchema, jsonSchema),
   experiment: experimentSchema.optional(),
-}
+} satisfies RegisterShape<'definition'>
 
 const switchShape = {
   enabled: z.boolean().optional(),
@@ -287,7 +290,7 @@ const switchShape = {
     .array(z.strictObject({ at: instantSchema, enabled: z.boolean() }))
     .min(1)
     .optional(),
-}
+} satisfies RegisterShape<'switch'>
 
 const segmentShape = {
   description: descriptionSchema.optional(),

@@ -1,6 +1,7 @@
 import type { RegisterChange } from '../../base/register.ts'
 import { registerKeyOf, resourceKey, type StopName } from '../../base/register-keys.ts'
 import { defaultEnvironment, pickTargeting } from '../model/effective-settings.ts'
+import { definitionProperties, pickProperties, switchProperties } from '../model/flag-properties.ts'
 import type { FlagDefinition, SegmentDefinition } from '../model/model.ts'
 import { canBeOn } from '../model/stop.ts'
 import { sameJson } from '../model/values/same-json.ts'
@@ -114,32 +115,14 @@ function keyOfSegment({ namespace, key }: Pick<SegmentDefinition, 'namespace' | 
 type RegisterData = Map<string, object>
 
 function flagData(definition: FlagDefinition): RegisterData {
-  const {
-    type,
-    name,
-    description,
-    tags,
-    owner,
-    lifecycle,
-    expectedUntil,
-    availableTo,
-    schema,
-    metadata,
-    variations,
-    experiment,
-    enabled,
-    switchSchedule,
-    environments = {},
-  } = definition
+  const { environments = {} } = definition
   const data: RegisterData = new Map()
-  const people = { name, description, tags, owner, lifecycle, expectedUntil }
-  data.set('definition', { type, ...people, availableTo, metadata, schema, variations, experiment })
-  data.set(settingsPart('switch', defaultEnvironment), { enabled, switchSchedule })
+  data.set('definition', pickProperties(definition, definitionProperties))
+  data.set(settingsPart('switch', defaultEnvironment), pickProperties(definition, switchProperties))
   data.set(settingsPart('targeting', defaultEnvironment), pickTargeting(definition))
   for (const [environment, settings] of Object.entries(environments)) {
-    const { enabled, switchSchedule } = settings
-    if (enabled !== undefined || switchSchedule)
-      data.set(settingsPart('switch', environment), { enabled, switchSchedule })
+    const ownSwitch = pickProperties(settings, switchProperties)
+    if (Object.keys(ownSwitch).length > 0) data.set(settingsPart('switch', environment), ownSwitch)
     // Written even if it is empty, because it shows that the flag names this environment.
     data.set(settingsPart('targeting', environment), pickTargeting(settings))
   }

@@ -1,26 +1,19 @@
-import type { Bucketing, FlagDefinition, SegmentDefinition, Serve, Targeting } from '../model/model.ts'
+import { propertyColumn } from '../model/flag-properties.ts'
+import type { Bucketing, FlagDefinition, SegmentDefinition, Serve } from '../model/model.ts'
 import { newerAlgorithms } from '../model/names.ts'
 import { newerOperators } from '../model/operator-names.ts'
 import { isRelative } from '../model/relative-time.ts'
 import { conditionsOf } from '../model/walk-conditions.ts'
 
+const propertySchemas: Readonly<Record<string, number>> = propertyColumn('schema')
+
 /**
  * Returns the oldest schema that can represent the data. During an upgrade, older nodes then keep their last readable
  * value only for flags that use new properties.
  */
-export function schemaOf(
-  data: Pick<Targeting, 'rules' | 'fallthrough' | 'prerequisites'> &
-    Pick<SegmentDefinition, 'if'> &
-    Partial<
-      Pick<
-        FlagDefinition,
-        'name' | 'lifecycle' | 'expectedUntil' | 'experiment' | 'switchSchedule' | 'availableTo' | 'schema'
-      >
-    >,
-): number {
-  const { name, lifecycle, expectedUntil, experiment, switchSchedule } = data
-  const newerFields = [name, lifecycle, expectedUntil, experiment, switchSchedule].some((field) => field !== undefined)
-  const schemas = [1, newerFields ? 2 : 1, data.availableTo || data.schema ? 3 : 1]
+export function schemaOf(data: Partial<FlagDefinition> & Pick<SegmentDefinition, 'if'>): number {
+  const schemas = [1]
+  for (const [name, value] of Object.entries(data)) if (value !== undefined) schemas.push(propertySchemas[name] ?? 1)
   if (data.prerequisites?.some(({ enabled }) => enabled)) schemas.push(3)
   for (const { serve } of data.rules ?? []) schemas.push(schemaOfServe(serve))
   if (data.fallthrough) schemas.push(schemaOfServe(data.fallthrough))

@@ -8,6 +8,7 @@ import {
 import { z } from 'zod'
 import { printable } from '../../base/text/printable.ts'
 import { defaultEnvironment, patchIn } from '../../evaluation/model/effective-settings.ts'
+import { aboutProperties } from '../../evaluation/model/flag-properties.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import { type AgentApi, type AgentRequest, ApiRejection, flagPath } from './api.ts'
 
@@ -89,7 +90,7 @@ export async function warningsOf({ flag, request }: PlannedWrite, api: AgentApi)
 }
 
 /** Properties that never affect an evaluation. */
-const about: ReadonlySet<string> = new Set(['name', 'description', 'tags', 'owner', 'lifecycle', 'expectedUntil'])
+const about: ReadonlySet<string> = new Set(aboutProperties)
 
 /** Returns the other environments that a change of `default` affects, or ''. Production is often one of them. */
 async function inherited({ flag, request }: PlannedWrite, api: AgentApi): Promise<string> {

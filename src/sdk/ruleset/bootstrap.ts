@@ -2,6 +2,7 @@ import type { InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { CompiledFlag } from '../../evaluation/compile/compiled-flag.ts'
 import { toDefinition } from '../../evaluation/model/complete-flag.ts'
+import { flagProperties } from '../../evaluation/model/flag-properties.ts'
 import type {
   EnvironmentSettings,
   FlagDefinition,
@@ -64,30 +65,12 @@ function completed(flag: ShortFlag): ShortFlag {
 }
 
 /** The type requires all names. */
-const flagNames: Readonly<Record<keyof (FlagDefinition & Provenance & Required<Percentage>), 1>> = {
+const flagNames: Readonly<Record<keyof (FlagDefinition & Provenance & Required<Percentage>), unknown>> = {
   key: 1,
   namespace: 1,
-  type: 1,
-  name: 1,
-  description: 1,
-  tags: 1,
-  owner: 1,
-  lifecycle: 1,
-  expectedUntil: 1,
-  availableTo: 1,
-  schema: 1,
-  variations: 1,
-  metadata: 1,
-  experiment: 1,
   environments: 1,
   idSalt: 1,
-  enabled: 1,
-  switchSchedule: 1,
-  offVariation: 1,
-  overrides: 1,
-  rules: 1,
-  fallthrough: 1,
-  prerequisites: 1,
+  ...flagProperties,
   rolloutPercentage: 1,
   rollout_percentage: 1,
   version: 1,
