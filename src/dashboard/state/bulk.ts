@@ -7,6 +7,8 @@ interface Options {
   readonly environment?: string
   /** Copies this environment's settings to `environment`. The patches must be empty. */
   readonly from?: string
+  /** The flags as the patches were computed from them. The write fails if one has changed since. */
+  readonly basedOn?: readonly { readonly version: string }[]
   readonly reason?: string
   /** The text of the message. */
   readonly done: string
@@ -18,9 +20,14 @@ interface Options {
  */
 export async function changeFlags(
   patches: Readonly<Record<string, object | null>>,
-  { environment, from, reason, done }: Options,
+  { environment, from, basedOn = [], reason, done }: Options,
 ): Promise<void> {
-  const options = { method: 'PATCH', query: { environment, from, reason }, body: patches }
+  const newest = basedOn
+    .map(({ version }) => version)
+    .sort()
+    .at(-1)
+  const headers = newest === undefined ? undefined : { 'if-match': `"${newest}"` }
+  const options = { method: 'PATCH', query: { environment, from, reason }, headers, body: patches }
   await write(Object.keys(patches)[0] ?? '', '/flags', options)
   showWritten(done)
 }

@@ -2,11 +2,12 @@ import type { Command } from 'commander'
 import { withWeeklyHours } from '../../../authoring/edits/weekly-hours.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, TimeWindow } from '../../../evaluation/model/model.ts'
 import { weekdays } from '../../../evaluation/model/names.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { followRename } from '../../connection/follow-renames.ts'
+import { editFlag } from '../../connection/edit-flags.ts'
 import { reasonOption, type Start, talking } from '../../connection/session.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
 
@@ -30,24 +31,24 @@ export function addHoursCommand(program: Command, start: Start): void {
     .addOption(reasonOption())
   talking(hours, 'namespace', 'environment').action(
     start(async (session, named: string, time: string | undefined, options: HoursOptions) => {
-      const { api, namespace, environment, print } = session
       const { days, timeZone, always, reason } = options
       if (!time && !days && !always) throw new UsageError('Set hours such as 09:00-17:00, --days or --always.')
       if (time && always) throw new UsageError('--always removes the hours. Omit it to set some.')
       const ends = /^(\d{1,2}:\d\d) ?[-\u2013] ?(\d{1,2}:\d\d)$/.exec(time?.trim() ?? '') ?? []
       const [from, to] = ends.slice(1).map((end) => end.padStart(5, '0'))
       if (time && !to) throw new UsageError(`Hours are like 09:00-17:00, not ${time}.`)
-      const key = await followRename(session, named)
-      const path = pathOf('flags', key)
-      const flag = (await api.request({ method: 'GET', path, query: { namespace, environment } })) as Flag
-      const { rules, offVariation, version } = flag
-      if (offVariation === undefined) throw new CommandError(`${key} has no off variation: set offVariation first.`)
-      const window = { from, to, ...(days && { days: daysIn(days) }), ...(timeZone && { timeZone }) } as TimeWindow
-      const body = JSON.stringify({ rules: withWeeklyHours(rules, always ? undefined : window, offVariation) })
-      const query = { namespace, environment, reason }
-      const changed = (await api.request({ method: 'PATCH', path, query, ifMatch: version, body })) as Flag
-      const when = always ? 'at all times' : `${days ?? 'every day'} ${time ?? '00:00-24:00'} ${timeZone ?? 'UTC'}`
-      await print(changed, () => `${key} follows its rules ${when}.\n${warningsOf(changed, environment)}`)
+      await editFlag(session, named, async (flag, { api, namespace, environment, print }) => {
+        const { key } = flag
+        const path = pathOf('flags', key)
+        const { rules, offVariation } = settingsIn(flag, environment ?? defaultEnvironment).targeting
+        if (offVariation === undefined) throw new CommandError(`${key} has no off variation: set offVariation first.`)
+        const window = { from, to, ...(days && { days: daysIn(days) }), ...(timeZone && { timeZone }) } as TimeWindow
+        const body = JSON.stringify({ rules: withWeeklyHours(rules, always ? undefined : window, offVariation) })
+        const query = { namespace, environment, reason }
+        const changed = (await api.request({ method: 'PATCH', path, query, body })) as Flag
+        const when = always ? 'at all times' : `${days ?? 'every day'} ${time ?? '00:00-24:00'} ${timeZone ?? 'UTC'}`
+        await print(changed, () => `${key} follows its rules ${when}.\n${warningsOf(changed, environment)}`)
+      })
     }),
   )
 }

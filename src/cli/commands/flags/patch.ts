@@ -5,7 +5,7 @@ import type { Flag, FlagType } from '../../../evaluation/model/model.ts'
 import { definitionRegisterSchema } from '../../../evaluation/model/schema.ts'
 import { parseTimeout, printReceipt } from '../../await-receipt.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { readPages } from '../../connection/read-pages.ts'
+import { editFlags } from '../../connection/edit-flags.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import { patchFrom } from '../../input/patch-from.ts'
 import { placeOf, timeOf } from '../../output/change-text.ts'
@@ -62,9 +62,12 @@ export function addPatchCommands(program: Command, start: Start): void {
       const place = environment ?? (isShared ? undefined : session.environment)
       const message = `Changed ${[...patches.keys()].join(', ')}`
       const dependents = place === undefined ? await renamedDependents(session, patches) : new Map<string, object>()
-      const names = [...dependents.keys()].join(', ')
-      const details = names && ` Also renamed the variation in the conditions of ${names}.`
-      await patch(session, new Map([...patches, ...dependents]), { ...options, environment: place, message, details })
+      if (dependents.size === 0) return patch(session, patches, { ...options, environment: place, message })
+      await editFlags(session, [...keys, ...dependents.keys()], async (_flags, conditional) => {
+        const current = await renamedDependents(session, patches)
+        const details = ` Also renamed the variation in the conditions of ${[...current.keys()].join(', ')}.`
+        await patch(conditional, new Map([...patches, ...current]), { ...options, message, details })
+      })
     }),
   )
 
@@ -77,15 +80,15 @@ export function addPatchCommands(program: Command, start: Start): void {
       const added = add.flatMap(parseList)
       const removed = remove.flatMap(parseList)
       if (added.length + removed.length === 0) throw new UsageError('Set --add or --remove to tags.')
-      const flags = await readPages<Flag>(session.api, 'flags', { namespace: session.namespace })
-      const held = new Map(flags.map(({ key, tags = [] }) => [key, tags]))
-      const tagsOf = (key: string) =>
-        [...new Set([...(held.get(key) ?? []), ...added])].filter((name) => !removed.includes(name))
-      const patches = new Map(keys.map((key) => [key, { tags: tagsOf(key) }]))
-      const names = [...patches.keys()].join(', ')
-      const unknown = removed.filter((name) => !keys.some((key) => held.get(key)?.includes(name)))
-      const details = unknown.length > 0 ? ` No tag of ${names} was ${unknown.join(' or ')}.` : ''
-      await patch(session, patches, { ...options, message: `Changed the tags of ${names}`, details })
+      await editFlags(session, keys, async (flags, conditional) => {
+        const tagsOf = ({ tags = [] }: Flag) =>
+          [...new Set([...tags, ...added])].filter((name) => !removed.includes(name))
+        const patches = new Map(flags.map((flag) => [flag.key, { tags: tagsOf(flag) }]))
+        const names = [...patches.keys()].join(', ')
+        const unknown = removed.filter((name) => !flags.some(({ tags }) => tags?.includes(name)))
+        const details = unknown.length > 0 ? ` No tag of ${names} was ${unknown.join(' or ')}.` : ''
+        await patch(conditional, patches, { ...options, message: `Changed the tags of ${names}`, details })
+      })
     }),
   )
 }

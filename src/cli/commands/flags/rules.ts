@@ -1,9 +1,10 @@
 import type { Command } from 'commander'
+import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
 import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { followRename } from '../../connection/follow-renames.ts'
+import { editFlag } from '../../connection/edit-flags.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -34,7 +35,7 @@ export function addRuleCommands(program: Command, start: Start): void {
 
   about('list', 'show the rules of a flag, in their order').action(
     start(async (session, key: string) => {
-      const { rules } = await read(session, key)
+      const rules = await read(session, key)
       const numbered = await Promise.all(rules.map(async (one, index) => `# ${index + 1}\n${await yamlOf([one])}`))
       await session.print({ rules }, () => numbered.join('') || `${key} has no rules.\n`)
     }),
@@ -47,65 +48,69 @@ export function addRuleCommands(program: Command, start: Start): void {
     .option('--first', 'insert before the other rules')
     .addOption(reasonOption())
     .action(
-      start(async (session, named: string, options: AddOptions) => {
-        const key = await followRename(session, named)
-        const { rules, version } = await read(session, key)
-        const conditions = options.if.map((text) => conditionOf(text, rules))
-        const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
-        const { id, serve, first, reason } = options
-        for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
-          session.warn(mistake)
-        const added: Rule = { ...(id !== undefined && { id }), if: condition, serve: { variation: serve } }
-        const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
-        const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
-        await write(session, key, {
-          rules: rules.toSpliced(place, 0, added),
-          version,
-          reason,
-          message: `Added rule ${place + 1} to ${key}${kept}`,
-        })
-      }),
+      start((session, named: string, options: AddOptions) =>
+        editFlag(session, named, async (flag, conditional) => {
+          const { key } = flag
+          const rules = rulesIn(flag, session)
+          const conditions = options.if.map((text) => conditionOf(text, rules))
+          const condition = conditions.length === 1 ? conditions[0] : { all: conditions }
+          const { id, serve, first, reason } = options
+          for (const mistake of new Set(options.if.flatMap((text) => conditionMistakes(text, rules))))
+            session.warn(mistake)
+          const added: Rule = { ...(id !== undefined && { id }), if: condition, serve: { variation: serve } }
+          const place = first ? 0 : placeOfNewRule(rules as readonly StoredRule[])
+          const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
+          await write(conditional, key, {
+            rules: rules.toSpliced(place, 0, added),
+            reason,
+            message: `Added rule ${place + 1} to ${key}${kept}`,
+          })
+        }),
+      ),
     )
 
   about('remove', 'remove a rule')
     .argument('<rule>', 'number or id from flags-mesh rule list')
     .addOption(reasonOption())
     .action(
-      start(async (session, named: string, id: string, { reason }: { reason?: string }) => {
-        const key = await followRename(session, named)
-        const { rules, version } = await read(session, key)
-        // An id can be a number too.
-        const byId = rules.findIndex((one) => one.id === id)
-        const at = byId < 0 && /^[1-9]\d{0,5}$/.test(id) ? Number(id) - 1 : byId
-        const left = rules.filter((_, index) => index !== at)
-        if (left.length === rules.length)
-          throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
-        await write(session, key, { rules: left, version, reason, message: `Removed rule ${id} of ${key}` })
-      }),
+      start((session, named: string, id: string, { reason }: { reason?: string }) =>
+        editFlag(session, named, async (flag, conditional) => {
+          const { key } = flag
+          const rules = rulesIn(flag, session)
+          // An id can be a number too.
+          const byId = rules.findIndex((one) => one.id === id)
+          const at = byId < 0 && /^[1-9]\d{0,5}$/.test(id) ? Number(id) - 1 : byId
+          const left = rules.filter((_, index) => index !== at)
+          if (left.length === rules.length)
+            throw new CommandError(`${key} has no rule ${id}: see flags-mesh rule list ${key}${scopeOptions(session)}.`)
+          await write(conditional, key, { rules: left, reason, message: `Removed rule ${id} of ${key}` })
+        }),
+      ),
     )
 }
 
-async function read(session: Session, key: string): Promise<{ rules: readonly Rule[]; version: string }> {
+async function read(session: Session, key: string): Promise<readonly Rule[]> {
   const { api, namespace, environment } = session
   const path = pathOf('flags', key)
   const flag = await api.request({ method: 'GET', path, query: { namespace, environment } })
-  const { rules = [], version } = flag as { rules?: readonly Rule[]; version: string }
-  return { rules, version }
+  return (flag as Flag).rules ?? []
+}
+
+function rulesIn(flag: Flag, { environment = defaultEnvironment }: Session): readonly Rule[] {
+  return settingsIn(flag, environment).targeting.rules ?? []
 }
 
 interface Writing {
   readonly rules: readonly Rule[]
-  /** The version of the rules, so that the command never overwrites other changes. */
-  readonly version: string
   readonly reason: string | undefined
   readonly message: string
 }
 
-async function write(session: Session, key: string, { rules, version, reason, message }: Writing): Promise<void> {
+async function write(session: Session, key: string, { rules, reason, message }: Writing): Promise<void> {
   const { api, namespace, environment, print } = session
   const path = pathOf('flags', key)
   const query = { namespace, environment, reason }
-  const request = { method: 'PATCH', path, query, ifMatch: version, body: JSON.stringify({ rules }) } as const
+  const request = { method: 'PATCH', path, query, body: JSON.stringify({ rules }) } as const
   const flag = (await api.request(request)) as Flag
   await print(flag, () => `${message}.\n${warningsOf(flag, environment)}`)
 }

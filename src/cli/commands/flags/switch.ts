@@ -3,7 +3,7 @@ import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, SwitchStep } from '../../../evaluation/model/model.ts'
 import { stopText } from '../../../evaluation/model/stop.ts'
-import { pathOf } from '../../connection/api-client.ts'
+import { editFlags } from '../../connection/edit-flags.ts'
 import { followRenames } from '../../connection/follow-renames.ts'
 import { readHeldStops } from '../../connection/read-stops.ts'
 import { formerYesOption, parseLater, type Session, type Start, talking } from '../../connection/session.ts'
@@ -30,28 +30,35 @@ export function addSwitchCommands(program: Command, start: Start): void {
     const hold = 'also stop rollouts, and keep the flags off against apply, imports, rollbacks and undo'
     if (!enabled) command.addOption(new Option('--hold', hold).conflicts('at'))
     talking(command, 'namespace', 'environment').action(
-      start(async (session, named: readonly string[], { at, ...options }: SwitchOptions) => {
-        const { environment } = session
-        const { keys, flags } = await followRenames(session, named)
-        const patches = new Map<string, object>()
-        for (const key of keys)
-          patches.set(key, at === undefined ? { enabled } : await withStep(session, key, { at, enabled }))
-        const isPartial = isDefault(environment) && flags.some((flag) => differsSomewhere(flag, enabled))
-        const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${name}${isPartial ? ` in ${defaultEnvironment}` : ''}`
-        const ended = at === undefined ? endedSchedules(flags, environment) : ''
-        const stops = enabled && at === undefined ? await endedStopsText(session, flags) : ''
-        const details = `${ended}${options.hold ? holdText : stops}`
-        await patch(session, patches, {
-          ...options,
-          environment,
-          at,
-          message,
-          details,
-          switched: { enabled, isPartial },
+      start(async (session, named: readonly string[], options: SwitchOptions) => {
+        const { at } = options
+        if (at === undefined) {
+          const { keys, flags } = await followRenames(session, named)
+          return writeSwitches(session, flags, new Map(keys.map((key) => [key, { enabled }])), { ...options, enabled })
+        }
+        await editFlags(session, named, (flags, conditional) => {
+          const patches = flags.map((flag) => [flag.key, withStep(flag, session.environment, { at, enabled })] as const)
+          return writeSwitches(conditional, flags, new Map(patches), { ...options, enabled })
         })
       }),
     )
   }
+}
+
+async function writeSwitches(
+  session: Session,
+  flags: readonly Flag[],
+  patches: ReadonlyMap<string, object>,
+  { enabled, ...options }: SwitchOptions & { readonly enabled: boolean },
+): Promise<void> {
+  const { environment } = session
+  const isPartial = isDefault(environment) && flags.some((flag) => differsSomewhere(flag, enabled))
+  const state = `${enabled ? 'on' : 'off'}${isPartial ? ` in ${defaultEnvironment}` : ''}`
+  const message = `${[...patches.keys()].join(', ')} ${patches.size > 1 ? 'are' : 'is'} ${state}`
+  const ended = options.at === undefined ? endedSchedules(flags, environment) : ''
+  const stops = enabled && options.at === undefined ? await endedStopsText(session, flags) : ''
+  const details = `${ended}${options.hold ? holdText : stops}`
+  await patch(session, patches, { ...options, environment, message, details, switched: { enabled, isPartial } })
 }
 
 const holdText = ' Only flags-mesh on, release --resume or apply --turn-on ends this.'
@@ -84,13 +91,8 @@ function differsSomewhere(flag: Flag, enabled: boolean): boolean {
 }
 
 /** Returns the patch that adds a step to the schedule of a switch, or replaces the one at the same time. */
-async function withStep({ api, namespace, environment }: Session, key: string, step: SwitchStep): Promise<object> {
-  const path = pathOf('flags', key)
-  const { switchSchedule = [] } = (await api.request({
-    method: 'GET',
-    path,
-    query: { namespace, environment },
-  })) as Flag
+function withStep(flag: Flag, environment: string | undefined, step: SwitchStep): object {
+  const { switchSchedule } = settingsIn(flag, environment ?? defaultEnvironment)
   const others = switchSchedule.filter(({ at }) => Date.parse(at) !== Date.parse(step.at))
   return { switchSchedule: [...others, step].toSorted((one, other) => Date.parse(one.at) - Date.parse(other.at)) }
 }

@@ -2,11 +2,10 @@ import type { Command } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
 import { UsageError } from '../../../config/option-parser.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../evaluation/model/former-key.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
-import { followRename } from '../../connection/follow-renames.ts'
+import { editFlag } from '../../connection/edit-flags.ts'
 import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { placeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
@@ -34,37 +33,32 @@ export function addTargetCommand(program: Command, start: Start): void {
       if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')
       const users = named.flatMap(parseList)
       if (users.length === 0) throw new UsageError('Name at least one user.')
-      const { api, namespace, environment, print } = session
-      const key = await followRename(session, given)
-      const path = pathOf('flags', key)
-      const read = async (name: string) =>
-        (await api.request({ method: 'GET', path: pathOf('flags', name), query: { namespace } })) as Flag
-      const asked = await read(key)
-      // A former key has no targets, and the patch applies to the renamed flag.
-      const current = renamedTo(asked)
-      const flag = current === undefined ? asked : await read(current)
-      const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
-      const held = overrides[by] ?? {}
-      const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
-      if (missing.length > 0)
-        throw new CommandError(
-          `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
-        )
-      // An environment does not inherit single users, so the patch contains all of them. Null removes one.
-      const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
-      const isEmpty = Object.values(changed).every((variation) => variation === null)
-      const isLast = isEmpty && Object.keys(overrides).every((attribute) => attribute === by)
-      // Without a value of its own, an environment would inherit the targets of the default one.
-      const isInheriting = (environment ?? defaultEnvironment) !== defaultEnvironment && flag.overrides !== undefined
-      const targets = isLast && !isInheriting ? null : { ...overrides, [by]: isEmpty ? null : changed }
-      const body = JSON.stringify({ overrides: targets })
-      const query = { namespace, environment, reason }
-      const response = (await api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
-      const effect =
-        serve === undefined
-          ? `Removed ${users.join(', ')} from the targets of ${key}`
-          : `Set ${key} to ${serve} for ${users.join(', ')}`
-      await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
+      await editFlag(session, given, async (flag, { api, namespace, environment, print }) => {
+        const { key } = flag
+        const path = pathOf('flags', key)
+        const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
+        const held = overrides[by] ?? {}
+        const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
+        if (missing.length > 0)
+          throw new CommandError(
+            `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
+          )
+        // An environment does not inherit single users, so the patch contains all of them. Null removes one.
+        const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
+        const isEmpty = Object.values(changed).every((variation) => variation === null)
+        const isLast = isEmpty && Object.keys(overrides).every((attribute) => attribute === by)
+        // Without a value of its own, an environment would inherit the targets of the default one.
+        const isInheriting = (environment ?? defaultEnvironment) !== defaultEnvironment && flag.overrides !== undefined
+        const targets = isLast && !isInheriting ? null : { ...overrides, [by]: isEmpty ? null : changed }
+        const body = JSON.stringify({ overrides: targets })
+        const query = { namespace, environment, reason }
+        const response = (await api.request({ method: 'PATCH', path, query, body })) as Flag
+        const effect =
+          serve === undefined
+            ? `Removed ${users.join(', ')} from the targets of ${key}`
+            : `Set ${key} to ${serve} for ${users.join(', ')}`
+        await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
+      })
     }),
   )
 }

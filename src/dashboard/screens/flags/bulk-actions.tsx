@@ -92,7 +92,8 @@ function ChangeDialog({ action, keys, onClose }: ChangeDialogProps) {
     const patches = Object.fromEntries(chosen.map((flag) => [flag.key, patchOf(action, flag, value)]))
     try {
       const place = { environment: target, ...(action === 'copy' && { from }) }
-      await changeFlags(patches, { ...place, reason, done: t.done(label, keys.length) })
+      const basedOn = action === 'addTag' ? chosen : []
+      await changeFlags(patches, { ...place, basedOn, reason, done: t.done(label, keys.length) })
     } catch (error) {
       showProblem(error)
     }

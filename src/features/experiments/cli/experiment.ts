@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { parseList } from '../../../base/text/list-text.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
+import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { formatTable } from '../../../cli/output/table.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -32,7 +33,8 @@ export function addExperimentCommand(program: Command, start: Start): void {
       const { event, control, end } = options
       if (end && (event ?? control) !== undefined)
         throw new UsageError('--end cannot be combined with --event or --control.')
-      if (end || event || control !== undefined) return changeExperiment(session, key, options)
+      if (end || event || control !== undefined)
+        return editFlag(session, key, (flag, conditional) => changeExperiment(conditional, flag, options))
       const { api, namespace, environment, print } = session
       const path = pathOf('flags', key, 'experiment')
       const report = await api.request({ method: 'GET', path, query: { namespace, environment } }).catch((error) => {
@@ -46,12 +48,11 @@ export function addExperimentCommand(program: Command, start: Start): void {
   )
 }
 
-async function changeExperiment(session: Session, key: string, options: ExperimentOptions): Promise<void> {
+async function changeExperiment(session: Session, flag: Flag, options: ExperimentOptions): Promise<void> {
   const { api, namespace, print } = session
   const { event, control, end, reason } = options
+  const { key, experiment: held } = flag
   const path = pathOf('flags', key)
-  const flag = (await api.request({ method: 'GET', path, query: { namespace } })) as Flag
-  const held = flag.experiment
   if (end && !held) throw new CommandError(`${key} has no experiment.`)
   const names = event?.flatMap(parseList) ?? held?.events.map(({ name }) => name)
   if (!names && !end) throw new UsageError('Set --event to an event that the experiment measures.')
@@ -61,13 +62,7 @@ async function changeExperiment(session: Session, key: string, options: Experime
   )
   const next = { control: control ?? held?.control ?? defaultControl(flag), events: metrics } as Experiment
   const body = JSON.stringify({ experiment: end ? null : next })
-  const response = await api.request({
-    method: 'PATCH',
-    path,
-    query: { namespace, reason },
-    ifMatch: flag.version,
-    body,
-  })
+  const response = await api.request({ method: 'PATCH', path, query: { namespace, reason }, body })
   const done = end
     ? `Ended the experiment of ${key}`
     : `${key} measures ${names?.join(', ')}, compared with ${next.control}`

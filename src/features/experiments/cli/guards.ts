@@ -4,7 +4,7 @@ import { listed } from '../../../authoring/description/words.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
-import { followRename } from '../../../cli/connection/follow-renames.ts'
+import { editFlag } from '../../../cli/connection/edit-flags.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import { readHeldStops, reportStops } from '../../../cli/connection/read-stops.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
@@ -56,7 +56,9 @@ export function addGuardCommands(program: Command, start: Start): void {
         if (key === undefined && event === undefined) return showGuards(session, name)
         if (key === undefined || !event)
           throw new UsageError(`Name the flag and the event: flags-mesh guards ${name} KEY --event error`)
-        await change(session, await readGuarded(session, await followRename(session, key)), { ...options, event })
+        await editFlag(session, key, async (flag, conditional) =>
+          change(conditional, await findRollout(session, flag), { ...options, event }),
+        )
       }),
     )
   }
@@ -104,9 +106,9 @@ function describeGuards({ guards, warnings }: GuardsResponse, isOff: boolean): s
 }
 
 /** Throws CommandError if the flag has no percentages in the environment. */
-async function readGuarded(session: Session, key: string): Promise<Guarded> {
-  const { api, namespace } = session
-  const flag = (await api.request({ method: 'GET', path: pathOf('flags', key), query: { namespace } })) as Flag
+async function findRollout(session: Session, flag: Flag): Promise<Guarded> {
+  const { namespace } = session
+  const { key } = flag
   const environment = await chosenEnvironment(session)
   const rollout = rolloutIn(flag, environment)
   if (rollout) return { flag, environment, rollout }
