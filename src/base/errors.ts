@@ -31,10 +31,17 @@ export const errorCatalogue = {
 
 export type ErrorCode = keyof typeof errorCatalogue
 
+export type IssueCause =
+  | { readonly code: 'REQUIRED' | 'NO_VALUES' | 'WRONG_FORMAT' }
+  | { readonly code: 'WRONG_SUM'; readonly sum: number }
+  | { readonly code: 'TOO_HIGH' | 'TOO_LOW'; readonly limit: number }
+
 /** An issue in the input: its path, such as `rules[0].serve.variation`, and a message. */
 export interface InputIssue {
   readonly path: string
   readonly message: string
+  /** Set for the issues that the dashboard or the command line explains in its own words. */
+  readonly cause?: IssueCause
   /** How far a value exceeds a limit. An edit may lower it. */
   readonly excess?: number
 }
@@ -46,6 +53,10 @@ export interface Progress {
 }
 
 interface ErrorDetails {
+  /** A last sentence that only helps callers of the API, because it names a route, parameter or header. */
+  readonly apiAdvice?: string
+  /** For FLAG_NOT_FOUND. */
+  readonly flagKey?: string
   readonly faults?: readonly InputIssue[]
   readonly retryAfterSeconds?: number
   readonly allow?: readonly string[]
@@ -55,6 +66,9 @@ interface ErrorDetails {
 /** An operating error. `message` is one sentence with the solution and the effect on stored data. */
 export class FlagsError extends Error {
   readonly code: ErrorCode
+  /** The message without its `apiAdvice`, for the dashboard and the command line. */
+  readonly summary: string
+  readonly flagKey: string | undefined
   readonly faults: readonly InputIssue[]
   readonly retryAfterSeconds: number | undefined
   /** Allowed methods, for METHOD_NOT_ALLOWED. */
@@ -64,7 +78,9 @@ export class FlagsError extends Error {
   readonly progress: Progress | undefined
 
   constructor(code: ErrorCode, message: string, more: ErrorDetails = {}) {
-    super(message)
+    super(more.apiAdvice ? `${message} ${more.apiAdvice}` : message)
+    this.summary = message
+    this.flagKey = more.flagKey
     this.name = 'FlagsError'
     this.code = code
     this.faults = more.faults ?? []
@@ -78,11 +94,16 @@ export class FlagsError extends Error {
   }
 }
 
+export function flagNotFound(flagKey: string, apiAdvice?: string): FlagsError {
+  return new FlagsError('FLAG_NOT_FOUND', `There is no flag "${flagKey}".`, { flagKey, apiAdvice })
+}
+
 /** Rejects a document. Lists up to 100 issues. */
 export function rejectionOfDocument(issues: readonly InputIssue[]): FlagsError {
   const listed = issues.slice(0, issuesListedMax)
   const count =
     issues.length === listed.length ? '' : ` The response lists the first ${listed.length} of ${issues.length} errors.`
-  const message = `The document contains errors. Nothing was imported.${count} Correct them. With skipInvalid=true, the import skips invalid flags and segments.`
-  return new FlagsError('INVALID', message, { faults: listed })
+  const message = `The document contains errors. Nothing was imported.${count} Correct them.`
+  const apiAdvice = 'With skipInvalid=true, the import skips invalid flags and segments.'
+  return new FlagsError('INVALID', message, { faults: listed, apiAdvice })
 }

@@ -1,6 +1,5 @@
 import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { printable } from '../base/text/printable.ts'
-import { withoutRequestAdvice } from '../base/text/request-advice.ts'
 import { UsageError } from '../config/option-parser.ts'
 
 /** A command failed. The message is a sentence with a solution. */
@@ -20,10 +19,10 @@ export class RejectedError extends CommandError {
   readonly detail: string
   /** The stable code of the error, such as `VERSION_MISMATCH`. */
   readonly code: string | undefined
+  /** The missing flag, for `FLAG_NOT_FOUND`. */
+  readonly flagKey: string | undefined
 
-  constructor(status: number, message: string, errors: readonly InputIssue[], code?: string) {
-    const detail = withoutRequestAdvice(message)
-    const issues = errors.map((issue) => ({ ...issue, message: withoutRequestAdvice(issue.message) }))
+  constructor(status: number, detail: string, issues: readonly InputIssue[], code?: string, flagKey?: string) {
     // The detail of a single fault contains it.
     const others = issues.filter(({ path, message }) => !(detail.includes(path) && detail.includes(message)))
     super([detail, ...others.map(({ path, message }) => `  ${path}: ${message}`)].map(printable).join('\n'))
@@ -31,6 +30,7 @@ export class RejectedError extends CommandError {
     this.faults = issues
     this.detail = detail
     this.code = code
+    this.flagKey = flagKey
   }
 
   /** Returns the same error with other faults. */

@@ -13,7 +13,11 @@ export const problem = z
     title: z.string(),
     detail: z.string(),
     code: z.enum(Object.keys(errorCatalogue) as [keyof typeof errorCatalogue]),
-    errors: z.array(z.object({ path: z.string(), message: z.string() })).optional(),
+    summary: z.string().optional().describe('`detail` without its advice about routes, parameters and headers'),
+    flagKey: z.string().optional().describe('The missing flag. Only in FLAG_NOT_FOUND'),
+    errors: z
+      .array(z.object({ path: z.string(), message: z.string(), cause: z.looseObject({ code: z.string() }).optional() }))
+      .optional(),
     progress: z
       .object({ received: z.int(), expected: z.int() })
       .optional()

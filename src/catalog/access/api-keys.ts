@@ -148,7 +148,9 @@ export function createApiKeys({ table, collection, secrets }: ApiKeysDeps): ApiK
 
     async revoke(id, options) {
       if (!collection.get(`apikey|${id}`)?.value)
-        throw new FlagsError('NOT_FOUND', `There is no API key with the id "${id}". GET /keys lists them.`)
+        throw new FlagsError('NOT_FOUND', `There is no API key with the id "${id}".`, {
+          apiAdvice: 'GET /keys lists them.',
+        })
       await keys.write(id, null, null, options)
     },
 

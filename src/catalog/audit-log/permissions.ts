@@ -233,8 +233,10 @@ export class Permissions {
     if (outside !== undefined) {
       // The key has not always sent the name, for example with a version from the history.
       const what = environmentOf(outside) === undefined ? 'settings of all environments' : 'another environment'
-      const message = `${own} ${what}. Nothing was changed. Use PATCH with only the properties of your environment.`
-      throw new FlagsError('FORBIDDEN', message)
+      const message = `${own} ${what}. Nothing was changed.`
+      throw new FlagsError('FORBIDDEN', message, {
+        apiAdvice: 'Use PATCH with only the properties of your environment.',
+      })
     }
     const heir = affected().find((name) => !this.seesEnvironment(name))
     if (heir === undefined) return

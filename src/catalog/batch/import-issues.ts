@@ -17,9 +17,10 @@ export class ImportIssues {
   /** Adds an issue. Its path is relative to the flag or segment. */
   add(section: 'flags' | 'segments', index: number, issue: InputIssue): void {
     const origin = this.#options.origins?.[section][index]
-    const { path, message } = issue
+    const { path, message, cause } = issue
     if (origin !== undefined) this.#found.push(translatedIssue(origin, issue))
-    else this.#found.push({ path: path === '' ? `${section}[${index}]` : `${section}[${index}].${path}`, message })
+    else
+      this.#found.push({ path: path === '' ? `${section}[${index}]` : `${section}[${index}].${path}`, message, cause })
   }
 
   /** Throws INVALID if there are issues, unless the import skips invalid definitions. */

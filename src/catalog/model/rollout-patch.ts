@@ -1,4 +1,4 @@
-import { FlagsError } from '../../base/errors.ts'
+import { FlagsError, type IssueCause } from '../../base/errors.ts'
 import { isOnAt, weightsInForce } from '../../evaluation/compile/time/schedule.ts'
 import { patchIn, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { inEnvironment } from '../../evaluation/model/environment-view.ts'
@@ -91,7 +91,7 @@ function serveOf(flag: Flag, request: RolloutRequest, targeting: Targeting, nowM
     const names = Object.keys(flag.variations).filter((name) => name !== targeting.offVariation)
     const unserved = names.filter((name) => !served.some((one) => one.variation === name))
     const advice = unserved.length > 0 ? `. No user gets these yet: ${unserved.join(', ')}` : ''
-    throw invalid('variation', `is required, because the flag has no variation "on"${advice}`)
+    throw invalid('variation', `is required, because the flag has no variation "on"${advice}`, { code: 'REQUIRED' })
   }
   const serve = percentageServe(percentage, Object.keys(flag.variations), targeting, variation)
   if (typeof serve !== 'string') return serve
@@ -132,6 +132,6 @@ function weightsOf(serve: Serve | undefined, nowMs: number): readonly Weight[] {
     : weightsInForce(serve.rollout, nowMs)
 }
 
-function invalid(path: string, message: string): FlagsError {
-  return new FlagsError('INVALID', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message }] })
+function invalid(path: string, message: string, cause?: IssueCause): FlagsError {
+  return new FlagsError('INVALID', `${path} ${message}. Nothing was changed.`, { faults: [{ path, message, cause }] })
 }

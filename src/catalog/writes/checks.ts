@@ -1,4 +1,4 @@
-import type { InputIssue } from '../../base/errors.ts'
+import type { FlagsError, InputIssue } from '../../base/errors.ts'
 import { evaluationStepsMax } from '../../base/limits.ts'
 import {
   checkEdits,
@@ -90,8 +90,8 @@ function* checkPolicies({ changes, policies }: PendingWrite): Iterable<Finding |
 }
 
 /** Returns the faults of an error, or else its message as a fault of the whole definition. */
-export function issuesIn({ faults, message }: { faults: readonly InputIssue[]; message: string }) {
-  return faults.length > 0 ? faults : [{ path: '', message }]
+export function issuesIn({ faults, summary }: FlagsError): readonly InputIssue[] {
+  return faults.length > 0 ? faults : [{ path: '', message: summary }]
 }
 
 /** Keeps a former key a name of its flag, such as against a file from before the rename. */

@@ -57,9 +57,9 @@ export function idOf({ kind, namespace, key }: Pick<ResourceChange, 'kind' | 'na
 }
 
 /** Returns the fault with its path in the document `{flags: {KEY: …}, segments: {KEY: …}}`. */
-export function within(kind: 'flag' | 'segment', key: string, { path, message }: InputIssue): InputIssue {
+export function within(kind: 'flag' | 'segment', key: string, { path, message, cause }: InputIssue): InputIssue {
   const start = joinPath(`${kind}s`, key)
-  return { path: path === '' || path.startsWith('[') ? start + path : `${start}.${path}`, message }
+  return { path: path === '' || path.startsWith('[') ? start + path : `${start}.${path}`, message, cause }
 }
 
 /** Returns the definitions without some flags and segments, given as results of `resourceKey`. */

@@ -18,21 +18,15 @@ export function checkPreconditions(
   expected: Preconditions,
   isExpected = (version: string) => version === expected.ifMatch,
 ): void {
-  const mismatch = mismatchOf(before?.version, expected, isExpected)
-  if (mismatch !== undefined) throw new FlagsError('VERSION_MISMATCH', `The ${kind} "${key}" ${mismatch}`)
-}
-
-/** Names the headers in sentences of their own, which the page and the command line omit. */
-function mismatchOf(
-  version: string | undefined,
-  { ifMatch, ifNoneMatch }: Preconditions,
-  isExpected: (version: string) => boolean,
-): string | undefined {
-  if (ifNoneMatch !== undefined && version !== undefined) return 'already exists. If-None-Match allows only a new one.'
-  if (ifMatch === undefined) return undefined
-  if (version === undefined) return 'does not exist. If-Match requires an existing one.'
-  if (ifMatch === '*' || isExpected(version)) return undefined
-  return `has changed in the meantime. Its version is ${version}, not that of If-Match. Read it again and repeat the change.`
+  const { ifMatch, ifNoneMatch } = expected
+  const mismatch = (state: string, apiAdvice: string) =>
+    new FlagsError('VERSION_MISMATCH', `The ${kind} "${key}" ${state}`, { apiAdvice })
+  if (ifNoneMatch !== undefined && before) throw mismatch('already exists.', 'If-None-Match allows only a new one.')
+  if (ifMatch === undefined) return
+  if (!before) throw mismatch('does not exist.', 'If-Match requires an existing one.')
+  if (ifMatch === '*' || isExpected(before.version)) return
+  const apiAdvice = `Its version is ${before.version}, not that of If-Match.`
+  throw mismatch('has changed in the meantime. Read it again and repeat the change.', apiAdvice)
 }
 
 /**
@@ -49,7 +43,7 @@ export function checkAllPreconditions(
   if (ifMatch === undefined || ifMatch === '*' || targets.some(({ before }) => before?.version === ifMatch)) return
   // The client can have seen changes that this node lacks.
   if (log.hasWrite(stampIn(ifMatch))) return
-  const message = `This node does not have the version ${ifMatch} of If-Match. Nothing was changed. Read the flags again.`
+  const message = `This node does not have the version ${ifMatch}. Nothing was changed. Read the flags again.`
   throw new FlagsError('VERSION_MISMATCH', message)
 }
 

@@ -83,6 +83,6 @@ function quotaError(options: QuotaOptions, changes: readonly RegisterChange[]): 
   const isLimitedByMemory = bytesMax < options.bytesMax
   const remedy = isLimitedByMemory ? 'give the nodes more memory' : 'start the nodes with a larger --ruleset-mb-max'
   const limit = isLimitedByMemory ? `The memory of this node holds ${may}` : `The limit is ${may}`
-  const message = `The ruleset has ${has}. ${limit}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags (GET /reports/stale), or ${remedy}.`
-  return new FlagsError('RULESET_TOO_LARGE', message)
+  const message = `The ruleset has ${has}. ${limit}, of which a tenth is reserved for changes of existing flags. Nothing was stored. Delete unused flags, or ${remedy}.`
+  return new FlagsError('RULESET_TOO_LARGE', message, { apiAdvice: 'GET /reports/stale lists unused flags.' })
 }

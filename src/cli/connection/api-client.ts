@@ -241,25 +241,27 @@ function parseResponse(text: string, url: string): unknown {
 
 /** Converts a problem (RFC 9457) to an error with a solution. */
 function rejectionOf(status: number, text: string, url: string): RejectedError {
-  const { detail = `${url} answered ${status}.`, errors, code } = parseProblem(text)
-  // Nodes of earlier releases lack routes.
+  const { detail = `${url} answered ${status}.`, errors, code, flagKey } = parseProblem(text)
+  // Nodes of earlier releases lack routes, and have no separate code for that.
   if (code === 'METHOD_NOT_ALLOWED' || /\bno such route\b/.test(detail))
     return new RejectedError(status, `${url} does not support this command. Update the node, or correct FLAGS_URL.`, [])
-  return new RejectedError(status, status === 401 ? `${detail} Set FLAGS_API_KEY.` : detail, errors, code)
+  return new RejectedError(status, status === 401 ? `${detail} Set FLAGS_API_KEY.` : detail, errors, code, flagKey)
 }
 
 interface ProblemText {
   readonly detail: string | undefined
   readonly errors: readonly InputIssue[]
   readonly code?: string
+  readonly flagKey?: string
 }
 
 function parseProblem(text: string): ProblemText {
   try {
-    const { detail, errors, code } = parseJson(text) as Record<string, unknown>
+    const { detail, summary = detail, errors, code, flagKey } = parseJson(text) as Record<string, unknown>
     return {
       ...(typeof code === 'string' && { code }),
-      detail: typeof detail === 'string' ? detail : undefined,
+      ...(typeof flagKey === 'string' && { flagKey }),
+      detail: typeof summary === 'string' ? summary : undefined,
       errors: Array.isArray(errors) ? (errors as ProblemText['errors']) : [],
     }
   } catch {

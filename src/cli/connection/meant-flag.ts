@@ -11,7 +11,7 @@ export async function withMeantFlag(
   { api, namespace }: { readonly api: ApiClient; readonly namespace: string | undefined },
 ): Promise<unknown> {
   if (!(error instanceof RejectedError)) return error
-  const [, key] = /^There is no flag "([^"]+)"\./.exec(error.detail) ?? []
+  const key = error.flagKey
   if (key === undefined) return error
   const found = (await api
     .request({ method: 'GET', path: '/search', query: { text: key } })

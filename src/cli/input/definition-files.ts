@@ -144,7 +144,7 @@ async function translated(part: unknown, { file, namespace, warn }: Origin): Pro
     return document
   } catch (error) {
     if (!(error instanceof FlagsError)) throw error
-    throw new RejectedError(400, `${sourceName(file)}: ${error.message}`, error.faults)
+    throw new RejectedError(400, `${sourceName(file)}: ${error.summary}`, error.faults)
   }
 }
 

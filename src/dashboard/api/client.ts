@@ -1,6 +1,5 @@
 import { signal } from '@preact/signals'
 import { parseJson } from '../../base/json/parse-json.ts'
-import { withoutRequestAdvice } from '../../base/text/request-advice.ts'
 import { root } from '../root.ts'
 
 /** Statuses of a node, or of a proxy before it, that is busy or not ready. */
@@ -16,10 +15,10 @@ export class Problem extends Error {
   readonly retryAfterMs: number
 
   constructor(status: number, body: ProblemBody, retryAfterMs = 0) {
-    super(withoutRequestAdvice(body.detail ?? body.title ?? `The node answered ${status}.`))
+    super(body.summary ?? body.detail ?? body.title ?? `The node answered ${status}.`)
     this.status = status
     this.code = body.code ?? ''
-    this.faults = (body.errors ?? []).map(({ path, message }) => ({ path, message: withoutRequestAdvice(message) }))
+    this.faults = body.errors ?? []
     this.retryAfterMs = retryAfterMs
   }
 }
@@ -38,6 +37,7 @@ export interface Issue {
 interface ProblemBody {
   readonly title?: string
   readonly detail?: string
+  readonly summary?: string
   readonly code?: string
   readonly errors?: readonly Issue[]
 }

@@ -16,7 +16,7 @@ export function issueWords(issue: InputIssue): string {
   const { resource = '', key: subject = capitalized(resource), rest } = withoutResource(path)
   const { environment } = withoutEnvironment(rest)
   const name = pathLabel(rest)
-  const said = path.endsWith('.segment') && message.startsWith('must be 1-') ? t.noSegment : translated(message)
+  const said = path.endsWith('.segment') && issue.cause?.code === 'WRONG_FORMAT' ? t.noSegment : translated(issue)
   const part = [name, environment && t.inEnvironment(environment)].filter(Boolean).join(' ')
   const place = [subject, part].filter(Boolean).join(', ')
   return place === '' ? capitalized(said) : `${place}: ${said}`
@@ -34,8 +34,8 @@ export function withWarnings(text: string, warnings: readonly InputIssue[]): str
 }
 
 /** Describes an issue next to its field: `At most 1,000`. */
-export function fieldIssue(message: string): string {
-  return capitalized(translated(message))
+export function fieldIssue(issue: InputIssue): string {
+  return capitalized(translated(issue))
 }
 
 /** Separates the issues that a node reports as one text, such as `rules[0].if.segment refers to …; rules[1] …`. */
@@ -49,11 +49,10 @@ export function issuesIn(text: string): readonly InputIssue[] {
 }
 
 /** Replaces messages about internal values. */
-function translated(message: string): string {
-  const sum = /^must sum to 10000, not (\d+)$/.exec(message)?.[1]
-  if (sum !== undefined) return t.sum(Number(sum) / 100)
-  if (message === 'must name at least one value') return t.noValue
-  const limit = /^must be (at (?:most|least)) (-?[\d.]+)$/.exec(message)
-  if (limit) return `${limit[1]} ${count(Number(limit[2]))}`
+function translated({ message, cause }: InputIssue): string {
+  if (cause?.code === 'WRONG_SUM') return t.sum(cause.sum / 100)
+  if (cause?.code === 'NO_VALUES') return t.noValue
+  if (cause?.code === 'TOO_HIGH') return `at most ${count(cause.limit)}`
+  if (cause?.code === 'TOO_LOW') return `at least ${count(cause.limit)}`
   return message.replaceAll(/\brules\[(\d{1,5})\]/g, (_, index) => t.rule(Number(index) + 1))
 }

@@ -1,4 +1,4 @@
-import type { InputIssue } from '../../base/errors.ts'
+import type { InputIssue, IssueCause } from '../../base/errors.ts'
 import type { Evaluation, EvaluationContext, EvaluationErrorCode, Json } from '../model/model.ts'
 import type { Trace } from './explain/trace.ts'
 
@@ -22,10 +22,12 @@ export class EvaluationError {
 export class CompileError {
   readonly message: string
   readonly within: string
+  readonly cause: IssueCause | undefined
 
-  constructor(message: string, within = '') {
+  constructor(message: string, within = '', cause?: IssueCause) {
     this.message = message
     this.within = within
+    this.cause = cause
   }
 }
 
@@ -123,8 +125,13 @@ export function newCompilation(resolver: Resolver, flagKey = ''): Compilation {
 }
 
 /** Records an issue and returns a replacement that throws PARSE_ERROR when an evaluation reaches it. */
-export function faultyPart(compilation: Compilation, path: string, message: string): () => never {
-  compilation.faults.push({ path, message })
+export function faultyPart(
+  compilation: Compilation,
+  path: string,
+  message: string,
+  cause?: InputIssue['cause'],
+): () => never {
+  compilation.faults.push({ path, message, cause })
   const evaluationError = new EvaluationError(`${path} ${message}`)
   return () => {
     throw evaluationError
@@ -154,7 +161,7 @@ export function compilePart<Part>(compilation: Compilation, path: string, compil
   try {
     return compile()
   } catch (error) {
-    if (error instanceof CompileError) return faultyPart(compilation, path + error.within, error.message)
+    if (error instanceof CompileError) return faultyPart(compilation, path + error.within, error.message, error.cause)
     throw error
   }
 }

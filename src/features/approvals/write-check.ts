@@ -20,8 +20,8 @@ export class ApprovalRequired extends FlagsError {
     )
     const people = approvalsRequired(needed, options.actor)
     const who = people === 1 ? 'another person' : `${people} other people`
-    const message = `The change affects ${[...new Set(places)].join(', ')} and requires the approval of ${who}. Nothing was stored. Repeat the request with ?propose=true to propose it.`
-    super('APPROVAL_REQUIRED', message)
+    const message = `The change affects ${[...new Set(places)].join(', ')} and requires the approval of ${who}. Nothing was stored.`
+    super('APPROVAL_REQUIRED', message, { apiAdvice: 'Repeat the request with ?propose=true to propose it.' })
     this.changes = changes
     this.options = options
   }

@@ -1,4 +1,4 @@
-import { FlagsError } from '../../base/errors.ts'
+import { FlagsError, flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { forEachYielding } from '../../base/pauses/yield-every.ts'
 import { formatInstant } from '../../evaluation/compile/time/instant.ts'
@@ -46,7 +46,7 @@ export function experimentRoute(app: App, { catalog: { ruleset }, tracker, compa
       const { key } = request.params
       const { namespace, environment } = request.query
       const flag = ruleset.flag(namespace, key)
-      if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
+      if (!flag) throw flagNotFound(key)
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
       const measured = request.view.measured(environment, inForce)
@@ -80,7 +80,7 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
     async handler(request, reply) {
       const { namespace, environment } = request.query
       const flag = ruleset.flag(namespace, request.params.key)
-      if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${request.params.key}".`)
+      if (!flag) throw flagNotFound(request.params.key)
       const inForce = ruleset.environment(namespace, environment)
       warnOfEnvironment(reply, meter, request.query, inForce)
       const measured = request.view.measured(environment, inForce)

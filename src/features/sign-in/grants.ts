@@ -80,7 +80,9 @@ export function createGrants(catalog: Pick<Catalog, 'keys' | 'table'>, newId: ()
 
     async remove(id, options) {
       if (!grants.get(id))
-        throw new FlagsError('NOT_FOUND', `There is no grant with the id "${id}". GET /grants lists them.`)
+        throw new FlagsError('NOT_FOUND', `There is no grant with the id "${id}".`, {
+          apiAdvice: 'GET /grants lists them.',
+        })
       await grants.write(id, null, null, options)
     },
 

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { FlagsError } from '../../base/errors.ts'
+import { flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { countOf } from '../../counters/metering/anonymous-count.ts'
 import { rulesetFor } from '../../http/access/ruleset-for.ts'
@@ -36,7 +36,7 @@ export function unleashFrontendRoutes(app: App, deps: ClientServices): void {
       const flag = ruleset.find(scope.namespace, scope.environment, name)
       if (!flag) {
         meter.countMissing({ ...scope, key: name })
-        throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${name}".`)
+        throw flagNotFound(name)
       }
       const context = contextIn(toClientRequest(request))
       const nowMs = nodeTime.wallMs()

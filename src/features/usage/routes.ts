@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { z } from 'zod'
-import { FlagsError } from '../../base/errors.ts'
+import { FlagsError, flagNotFound } from '../../base/errors.ts'
 import { nodeTime } from '../../base/node-time.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
@@ -105,7 +105,7 @@ function flagUsageRoute(app: App, { catalog: { ruleset }, meter, usage }: UsageD
         throw new FlagsError('INVALID', 'The period is empty.', {
           faults: [{ path: 'from', message: 'must be before `to`, which is the current time by default' }],
         })
-      if (!ruleset.flag(namespace, flag)) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${flag}".`)
+      if (!ruleset.flag(namespace, flag)) throw flagNotFound(flag)
       const { environment } = request.query
       if (environment !== undefined)
         warnOfEnvironment(reply, meter, { namespace, environment }, ruleset.environment(namespace, environment))

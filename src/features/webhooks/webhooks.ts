@@ -133,7 +133,9 @@ export function createWebhooks({ catalog, secrets, allowPrivate }: WebhooksDeps)
 }
 
 export function noWebhook(id: string): FlagsError {
-  return new FlagsError('NOT_FOUND', `There is no webhook with the id "${id}". GET /hooks lists them.`)
+  return new FlagsError('NOT_FOUND', `There is no webhook with the id "${id}".`, {
+    apiAdvice: 'GET /hooks lists them.',
+  })
 }
 
 /** Hides path and query. The URL of a chat webhook is a credential. */

@@ -190,6 +190,6 @@ export function reportMissingFlag(
 export function missingFlagProblem(key: string, headers: ClientResponse['headers']): ClientResponse {
   headers['content-type'] = problemMediaType
   // The stack of an error would take longer than the rest of the request.
-  const problem = problemOf({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), faults: [] })
+  const problem = problemOf({ code: 'FLAG_NOT_FOUND', message: missingFlagText(key), flagKey: key, faults: [] })
   return { status: 404, json: JSON.stringify(problem), headers }
 }

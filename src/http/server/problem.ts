@@ -5,7 +5,11 @@ export interface Problem {
   readonly status: number
   readonly title: string
   readonly detail: string
+  /** `detail` without its advice about routes, parameters and headers. Absent if it has none. */
+  readonly summary?: string
   readonly code: ErrorCode
+  /** Only for FLAG_NOT_FOUND. */
+  readonly flagKey?: string
   readonly errors?: readonly InputIssue[]
   /** Only for NOT_READY, while the node receives its first flags. */
   readonly progress?: Progress
@@ -16,7 +20,8 @@ export interface Problem {
 export const problemMediaType = 'application/problem+json; charset=utf-8'
 
 export function problemOf(
-  error: Pick<FlagsError, 'code' | 'message' | 'faults'> & Partial<Pick<FlagsError, 'progress'>>,
+  error: Pick<FlagsError, 'code' | 'message' | 'faults'> &
+    Partial<Pick<FlagsError, 'progress' | 'summary' | 'flagKey'>>,
   requestId?: string,
 ): Problem {
   const { status, title } = errorCatalogue[error.code]
@@ -24,8 +29,12 @@ export function problemOf(
     status,
     title,
     detail: error.message,
+    ...(error.summary && error.summary !== error.message && { summary: error.summary }),
     code: error.code,
-    ...(error.faults.length > 0 && { errors: error.faults.map(({ path, message }) => ({ path, message })) }),
+    ...(error.flagKey && { flagKey: error.flagKey }),
+    ...(error.faults.length > 0 && {
+      errors: error.faults.map(({ path, message, cause }) => ({ path, message, cause })),
+    }),
     ...(error.progress && { progress: error.progress }),
     ...(requestId !== undefined && { requestId }),
   }

@@ -3,16 +3,16 @@ import { issuesIn, issueWords } from '../../../src/dashboard/changes/issue-words
 
 test('issues of a flag appear in the words of the page, without paths and basis points', () => {
   const path = 'environments["eu.prod"].rules[1].serve.rollout.weights'
-  expect(issueWords({ path, message: 'must sum to 10000, not 14000' })).toBe(
+  expect(issueWords({ path, message: 'must sum to 10000, not 14000', cause: { code: 'WRONG_SUM', sum: 14_000 } })).toBe(
     'Rule 2 in eu.prod: the percentages add up to 140%. Remove 40%.',
   )
-  expect(issueWords({ path: 'rules[0].if.values', message: 'must name at least one value' })).toBe(
+  expect(issueWords({ path: 'rules[0].if.values', message: 'must name at least one value', cause: { code: 'NO_VALUES' } })).toBe(
     'Rule 1: enter at least one value',
   )
   expect(issueWords({ path: 'fallthrough.variation', message: 'names the variation "x"' })).toBe(
     'Everyone else: names the variation "x"',
   )
-  expect(issueWords({ path: 'variations.normal.perMinute', message: 'must be at most 1000' })).toBe(
+  expect(issueWords({ path: 'variations.normal.perMinute', message: 'must be at most 1000', cause: { code: 'TOO_HIGH', limit: 1_000 } })).toBe(
     'Variation normal.perMinute: at most 1,000',
   )
   expect(issueWords({ path: 'variations', message: 'must have at least 1' })).toBe('Variations: must have at least 1')
@@ -24,7 +24,7 @@ test('issues of a flag appear in the words of the page, without paths and basis 
     'shop, Everyone else in qa: is missing',
   )
   expect(issueWords({ path: '', message: 'there is no flag a' })).toBe('There is no flag a')
-  expect(issueWords({ path: 'rules[0].if.segment', message: 'must be 1-128 characters of letters' })).toBe(
+  expect(issueWords({ path: 'rules[0].if.segment', message: 'must be 1-128 characters of letters', cause: { code: 'WRONG_FORMAT' } })).toBe(
     'Rule 1: enter the key of a segment',
   )
 })

@@ -85,6 +85,6 @@ function named(error: unknown, document: ImportDocument, isPartial = false): unk
     const { key } = (document[section as keyof ImportDocument]?.[Number(index)] ?? {}) as { readonly key?: string }
     return { path: key === undefined ? path : `${section}.${key}${rest}`, message }
   })
-  const detail = isPartial ? error.detail.replace('Nothing was', 'Nothing else was') : error.detail
+  const detail = isPartial ? `The next import failed, and the earlier ones remain. ${error.detail}` : error.detail
   return new RejectedError(error.status, detail, issues, error.code)
 }

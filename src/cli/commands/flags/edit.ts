@@ -1,6 +1,5 @@
 import { type Command, Option } from 'commander'
 import { describeShares, percentText, subjectsText } from '../../../authoring/description/settings-text.ts'
-import type { InputIssue } from '../../../base/errors.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { printable } from '../../../base/text/printable.ts'
 import { UsageError } from '../../../config/option-parser.ts'
@@ -105,10 +104,12 @@ function rolloutText(flag: FlagDefinition, environment = 'default', at?: string)
 
 /** Names the option for a missing variation. Nodes of 0.3.0 and earlier accept only one percentage, and no time. */
 function explainRejection(error: unknown): never {
-  if (error instanceof RejectedError && error.detail.startsWith('variation is required'))
-    throw new CommandError(`--${error.message}`)
-  const isUnknown = ({ path, message }: InputIssue) => /^(at|weights)$/.test(path) && /not a known/.test(message)
-  if (!(error instanceof RejectedError && error.faults.some(isUnknown))) throw error
+  if (!(error instanceof RejectedError)) throw error
+  const missing = error.faults.find(({ cause }) => cause?.code === 'REQUIRED')
+  if (missing) throw new CommandError(`--${missing.path} ${missing.message}. Nothing was changed.`)
+  // The command has already checked the shape of both, so only a node that does not know them finds it wrong.
+  const isUnknown = error.code === 'MALFORMED' && error.faults.some(({ path }) => path === 'at' || path === 'weights')
+  if (!isUnknown) throw error
   throw new CommandError('The node accepts neither --at nor several percentages. Update it.')
 }
 

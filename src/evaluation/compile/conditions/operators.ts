@@ -74,7 +74,9 @@ export function readsClock(op: Operator, values: readonly Json[]): boolean {
 // --- number of values
 
 export function some(compile: Compile): Compile {
-  return checked((values) => (values.length === 0 ? 'must name at least one value' : ''), compile)
+  return checked((values) => (values.length === 0 ? 'must name at least one value' : ''), compile, {
+    code: 'NO_VALUES',
+  })
 }
 
 function exactly(count: number, compile: Compile): Compile {
@@ -85,10 +87,14 @@ function none(compile: Compile): Compile {
   return checked((values) => (values.length > 0 ? 'takes no values' : ''), compile)
 }
 
-function checked(issueOf: (values: readonly Json[]) => string, compile: Compile): Compile {
+function checked(
+  issueOf: (values: readonly Json[]) => string,
+  compile: Compile,
+  cause?: CompileError['cause'],
+): Compile {
   return (values, caseInsensitive) => {
     const issue = issueOf(values)
-    if (issue !== '') throw new CompileError(issue, '.values')
+    if (issue !== '') throw new CompileError(issue, '.values', cause)
     return compile(values, caseInsensitive)
   }
 }

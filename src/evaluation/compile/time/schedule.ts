@@ -56,7 +56,8 @@ function compileAllocation<Share>(
     return sum
   })
   const hint = sum === 100 ? ': the weight of 25 % is 2500' : ''
-  if (sum !== bucketsCount) throw new CompileError(`must sum to ${bucketsCount}, not ${sum}${hint}`, path)
+  if (sum !== bucketsCount)
+    throw new CompileError(`must sum to ${bucketsCount}, not ${sum}${hint}`, path, { code: 'WRONG_SUM', sum })
   return { fromMs, ends, shares: weights.map((weight, index) => compileShare(weight, `${path}[${index}]`)) }
 }
 

@@ -26,6 +26,6 @@ function affix(holds: (text: string, part: string) => boolean): Compile {
 }
 
 function needed<Value>(values: Value[]): Value[] {
-  if (values.length === 0) throw new CompileError('must name at least one value', '.values')
+  if (values.length === 0) throw new CompileError('must name at least one value', '.values', { code: 'NO_VALUES' })
   return values
 }

@@ -81,6 +81,8 @@ export function differences(schema: JsonSchema, value: Json, path: string): Inpu
   const { anyOf, oneOf, allOf = [], not } = schema
   const message = scalarIssue(schema, value)
   if (message !== undefined) return [{ path, message }]
+  const ofNumber = typeof value === 'number' && numberIssue(schema, value)
+  if (ofNumber) return [{ path, ...ofNumber }]
   return [
     ...allOf.flatMap((other) => differences(other, value, path)),
     ...(anyOf ? choiceIssues(anyOf, value, path) : []),
@@ -106,7 +108,6 @@ function scalarIssue(schema: Keywords, value: Json): string | undefined {
   const allowed = schema.const === undefined ? schema.enum : [schema.const]
   if (allowed && !allowed.some((one) => sameJson(one, value)))
     return `must be ${allowed.map((one) => JSON.stringify(one)).join(' or ')}`.slice(0, 200)
-  if (typeof value === 'number') return numberIssue(schema, value)
   if (typeof value !== 'string') return undefined
   const known = format === undefined ? undefined : z.fromJSONSchema({ type: 'string', format })
   if (known && !known.safeParse(value).success) return `must have the format ${format}`
@@ -120,15 +121,19 @@ function isOfType(value: Json, type: z.infer<typeof types>): boolean {
   return type === 'object' ? isObject(value) : typeof value === type
 }
 
-function numberIssue(schema: Keywords, value: number): string | undefined {
+function numberIssue(schema: Keywords, value: number): Omit<InputIssue, 'path'> | undefined {
   const { minimum, maximum, exclusiveMinimum, exclusiveMaximum, multipleOf } = schema
-  if (minimum !== undefined && value < minimum) return `must be at least ${minimum}`
-  if (maximum !== undefined && value > maximum) return `must be at most ${maximum}`
-  if (exclusiveMinimum !== undefined && value <= exclusiveMinimum) return `must be more than ${exclusiveMinimum}`
-  if (exclusiveMaximum !== undefined && value >= exclusiveMaximum) return `must be less than ${exclusiveMaximum}`
+  if (minimum !== undefined && value < minimum)
+    return { message: `must be at least ${minimum}`, cause: { code: 'TOO_LOW', limit: minimum } }
+  if (maximum !== undefined && value > maximum)
+    return { message: `must be at most ${maximum}`, cause: { code: 'TOO_HIGH', limit: maximum } }
+  if (exclusiveMinimum !== undefined && value <= exclusiveMinimum)
+    return { message: `must be more than ${exclusiveMinimum}` }
+  if (exclusiveMaximum !== undefined && value >= exclusiveMaximum)
+    return { message: `must be less than ${exclusiveMaximum}` }
   // Without rounding errors: 0.3 is a multiple of 0.1.
   const isMultiple = multipleOf === undefined || Number.isInteger(Number((value / multipleOf).toPrecision(15)))
-  return isMultiple ? undefined : `must be a multiple of ${multipleOf}`
+  return isMultiple ? undefined : { message: `must be a multiple of ${multipleOf}` }
 }
 
 function countIssue(size: number, [min = 0, max = size]: readonly (number | undefined)[], what: string) {

@@ -44,7 +44,16 @@ function flatten(issue: Issue, prefix: readonly PropertyKey[]): InputIssue[] {
   }
   if (issue.code === 'invalid_format' && issue.format === 'datetime')
     return [{ path: pathText(path), message: 'must be a date with time and zone, such as 2027-01-31T00:00:00Z' }]
-  return [{ path: pathText(path), message: worded(issue.message) }]
+  return [{ path: pathText(path), message: worded(issue.message), cause: causeOf(issue) }]
+}
+
+function causeOf(issue: Issue): InputIssue['cause'] {
+  if (issue.code === 'invalid_format') return { code: 'WRONG_FORMAT' }
+  if ((issue.code !== 'too_big' && issue.code !== 'too_small') || issue.origin !== 'number' || !issue.inclusive)
+    return undefined
+  return issue.code === 'too_big'
+    ? { code: 'TOO_HIGH', limit: Number(issue.maximum) }
+    : { code: 'TOO_LOW', limit: Number(issue.minimum) }
 }
 
 /** With more or longer unknown names, a request would cost too much time. */

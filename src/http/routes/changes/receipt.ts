@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { FlagsError } from '../../../base/errors.ts'
+import { flagNotFound } from '../../../base/errors.ts'
 import { clientsNamedMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
@@ -86,7 +86,7 @@ export function receiptRoute(
       addWarning(reply, earlierMembersWarning(node, 'receipts'))
       const version =
         asked ?? catalog.flags.get(namespace, key)?.version ?? catalog.flags.history(namespace, key, 1)[0]?.version
-      if (version === undefined) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
+      if (version === undefined) throw flagNotFound(key)
       // Other environments inherit from `default`.
       const question = { key, namespace, version, ...(environment !== 'default' && { environment }) }
       const others = otherNodes(node)

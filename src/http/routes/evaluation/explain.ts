@@ -1,4 +1,4 @@
-import { FlagsError } from '../../../base/errors.ts'
+import { flagNotFound } from '../../../base/errors.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { EvaluationMeter } from '../../../counters/metering/evaluation-meter.ts'
@@ -48,7 +48,7 @@ export function explainRoute(app: App, { catalog, meter }: { catalog: Catalog; m
       reply.header('flags-version', catalog.root())
       addWarning(reply, warning, pastWarning(catalog.log, atMs))
       const compiled = rules.find(namespace, environment, key)
-      if (!compiled) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
+      if (!compiled) throw flagNotFound(key)
       warnOfEnvironment(reply, meter, scope, compiled.environment)
       const response = responseOf(compiled, context, { nowMs: atMs ?? nodeTime.wallMs(), explain: true })
       const { steps, ...result } = withDefault(response, undefined)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { FlagsError } from '../../../base/errors.ts'
+import { flagNotFound } from '../../../base/errors.ts'
 import { pageFlagsMax } from '../../../base/limits.ts'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
@@ -116,7 +116,7 @@ function flagsWith(words: string, flags: readonly Flag[]): readonly Flag[] {
 
 function existing(catalog: Catalog, namespace: string, key: string): Flag {
   const flag = catalog.flags.get(namespace, key)
-  if (!flag) throw new FlagsError('FLAG_NOT_FOUND', `There is no flag "${key}".`)
+  if (!flag) throw flagNotFound(key)
   return flag
 }
 

@@ -136,7 +136,7 @@ function Field({ path, name, schema, isRequired, value, onChange }: FieldProps) 
           onChange={(next) => onChange(next === '' ? undefined : readValue(next, type))}
         />
       )}
-      {issue && <small class="bad-t">{fieldIssue(issue.message)}</small>}
+      {issue && <small class="bad-t">{fieldIssue(issue)}</small>}
     </label>
   )
 }
