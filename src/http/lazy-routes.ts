@@ -22,7 +22,7 @@ export class LazyRoutes {
   }
 
   /** Passes on every request for which `app` has no route. Closes the complete API with `app`. */
-  follow(app: App): void {
+  follow(app: App, beforePassing: (request: FastifyRequest) => void): void {
     const pass = async ({ raw, originalUrl }: FastifyRequest, reply: FastifyReply) => {
       this.#creating ??= this.#create()
       const complete = await this.#creating
@@ -34,8 +34,9 @@ export class LazyRoutes {
     }
     // A hook runs before Fastify reads the body.
     app.addHook('onRequest', (request, reply, done) => {
-      if (request.is404) pass(request, reply).catch(done)
-      else done()
+      if (!request.is404) return done()
+      beforePassing(request)
+      pass(request, reply).catch(done)
     })
     app.addHook('preClose', async () => (await this.#creating)?.close())
   }

@@ -32,12 +32,18 @@ declare module 'fastify' {
 
 const missedTurnWarning = `other writes took more than ${turnWaitMs / 1_000} s, so this one ran at the same time: check that the change is still in effect`
 
+/** By the raw request, which stays the same if it has to wait for the complete API. */
+const arrivals = new WeakMap<FastifyRequest['raw'], Arrival>()
+
+export function noteArrival({ raw }: FastifyRequest, catalog: Pick<Catalog, 'arrive'>): void {
+  arrivals.set(raw, catalog.arrive())
+}
+
 /** Adds `reply.runWrite`, through which all routes write. Covers the routes that are registered later. */
 export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>): void {
-  const arrivals = new WeakMap<FastifyRequest, Arrival>()
   const arrive: onRequestHookHandler = (request, _reply, done) => {
     // A caller that waits for a version has already seen the stops that come with it, so it arrives after that wait.
-    if (!arrivals.has(request) || request.headers['flags-min-version']) arrivals.set(request, catalog.arrive())
+    if (!arrivals.has(request.raw) || request.headers['flags-min-version']) noteArrival(request, catalog)
     done()
   }
 
@@ -51,7 +57,7 @@ export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>
     Result,
   >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
     const { request } = this
-    return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request) }, async (options) => {
+    return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request.raw) }, async (options) => {
       // The key can have been revoked, or its rights changed, while the write was waiting.
       request.checkAccessAgain?.()
       const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
