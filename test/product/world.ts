@@ -45,10 +45,10 @@ const startMs = Date.UTC(2031, 2, 3, 10)
 const retention = rulesRetention({ sha256: secrets.sha256 })
 
 /** Starts an empty node. Replaces `Date` until `close`. */
-export async function createWorld(): Promise<World> {
+export async function createWorld(deps: Parameters<typeof createNewTestbed>[1] = {}): Promise<World> {
   vi.setSystemTime(startMs)
   const settings = { adminKey, signIn, meshKeyring: signInMeshKeyring, rateLimitPerMinute: 0 }
-  const bed = await createNewTestbed(settings, {}, () => undefined)
+  const bed = await createNewTestbed(settings, deps, () => undefined)
   await bed.app.listen({ host: '127.0.0.1', port: 0 })
   const url = `http://127.0.0.1:${(bed.app.server.address() as AddressInfo).port}`
   const folder = mkdtempSync(join(tmpdir(), 'flags-product-'))
