@@ -5,7 +5,7 @@ test.each([
   ['tag old --add MARK', 'mark-N'],
   ['tag old other --add MARK', 'mark-N'],
   ['off old --at MARK', '2099-01-0NT00:00:00Z'],
-  ['rule add old --if plan=pro --serve on --id MARK', 'mark-N'],
+  ['rule add old --if {"attribute":"plan","op":"in","values":["pro"]} --serve on --id MARK', 'mark-N'],
   ['target old MARK --serve on', 'mark-N'],
   ['guards add old --event MARK', 'mark-N'],
 ])('parallel runs of "%s" on a former key all take effect', async (command, pattern) => {

@@ -147,7 +147,7 @@ test('a large import that is interrupted says what the mesh has, and how to cont
   expect(err).toContain('It takes 2, each of which writes all or nothing.')
   expect(err).toContain('Import 1 of 2 is complete. To undo it: flags-mesh undo version-1')
   expect(err).toContain('The mesh has 20000 of the 20001 flags and segments.')
-  expect(err).toContain('Nothing else was imported.')
+  expect(err).toContain('The next import failed, and the earlier ones remain.')
 })
 
 test('the dry run of a large import counts each flag once, and says that it takes several writes', async () => {

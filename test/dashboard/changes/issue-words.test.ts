@@ -6,15 +6,19 @@ test('issues of a flag appear in the words of the page, without paths and basis 
   expect(issueWords({ path, message: 'must sum to 10000, not 14000', cause: { code: 'WRONG_SUM', sum: 14_000 } })).toBe(
     'Rule 2 in eu.prod: the percentages add up to 140%. Remove 40%.',
   )
-  expect(issueWords({ path: 'rules[0].if.values', message: 'must name at least one value', cause: { code: 'NO_VALUES' } })).toBe(
-    'Rule 1: enter at least one value',
-  )
+  expect(
+    issueWords({ path: 'rules[0].if.values', message: 'must name at least one value', cause: { code: 'NO_VALUES' } }),
+  ).toBe('Rule 1: enter at least one value')
   expect(issueWords({ path: 'fallthrough.variation', message: 'names the variation "x"' })).toBe(
     'Everyone else: names the variation "x"',
   )
-  expect(issueWords({ path: 'variations.normal.perMinute', message: 'must be at most 1000', cause: { code: 'TOO_HIGH', limit: 1_000 } })).toBe(
-    'Variation normal.perMinute: at most 1,000',
-  )
+  expect(
+    issueWords({
+      path: 'variations.normal.perMinute',
+      message: 'must be at most 1000',
+      cause: { code: 'TOO_HIGH', limit: 1_000 },
+    }),
+  ).toBe('Variation normal.perMinute: at most 1,000')
   expect(issueWords({ path: 'variations', message: 'must have at least 1' })).toBe('Variations: must have at least 1')
   expect(issueWords({ path: 'flags[2].rules[0]', message: 'has no effect: rules[1] is the same' })).toBe(
     'Flag 3 of the file, Rule 1: has no effect: Rule 2 is the same',
@@ -24,9 +28,13 @@ test('issues of a flag appear in the words of the page, without paths and basis 
     'shop, Everyone else in qa: is missing',
   )
   expect(issueWords({ path: '', message: 'there is no flag a' })).toBe('There is no flag a')
-  expect(issueWords({ path: 'rules[0].if.segment', message: 'must be 1-128 characters of letters', cause: { code: 'WRONG_FORMAT' } })).toBe(
-    'Rule 1: enter the key of a segment',
-  )
+  expect(
+    issueWords({
+      path: 'rules[0].if.segment',
+      message: 'must be 1-128 characters of letters',
+      cause: { code: 'WRONG_FORMAT' },
+    }),
+  ).toBe('Rule 1: enter the key of a segment')
 })
 
 test('the issues of an evaluation appear in the words of the page', () => {

@@ -17,7 +17,10 @@ test.each([
   [{ code: 'NO_VALUES' }, ruleIf({ attribute: 'plan', op: 'in', values: [] })],
   [{ code: 'WRONG_FORMAT' }, ruleIf({ segment: '' })],
   [{ code: 'TOO_HIGH', limit: 100 }, { rolloutPercentage: 101 }],
-  [{ code: 'TOO_LOW', limit: 5 }, { type: 'number', variations: { on: 1, off: 5 }, schema: { minimum: 5 } }],
+  [
+    { code: 'TOO_LOW', limit: 5 },
+    { type: 'number', variations: { on: 1, off: 5 }, schema: { minimum: 5 } },
+  ],
 ])('every kind of write reports the cause %j', async (cause, patch) => {
   const { send } = await createTestbed()
   await send('POST', '/flags', { key: 'a' })

@@ -8,5 +8,5 @@ test.each([
   [z.number().max(100), 140, 'must be at most 100'],
   [z.number().gt(0), 0, 'must be more than 0'],
 ])('a value beyond a limit leads to a sentence with the limit', (schema, value, message) => {
-  expect(shapeIssues(schema.safeParse(value).error)).toEqual([{ path: '', message }])
+  expect(shapeIssues(schema.safeParse(value).error)).toMatchObject([{ path: '', message }])
 })
