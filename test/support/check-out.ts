@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 
 const root = join(import.meta.dirname, '../..')
@@ -35,10 +35,10 @@ export function checkOut(revision: string): string {
 function installPackages(folder: string): void {
   // `npm ci` rejects the lock file of the first release, in which an override has a range.
   execFileSync('npm', ['install', '--omit=dev', '--omit=optional', '--ignore-scripts'], { cwd: folder })
-  // Imports find our development packages further up, but the build scripts run these two by path.
-  for (const tool of ['node_modules/vite', 'node_modules/.bin/tsc']) {
-    const link = join(folder, tool)
-    if (!existsSync(link)) symlinkSync(relative(dirname(link), join(root, tool)), link)
+  // Imports find our development packages further up, but the build scripts look for tools and licenses by path.
+  for (const path of globSync(['node_modules/{*,@*/*}', 'node_modules/.bin/tsc'], { cwd: root }).sort()) {
+    const link = join(folder, path)
+    if (!existsSync(link)) symlinkSync(relative(dirname(link), join(root, path)), link)
   }
 }
 
