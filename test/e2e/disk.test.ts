@@ -94,46 +94,48 @@ async function startStalling(cluster: string): Promise<{ readonly node: NodeProc
   return { node, stallFile }
 }
 
-test('writes to a disk that does not respond return 503, and take effect once on all nodes when it does', async () => {
+test('writes to a disk that does not respond return 503, and say truthfully whether they can still take effect', async () => {
   const cluster = uniqueCluster()
   const [{ node, stallFile }, peer] = await Promise.all([
     startStalling(cluster),
     startNode({ dataDir: makeDirectory(), cluster }),
   ])
-  const created = await ask(node, 'POST', '/flags', { key: 'held', enabled: true })
+  await ask(node, 'POST', '/flags', { key: 'held', enabled: true })
+  const created = await ask(node, 'POST', '/flags', { key: 'stopped', enabled: true })
   await convergence([node, peer])
   const load = startEvaluations([node, peer], 'held')
   writeFileSync(stallFile, '')
   // The node has not detected the fault yet.
-  const early = await Promise.all([
-    ask(node, 'POST', '/flags', { key: 'late' }),
-    ask(node, 'POST', '/flags?ack=all', { key: 'acknowledged' }),
-    ask(node, 'PATCH', '/flags/held', { description: 'late' }),
-    ask(node, 'POST', '/segments', { key: 'late' }),
-    ask(node, 'POST', '/import', { flags: [{ key: 'imported' }], segments: [] }),
-    ask(node, 'POST', '/keys', { name: 'late', role: 'read' }),
+  const [switchOff, ...queued] = await Promise.all([
+    ask(node, 'PATCH', '/flags/stopped', { enabled: false }),
+    ask(node, 'POST', '/flags', { key: 'late-0' }),
+    ask(node, 'POST', '/flags?ack=all', { key: 'late-1' }),
+    ask(node, 'POST', '/import', { flags: [{ key: 'late-2' }], segments: [] }),
   ])
-  expect(early).toMatchObject(early.map(() => ({ status: 503, body: { code: 'WRITE_UNCONFIRMED' } })))
-  // The log does not call them rejected.
-  await until('the log has all', async () =>
-    node.log.filter(({ msg }) => msg === 'write unconfirmed').length === early.length ? true : null,
-  )
+  const unconfirmed = { status: 503, body: { code: 'WRITE_UNCONFIRMED' } }
   const rejected = { status: 503, body: { code: 'STORAGE_UNAVAILABLE' } }
-  expect(await ask(node, 'POST', '/flags', { key: 'late' })).toMatchObject(rejected)
+  // Only the switch-off and the first write in the queue reach the disk.
+  const first = queued.findIndex((response) => response?.body.code === 'WRITE_UNCONFIRMED')
+  expect([switchOff, queued[first]]).toMatchObject([unconfirmed, unconfirmed])
+  expect(queued.toSpliced(first, 1)).toMatchObject([rejected, rejected])
+  const late = `late-${first}`
+  await until('the log has both', async () =>
+    node.log.filter(({ msg }) => msg === 'write unconfirmed').length === 2 ? true : null,
+  )
+  expect(await ask(node, 'POST', '/flags', { key: late })).toMatchObject(rejected)
   // Would change nothing yet, but the pending write could still take effect afterwards.
   expect(await ask(node, 'PATCH', '/flags/held', { enabled: true })).toMatchObject(rejected)
   expect((await ask(node, 'GET', '/health/ready'))?.status).toBe(200)
 
   rmSync(stallFile)
   await until('the disk responds', async () => ((await ask(node, 'GET', '/health'))?.status === 200 ? true : null))
-  await until('the write is visible', async () => ((await flagKeysOf(node)).has('late') ? true : null))
-  expect(await ask(node, 'POST', '/flags', { key: 'late' })).toMatchObject({ status: 409 })
-  // The pending writes take their turns in any order.
-  await expect.poll(() => flagKeysOf(peer)).toEqual(new Set(['held', 'late', 'acknowledged', 'imported']))
-  await expect.poll(async () => (await ask(peer, 'GET', '/flags/held'))?.body.description).toBe('late')
+  await until('the write is visible', async () => ((await flagKeysOf(node)).has(late) ? true : null))
+  expect(await ask(node, 'POST', '/flags', { key: late })).toMatchObject({ status: 409 })
+  await expect.poll(() => flagKeysOf(peer)).toEqual(new Set(['held', 'stopped', late]))
+  await expect.poll(async () => (await ask(peer, 'GET', '/flags/stopped'))?.body.enabled).toBe(false)
   await convergence([node, peer])
   for (const one of [node, peer]) {
-    const history = await ask(one, 'GET', '/flags/held/history')
+    const history = await ask(one, 'GET', '/flags/stopped/history')
     expect(history?.body.versions).toMatchObject([{ change: 'updated' }, { version: created?.body.version }])
   }
   expect((await load.stop()).failures).toEqual([])

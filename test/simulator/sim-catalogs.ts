@@ -72,10 +72,15 @@ export class SimCatalogs {
   }
 }
 
-/** Runs the simulation, and then the catalogs, whose promises settle between its steps. */
+/** Each `await` of a write costs up to one step, so long steps would clog the write queue. */
+const stepMs = 5
+
+/** Runs the simulation and the catalogs, whose promises settle between its steps. */
 export async function advance(simulation: Simulation, ms: number): Promise<void> {
-  simulation.run(ms)
-  await new Promise((resolve) => setImmediate(resolve))
+  for (let atMs = 0; atMs < ms; atMs += stepMs) {
+    simulation.run(Math.min(stepMs, ms - atMs))
+    await new Promise((resolve) => setImmediate(resolve))
+  }
 }
 
 /** Runs the simulation until the promise is settled. */

@@ -52,8 +52,8 @@ test('a guard that cannot store its change logs the reason and tries again', asy
 
 test('a guard logs an error, unless another node or a user has changed the flag', async () => {
   const loggerFor = (code: ErrorCode) => {
-    const flags = { patch: () => Promise.reject(new FlagsError(code, 'rejected')) }
-    return startFired({ flags } as unknown as CatalogCore, { namespace: 'default', key: 'risky', version: '1' })
+    const write = () => Promise.reject(new FlagsError(code, 'rejected'))
+    return startFired({ write } as unknown as CatalogCore, { namespace: 'default', key: 'risky', version: '1' })
   }
   const [changed, full] = [loggerFor('VERSION_MISMATCH'), loggerFor('RULESET_TOO_LARGE')]
   const newer = 'rollout not changed, because the flag has a newer version'
