@@ -12,6 +12,7 @@ const programs = new Map([
   ['half-load', 'bench/half-load.ts'],
   ['peers', 'bench/peers.ts'],
   ['writes', 'bench/writes.ts'],
+  ['write-queue', 'bench/write-queue.ts'],
   ['turns', 'bench/turns.ts'],
   ['start', 'bench/start.ts'],
   ['artifacts', 'bench/artifacts.ts'],
@@ -32,7 +33,18 @@ const programs = new Map([
   ['chaos', 'scripts/chaos/main.ts'],
 ])
 /** Benchmarks that need root, other programs or much memory, and therefore run only by name. */
-const demanding = ['peers', 'turns', 'small', 'growth', 'page', 'languages', 'scale', 'scale-membership', 'chaos']
+const demanding = [
+  'peers',
+  'write-queue',
+  'turns',
+  'small',
+  'growth',
+  'page',
+  'languages',
+  'scale',
+  'scale-membership',
+  'chaos',
+]
 /** Benchmarks that support `--compare`. */
 const comparing = ['shapes', 'small']
 const usual = [...programs.keys()].filter((name) => !demanding.includes(name))

@@ -15,6 +15,9 @@ import { generator, load, type Question } from './support/wrk.ts'
  * rounds. `node bench/writes.ts [--rounds 5] [--seconds 3]`
  */
 
+// With autocannon, all connections send the same requests, so only one of them would change anything.
+if (generator !== 'wrk') throw new Error('This benchmark needs wrk. Install it and try again.')
+
 let loads = 0
 
 /**

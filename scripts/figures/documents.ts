@@ -12,6 +12,7 @@ import { shapesTable, sizesTable } from './shapes.ts'
 import { smallTable, wearTable } from './small.ts'
 import { testedClientsTable } from './tested-clients.ts'
 import { turnsTable } from './turns.ts'
+import { importWaitTable, writeRateTable } from './write-queue.ts'
 
 /** The generated texts in documents. Each stands between the comments with its name. */
 export const documents: readonly { readonly path: string; readonly name: string; readonly text: () => string }[] = [
@@ -20,6 +21,8 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'in process', text: inProcessTable },
   { path: 'docs/reference/performance.md', name: 'mesh times', text: meshTimesTable },
   { path: 'docs/reference/performance.md', name: 'turns', text: turnsTable },
+  { path: 'docs/reference/performance.md', name: 'write rate', text: writeRateTable },
+  { path: 'docs/reference/performance.md', name: 'import wait', text: importWaitTable },
   { path: 'docs/reference/performance.md', name: 'mesh costs', text: meshCostsTable },
   { path: 'docs/reference/performance.md', name: 'client times', text: clientTimesTable },
   { path: 'docs/reference/performance.md', name: 'client costs', text: clientCostsTable },

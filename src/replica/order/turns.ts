@@ -28,7 +28,7 @@ interface OwnRequest {
  * Networks", 1981). A node asks all peers, and each responds unless it has the turn or an earlier request. Invariants:
  * 1. Two nodes that respond to each other never have the turn together, whatever else they believe about the members.
  * 2. Every write starts within `turnWaitMs`. Without the turn, it is concurrent, as during a partition.
- * 3. All waiting writes of a node share a turn, and later ones join it until a peer asks. So group commits remain.
+ * 3. All waiting writes of a node share a turn, and later ones join it until a peer asks.
  */
 export class Turns {
   readonly #deps: Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>
