@@ -45,6 +45,9 @@ export class SimCatalogs {
       root: () => rules.root(),
       peers: () => rules.peers(),
       requestTurn: (now, id) => void (node.life === life && rules.requestTurn(now, id)),
+      extendTurn: (now, id) => node.life !== life || rules.extendTurn(now, id),
+      isOutdated: (keys) => rules.isOutdated(keys),
+      fault: (now) => rules.fault(now),
       endTurn: (now, id) => void (node.life === life && rules.endTurn(now, id)),
       write(...request) {
         // A crash ends all work of the catalog.

@@ -11,6 +11,6 @@ export function changeBy(actor: Actor): WriteRequest {
 /** Returns options that bypass the queue, for tests that write one thing at a time and do not wait for peers. */
 export function writeAs(actor: Actor): WriteOptions {
   const arrival = { number: 0, isLaterStop: () => false }
-  const slot = new WriteSlot({ arrivals: new Arrivals(), arrival, claim() {}, turn: undefined, replications: [] })
+  const slot = new WriteSlot({ arrivals: new Arrivals(), arrival, claim() {}, fence: undefined, replications: [] })
   return { ...changeBy(actor), slot }
 }

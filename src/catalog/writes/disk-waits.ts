@@ -1,5 +1,6 @@
 import { FlagsError } from '../../base/errors.ts'
 import { diskBytesPerMsMin, diskStallMs } from '../../base/limits.ts'
+import { RunningClock } from '../../base/running-clock.ts'
 
 /** Interval of the checks for writes that the disk does not confirm. */
 const checkEveryMs = 250
@@ -22,8 +23,8 @@ export class DiskWaits {
   readonly #stored = new Map<number, Waiting>()
   readonly #overdue = new Set<number>()
   #isWatching = false
-  /** Consecutive checks without progress. */
-  #silentChecks = 0
+  readonly #clock = new RunningClock(checkEveryMs)
+  #progressMs = 0
 
   constructor(delay: (ms: number) => Promise<void>) {
     this.#delay = delay
@@ -43,12 +44,12 @@ export class DiskWaits {
 
   /** The disk has responded. */
   onProgress(): void {
-    this.#silentChecks = 0
+    this.#progressMs = this.#clock.nowMs
   }
 
   /** The disk has stored a large write, of which a part is merged. */
   onStored(id: number): void {
-    this.#silentChecks = 0
+    this.#progressMs = this.#clock.nowMs
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return
     this.#waiting.delete(id)
@@ -69,16 +70,15 @@ export class DiskWaits {
     return waiting
   }
 
-  /** Measures time in checks, because a suspended process receives the reports of the disk when it continues. */
   async #watch(): Promise<void> {
     this.#isWatching = true
-    this.#silentChecks = 0
+    this.#progressMs = this.#clock.nowMs
     while (this.#waiting.size > 0) {
       await this.#delay(checkEveryMs)
-      this.#silentChecks++
+      this.#clock.tick()
       let bytes = 0
       for (const waiting of this.#waiting.values()) bytes += waiting.bytes
-      if (this.#silentChecks * checkEveryMs < diskStallMs + bytes / diskBytesPerMsMin) continue
+      if (this.#clock.since(this.#progressMs) < diskStallMs + bytes / diskBytesPerMsMin) continue
       for (const [id, { reject }] of this.#waiting) {
         this.#overdue.add(id)
         reject(unconfirmed())

@@ -97,6 +97,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
     },
 
     async write(changes, { ack = {}, slot }) {
+      while (slot.fence?.extendTurn() === false) await slot.fence.takeTurn()
       disk.check()
       slot.beforeStore(changes)
       const alive = collection.peers().length + 1
@@ -120,6 +121,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
         servingPeers.cancel(stamp)
         throw error
       }
+      slot.fence?.afterStore(stamp)
       const here = since(now().monotonicMs)
       const replication = Promise.all([onDisks, served && awaitServing(served, ack, stamp)]).then(
         ([by]): Replication => {

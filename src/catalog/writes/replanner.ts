@@ -13,7 +13,7 @@ interface Attempt {
   readonly peerSwitches: Set<string>
 }
 
-class PlanOutdated extends Error {}
+export class PlanOutdated extends Error {}
 
 /**
  * Starts a write over if a flag has changed between its reads and its store. That can only happen because switch-offs

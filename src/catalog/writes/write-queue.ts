@@ -4,19 +4,18 @@ import type { DurableWrites } from './durable-writes.ts'
 import type { WritePolicies } from './policies.ts'
 import { Replanner } from './replanner.ts'
 import type { ServingPeers } from './serving-peers.ts'
+import { NodeBehind, WriteFence, type WriteFenceDeps } from './write-fence.ts'
 import { writeKinds } from './write-kinds.ts'
 import type { WriteOptions, WriteRequest } from './write-options.ts'
 import { WriteSlot } from './write-slot.ts'
-import type { WriteTurns } from './write-turns.ts'
 
 /**
- * Reads, decides and stores. It starts over if a switch-off overtakes it, so it must have no other effect before it
+ * Reads, decides and stores. It starts over if another write overtakes it, so it must have no other effect before it
  * stores. It must not wait for another `catalog.write`, which would be queued behind it.
  */
 export type WriteWork<Result> = (options: WriteOptions) => Promise<Result>
 
-export interface WriteQueueDeps {
-  readonly turns: WriteTurns
+export interface WriteQueueDeps extends WriteFenceDeps {
   readonly servingPeers: ServingPeers
   readonly writes: Pick<DurableWrites, 'check'>
   readonly policies: Pick<WritePolicies, 'onRejected'>
@@ -32,7 +31,10 @@ export class WriteQueue {
   readonly #deps: WriteQueueDeps
   readonly #arrivals = new Arrivals()
   readonly #replanner = new Replanner()
-  #tail: Promise<void> = Promise.resolve()
+  readonly #fences = new Set<WriteFence>()
+  readonly #enqueue = oneAtATime()
+  /** Only the next write asks for the turn. Otherwise, each one behind a slow write would block the other nodes too. */
+  readonly #enqueueForTurn = oneAtATime()
 
   constructor(deps: WriteQueueDeps) {
     this.#deps = deps
@@ -45,25 +47,27 @@ export class WriteQueue {
 
   /** Resolves with the result of `work` once the peers have its changes, as far as `request.ack` asks for that. */
   async write<Result>(request: WriteRequest, work: WriteWork<Result>): Promise<Result> {
-    const { turns, servingPeers } = this.#deps
+    const { servingPeers } = this.#deps
     const { kind, ack, arrival = this.arrive() } = request
     const { isQueued } = writeKinds[kind]
-    const turn = isQueued && ack?.ack !== 'none' ? await turns.take() : undefined
+    const fence = isQueued && ack?.ack !== 'none' ? new WriteFence(this.#deps) : undefined
     const replications: Promise<unknown>[] = []
-    const slotDeps = { arrivals: this.#arrivals, arrival, turn, replications }
+    const slotDeps = { arrivals: this.#arrivals, arrival, fence, replications }
     const run = () =>
       this.#replanner.run((claim) => this.#attempt(request, work, new WriteSlot({ ...slotDeps, claim })))
     try {
+      if (fence) return await this.#runInTurn(fence, run)
       return await (isQueued ? this.#enqueue(run) : run())
     } catch (error) {
       // An earlier write can be the cause, as for 409 and 412. The caller's next request must see it at any node.
-      if (turn) replications.push(servingPeers.awaitAllWrites())
+      if (fence) replications.push(servingPeers.awaitAllWrites())
       throw error
     } finally {
       await Promise.allSettled(replications)
+      if (fence) ack?.onTurnEnded?.(fence.ranInOrder())
       // A caller with its own timeout may not have waited for the peers, but the next turn must.
-      if (ack?.timeoutMs === undefined) turn?.end()
-      else void servingPeers.awaitAllWrites().then(turn?.end)
+      if (ack?.timeoutMs === undefined) fence?.end()
+      else void servingPeers.awaitAllWrites().then(() => fence?.end())
     }
   }
 
@@ -72,13 +76,22 @@ export class WriteQueue {
     if (event.type !== 'changed' || event.local) return
     this.#arrivals.onWrite(event.keys)
     this.#replanner.onPeerChange(event.keys)
+    for (const fence of this.#fences) fence.onPeerChange(event.keys)
   }
 
-  #enqueue<Result>(run: () => Promise<Result>): Promise<Result> {
-    const { promise: left, resolve: leave } = Promise.withResolvers<void>()
-    const result = this.#tail.then(run).finally(leave)
-    this.#tail = left
-    return result
+  async #runInTurn<Result>(fence: WriteFence, run: () => Promise<Result>): Promise<Result> {
+    for (;;) {
+      try {
+        return await this.#enqueueForTurn(async () => {
+          await fence.takeTurn()
+          this.#fences.add(fence)
+          return this.#enqueue(run).finally(() => this.#fences.delete(fence))
+        })
+      } catch (error) {
+        if (!(error instanceof NodeBehind)) throw error
+        await fence.catchUp()
+      }
+    }
   }
 
   async #attempt<Result>(request: WriteRequest, work: WriteWork<Result>, slot: WriteSlot): Promise<Result> {
@@ -86,6 +99,7 @@ export class WriteQueue {
     const options = { ...request, approval: writeKinds[request.kind].exemption ?? request.approval, slot }
     if (request.kind === 'preview') slot.close()
     else writes.check()
+    slot.fence?.beforeRead()
     try {
       return await work(options)
     } catch (error) {
@@ -94,5 +108,15 @@ export class WriteQueue {
     } finally {
       slot.close()
     }
+  }
+}
+
+function oneAtATime(): <Result>(run: () => Promise<Result>) => Promise<Result> {
+  let tail = Promise.resolve()
+  return (run) => {
+    const { promise: left, resolve: leave } = Promise.withResolvers<void>()
+    const result = tail.then(run).finally(leave)
+    tail = left
+    return result
   }
 }

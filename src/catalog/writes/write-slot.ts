@@ -3,13 +3,13 @@ import { flagOfRegister, resourceKey } from '../../base/register-keys.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { Arrival, Arrivals } from './arrivals.ts'
 import type { Claim } from './replanner.ts'
-import type { Turn } from './write-turns.ts'
+import type { WriteFence } from './write-fence.ts'
 
 export interface WriteSlotDeps {
   readonly arrivals: Arrivals
   readonly arrival: Arrival
   readonly claim: Claim
-  readonly turn: Turn | undefined
+  readonly fence: WriteFence | undefined
   /** Collects what the write waits for after it has left the queue. */
   readonly replications: Promise<unknown>[]
 }
@@ -26,8 +26,8 @@ export class WriteSlot {
   }
 
   /** Undefined for a write that does not wait for other nodes. */
-  get turn(): Omit<Turn, 'end'> | undefined {
-    return this.#deps.turn
+  get fence(): WriteFence | undefined {
+    return this.#deps.fence
   }
 
   isLaterStop(registerKey: string): boolean {
@@ -44,6 +44,7 @@ export class WriteSlot {
     if (!this.#isOpen) throw new Error('A preview or a finished write tried to store a change.')
     const { claim, arrivals, arrival } = this.#deps
     const registerKeys = registers.map(({ key }) => key)
+    this.fence?.beforeStore(registerKeys)
     claim(new Set(registerKeys.map(flagOfRegister).filter((flag) => flag !== undefined)), registers)
     arrivals.onWrite(registerKeys, arrival)
   }

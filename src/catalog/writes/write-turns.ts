@@ -3,22 +3,24 @@ import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 
 /** The time in which this node reads and writes, while other nodes do not. */
 export interface Turn {
-  /** False if the write has waited for too long. It is then concurrent with the writes at other nodes. */
-  readonly isGranted: boolean
-  /** Also false if a live peer has not responded, and so can have writes that this node lacks. */
+  /** False if a live peer has not granted the turn in time, and so can be writing too. */
   readonly isUnanimous: boolean
+  /** Restarts the lease. Returns false if the turn was lost. */
+  extend(): boolean
   /** Call it when the peers serve the write, even after an error. */
   end(): void
 }
 
+type TurnSource = Pick<Collection, 'requestTurn' | 'extendTurn' | 'endTurn'>
+
 /** Converts the turns of the replica to promises. */
 export class WriteTurns {
-  readonly #collection: Pick<Collection, 'requestTurn' | 'endTurn'>
+  readonly #collection: TurnSource
   readonly #now: () => Now
   readonly #waiting = new Map<number, (turn: Turn) => void>()
   #lastId = 0
 
-  constructor(collection: Pick<Collection, 'requestTurn' | 'endTurn'>, now: () => Now) {
+  constructor(collection: TurnSource, now: () => Now) {
     this.#collection = collection
     this.#now = now
   }
@@ -34,8 +36,12 @@ export class WriteTurns {
 
   onEvent(event: ReplicaEvent): void {
     if (event.type !== 'turn') return
-    const { id, isGranted, isUnanimous } = event
-    this.#waiting.get(id)?.({ isGranted, isUnanimous, end: () => this.#collection.endTurn(this.#now(), id) })
+    const { id, isUnanimous } = event
+    this.#waiting.get(id)?.({
+      isUnanimous,
+      extend: () => this.#collection.extendTurn(this.#now(), id),
+      end: () => this.#collection.endTurn(this.#now(), id),
+    })
     this.#waiting.delete(id)
   }
 }

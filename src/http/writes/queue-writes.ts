@@ -1,6 +1,5 @@
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
 import { FlagsError } from '../../base/errors.ts'
-import { turnWaitMs } from '../../base/limits.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import type { Arrival } from '../../catalog/writes/arrivals.ts'
 import type { WriteApproval, WriteRequest } from '../../catalog/writes/write-options.ts'
@@ -29,8 +28,6 @@ declare module 'fastify' {
     runWrite<Result>(work: WriteWork<Result>, details?: BodyDetails): Promise<Result>
   }
 }
-
-const missedTurnWarning = `other writes took more than ${turnWaitMs / 1_000} s, so this one ran at the same time: check that the change is still in effect`
 
 /** By the raw request, which stays the same if it has to wait for the complete API. */
 const arrivals = new WeakMap<FastifyRequest['raw'], Arrival>()
@@ -63,7 +60,6 @@ export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>
       const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
       const result = await work({ ...options, view: request.view, approval })
       noteChanges(request, options.slot.changes)
-      if (options.slot.turn?.isGranted === false) addWarning(this, missedTurnWarning)
       return result
     })
   })

@@ -2,7 +2,7 @@ import type { FastifyRequest, onSendHookHandler } from 'fastify'
 import { firstNames } from '../../base/text/list-text.ts'
 import type { AckRequest, Replication } from '../../catalog/writes/write-options.ts'
 import { addWarning, warnAfterWrites } from '../add-warning.ts'
-import { countUnreachable } from '../other-nodes.ts'
+import { countUnreachable, liveNodes } from '../other-nodes.ts'
 import type { MeshMember, NodeView } from '../ports.ts'
 import type { App } from '../types.ts'
 
@@ -13,17 +13,20 @@ const namedMax = 5
 interface Timeouts {
   replicated?: Replication['replicated']
   lacking?: readonly string[]
+  /** Undefined for a write that takes no turn. */
+  ranInOrder?: boolean
 }
 
 /** The requests that write. */
 const writes = new WeakMap<FastifyRequest, Timeouts>()
 
 /** Marks a request as a write, also if it changes nothing at this node. Returns the listeners for its timeouts. */
-export function noteWrite(request: FastifyRequest): Pick<AckRequest, 'onTimeout' | 'onLacking'> {
+export function noteWrite(request: FastifyRequest): Pick<AckRequest, 'onTimeout' | 'onLacking' | 'onTurnEnded'> {
   const timeouts = writes.getOrInsertComputed(request, () => ({}))
   return {
     onTimeout: (replicated) => Object.assign(timeouts, { replicated }),
     onLacking: (lacking) => Object.assign(timeouts, { lacking }),
+    onTurnEnded: (ranInOrder) => Object.assign(timeouts, { ranInOrder }),
   }
 }
 
@@ -38,14 +41,19 @@ export function warnOfReplication(app: App, node: Pick<NodeView, 'id' | 'isolate
       const unreachable = countUnreachable(node)
       if (unreachable > 0) reply.header('flags-unreachable', String(unreachable))
       addWarning(reply, node.isolated() ? isolatedWarning : unreachableWarning(unreachable))
-      const { replicated, lacking } = writes.get(request) ?? {}
+      const { replicated, lacking, ranInOrder } = writes.get(request) ?? {}
       addWarning(reply, timeoutWarning(replicated), lacking && lackingWarning(lacking, node.members()))
+      // Lost peers keep writing, and so does a majority that cannot get this write.
+      const isContested = unreachable > 0 || (lacking && 2 * lacking.length > liveNodes(node).length)
+      if (ranInOrder === false || (ranInOrder && isContested)) addWarning(reply, outOfOrderWarning)
     }
     done(null, payload)
   }
   warnAfterWrites(app, warn)
 }
 
+const outOfOrderWarning =
+  'this write could not be ordered with those at other nodes and may be overwritten: check that the change is still in effect'
 const isolatedWarning = 'this node has lost its peers, which receive its changes when it reaches them again'
 
 function unreachableWarning(count: number): string | undefined {

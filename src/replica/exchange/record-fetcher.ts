@@ -58,6 +58,11 @@ export class RecordFetcher {
     this.#counters.add('pulls_sent')
   }
 
+  /** True if a peer has announced a newer version of the register. */
+  isPending(key: string): boolean {
+    return (this.#pending.get(key)?.stamp ?? '') > (this.#map.stampOf(key) ?? '')
+  }
+
   serve(to: Address, keys: readonly string[]): void {
     const records: RegisterRecord[] = []
     for (const key of keys.slice(0, keysServedMax)) {

@@ -21,6 +21,7 @@ const smallMeshPeersMax = 32
 const quietProbeEvery = 4
 const backoffMsMin = 1_000
 const backoffMsMax = 15_000
+const stuckMs = 10_000
 
 export type SyncScheduleDeps = Omit<CollectionDeps, 'self' | 'counters'> & {
   readonly antiEntropy: AntiEntropy
@@ -57,6 +58,17 @@ export class SyncSchedule {
     if (peers.size <= smallMeshPeersMax) return false
     const own = map.root()
     return peers.all().every(({ root }) => root === own || root === '')
+  }
+
+  /** True if this node has long differed from all its peers, and sessions with them fail. */
+  isStuck({ monotonicMs }: Now): boolean {
+    const { peers, map } = this.#deps
+    const stuck = peers
+      .all()
+      .filter(
+        ({ root, differsSinceMs }) => root !== map.root() && monotonicMs - (differsSinceMs ?? monotonicMs) > stuckMs,
+      )
+    return stuck.length === peers.size && stuck.some(({ syncFailures }) => syncFailures > 0)
   }
 
   onRoutineTimer(now: Now): void {

@@ -1,12 +1,13 @@
 import type { Now } from '../../base/clock.ts'
 import { packetBytesMax, peerWaitMs } from '../../base/limits.ts'
+import { RunningClock } from '../../base/running-clock.ts'
 import { splitBySize } from '../../base/split-by-size.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import { type OrderMessage, orderMessageBytes } from '../wire/wire-order.ts'
 
 /** Interval of `onTick`. */
-export const tickMs = 50
+const tickMs = 50
 /** Time until a request is repeated, in addition to the round trip. */
 const repeatMs = 75
 /** Further time for each peer that owes a response, so that a node repeats at most 100 requests per second. */
@@ -14,10 +15,9 @@ const repeatMsPerPeer = 10
 /** Leaves room for the state that every packet contains. */
 const roomBytes = packetBytesMax - 50
 
-/** Times in whole ticks, so that a node does not blame its peers for a pause of its own. */
 interface Debt {
-  sinceResponseMs: number
-  sinceRequestMs: number
+  respondedMs: number
+  requestedMs: number
 }
 
 /**
@@ -25,6 +25,8 @@ interface Debt {
  * and notices silent peers. No write waits for a silent peer, so a crash delays writes only once.
  */
 export class OrderChannel {
+  /** Runs while anything waits for a peer. */
+  readonly clock = new RunningClock(tickMs)
   readonly #deps: Pick<CollectionDeps, 'outbox' | 'peers'>
   readonly #unsent = new Map<Peer, OrderMessage[]>()
   /** The peers that owe a response. */
@@ -40,7 +42,8 @@ export class OrderChannel {
 
   /** True if the peer has not responded for this time. Its other packets do not show that it receives ours. */
   isSilent(peer: Peer, forMs = peerWaitMs): boolean {
-    return (this.#debts.get(peer)?.sinceResponseMs ?? 0) >= forMs
+    const debt = this.#debts.get(peer)
+    return debt !== undefined && this.clock.since(debt.respondedMs) >= forMs
   }
 
   send(peer: Peer, message: OrderMessage): void {
@@ -49,13 +52,13 @@ export class OrderChannel {
 
   /** Sends a message that needs a response. */
   request(peer: Peer, message: OrderMessage): void {
-    this.#debts.getOrInsertComputed(peer, noDebt)
+    this.#debtOf(peer)
     this.send(peer, message)
   }
 
   /** `owesMore` is true if the peer has further open requests. */
   onResponse(peer: Peer, owesMore: boolean): void {
-    if (owesMore) this.#debts.getOrInsertComputed(peer, noDebt).sinceResponseMs = 0
+    if (owesMore) this.#debtOf(peer).respondedMs = this.clock.nowMs
     else this.#debts.delete(peer)
   }
 
@@ -65,13 +68,13 @@ export class OrderChannel {
 
   /** Repeats requests. Silent peers receive pings until they respond or leave the mesh. */
   onTick(openRequestsTo: (peer: Peer) => readonly OrderMessage[]): void {
+    this.clock.tick()
     const intervalMs = repeatMs + repeatMsPerPeer * this.#debts.size
     for (const [peer, debt] of this.#debts) {
-      debt.sinceResponseMs += tickMs
-      debt.sinceRequestMs += tickMs
       // A peer that withholds the turn must get several chances to show that it is alive.
-      if (debt.sinceRequestMs < Math.min(intervalMs + this.#deps.peers.distanceMs(peer), peerWaitMs / 4)) continue
-      debt.sinceRequestMs = 0
+      const dueMs = Math.min(intervalMs + this.#deps.peers.distanceMs(peer), peerWaitMs / 4)
+      if (this.clock.since(debt.requestedMs) < dueMs) continue
+      debt.requestedMs = this.clock.nowMs
       this.send(peer, { kind: 'ping', number: 0 })
       for (const message of openRequestsTo(peer)) this.send(peer, message)
     }
@@ -88,8 +91,9 @@ export class OrderChannel {
     }
     this.#unsent.clear()
   }
-}
 
-function noDebt(): Debt {
-  return { sinceResponseMs: 0, sinceRequestMs: 0 }
+  #debtOf(peer: Peer): Debt {
+    const { nowMs } = this.clock
+    return this.#debts.getOrInsert(peer, { respondedMs: nowMs, requestedMs: nowMs })
+  }
 }

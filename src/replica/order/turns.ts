@@ -1,5 +1,5 @@
 import type { Now } from '../../base/clock.ts'
-import { peerWaitMs, turnWaitMs } from '../../base/limits.ts'
+import { peerWaitMs, turnLeaseMs, turnWaitMs } from '../../base/limits.ts'
 import type { CollectionDeps } from '../collection-deps.ts'
 import type { Peer } from '../gossip/peers.ts'
 import type { OrderMessage } from '../wire/wire-order.ts'
@@ -9,8 +9,12 @@ import type { OrderChannel } from './order-channel.ts'
 const keptMs = peerWaitMs / 2
 /** Time that a peer has to fetch the writes that it has missed, before it gets the turn without them. */
 const catchUpMs = 1_000
-/** Time after which a write that hangs no longer holds the turn. */
-const runningMsMax = 60_000
+/** A peer that cannot catch up gets that time only this often, because all later writers wait behind it. */
+const catchUpEveryMs = 10_000
+/** Time for which further local writes join a turn that a peer wants. Each would otherwise cost two round trips. */
+const sharedMs = 100
+/** The shortest pause during which a peer can have found this node silent, given the interval of its pings. */
+const pauseMsMin = 0.75 * peerWaitMs
 /** Higher numbers of peers are ignored, so that those of this node stay safe integers. */
 const numberMax = 2 ** 52
 
@@ -21,39 +25,56 @@ interface OwnRequest {
   readonly asked: Set<Peer>
   readonly granted: Set<Peer>
   isHeld: boolean
+  heldSinceMs: number
 }
+
+type TurnsDeps = Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>
 
 /**
  * Lets one node at a time read and write (Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer
  * Networks", 1981). A node asks all peers, and each responds unless it has the turn or an earlier request. Invariants:
  * 1. Two nodes that respond to each other never have the turn together, whatever else they believe about the members.
  * 2. Every write starts within `turnWaitMs`. Without the turn, it is concurrent, as during a partition.
- * 3. All waiting writes of a node share a turn, and later ones join it until a peer asks.
+ * 3. A write loses the turn if it keeps a peer waiting beyond its lease, or if this process pauses.
+ * 4. Waiting counts running time. Holding counts real time, because the peers keep running.
  */
 export class Turns {
-  readonly #deps: Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>
+  readonly #deps: TurnsDeps
   readonly #channel: OrderChannel
+  readonly #beforeGrant: (peer: Peer) => void
   /** The time since which each local write waits or runs, by its id, the oldest first. */
   readonly #waiting = new Map<number, number>()
   readonly #running = new Map<number, number>()
   /** The requests of peers that this node has not granted yet. */
   readonly #deferred = new Map<Peer, { readonly number: number; readonly sinceMs: number }>()
+  readonly #lastCatchUpMs = new Map<Peer, number>()
   #own: OwnRequest | undefined
+  /** The real time of the last event. Undefined while idle, because no timer ticks then. */
+  #advancedMs: number | undefined
   #highestNumber = 0
   #hasWritten = false
 
-  constructor(deps: Pick<CollectionDeps, 'self' | 'peers' | 'effects' | 'counters'>, channel: OrderChannel) {
+  constructor(deps: TurnsDeps, channel: OrderChannel, beforeGrant: (peer: Peer) => void) {
     this.#deps = deps
     this.#channel = channel
+    this.#beforeGrant = beforeGrant
   }
 
-  /** True if no local write and no peer waits for the turn. */
+  /** True if no local write and no peer has or wants the turn. */
   get isIdle(): boolean {
-    return this.#waiting.size === 0 && this.#deferred.size === 0
+    return this.#waiting.size === 0 && this.#running.size === 0 && this.#deferred.size === 0
   }
 
-  request(now: Now, id: number): void {
-    this.#waiting.set(id, now.monotonicMs)
+  request(id: number): void {
+    this.#waiting.set(id, this.#channel.clock.nowMs)
+  }
+
+  /** Restarts the lease of a write. Returns false if it has lost the turn. */
+  extend(now: Now, id: number): boolean {
+    this.#checkPause(now)
+    if (!this.#running.has(id)) return false
+    this.#running.set(id, now.monotonicMs)
+    return true
   }
 
   end(id: number): void {
@@ -74,6 +95,7 @@ export class Turns {
   }
 
   forget(peer: Peer): void {
+    this.#lastCatchUpMs.delete(peer)
     this.#deferred.delete(peer)
   }
 
@@ -84,7 +106,22 @@ export class Turns {
 
   /** Starts writes, and passes the turn on. Call it after every event. */
   advance(now: Now): void {
-    if (this.isIdle) return
+    this.#checkPause(now)
+    if (this.#waiting.size + this.#deferred.size > 0) this.#passOn(now)
+    this.#advancedMs = this.isIdle ? undefined : now.monotonicMs
+  }
+
+  /** During a pause, peers can have written without asking, so their grants are void. */
+  #checkPause({ monotonicMs }: Now): void {
+    if (monotonicMs - (this.#advancedMs ?? monotonicMs) >= pauseMsMin && this.#deps.peers.size > 0) this.#release()
+  }
+
+  #release(): void {
+    this.#own = undefined
+    this.#running.clear()
+  }
+
+  #passOn(now: Now): void {
     if (this.#own?.isHeld) this.#shareOrRelease(now, this.#own)
     if (!this.#own?.isHeld) {
       this.#grant(now)
@@ -94,18 +131,26 @@ export class Turns {
   }
 
   #shareOrRelease(now: Now, own: OwnRequest): void {
-    const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < runningMsMax)
-    const isKept = isBusy || now.monotonicMs - own.sinceMs < keptMs
-    if (isKept && this.#deferred.size === 0 && this.#missingGrants(own).length === 0) this.#startAll(now)
-    else if (!isBusy) this.#own = undefined
+    const isWanted = this.#deferred.size > 0
+    const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < turnLeaseMs)
+    const isShared = isWanted
+      ? isBusy && now.monotonicMs - own.heldSinceMs < sharedMs
+      : this.#running.size > 0 || now.monotonicMs - own.sinceMs < keptMs
+    if (isShared && this.#missingGrants(own).length === 0) this.#startAll(now)
+    else if (!isBusy) this.#release()
   }
 
   #grant(now: Now): void {
     const ownNumber = this.#own?.number ?? Number.POSITIVE_INFINITY
     for (const [peer, { number, sinceMs }] of this.#deferred) {
       const isEarlier = number < ownNumber || (number === ownNumber && peer.address < this.#deps.self)
-      const isCatchingUp = this.#hasWritten && peer.mayLackWrites && now.monotonicMs - sinceMs < catchUpMs
-      if (!isEarlier || isCatchingUp) continue
+      if (!isEarlier) continue
+      const lastCatchUpMs = this.#lastCatchUpMs.get(peer) ?? Number.NEGATIVE_INFINITY
+      if (this.#hasWritten && peer.mayLackWrites && sinceMs - lastCatchUpMs > catchUpEveryMs) {
+        if (now.monotonicMs - sinceMs < catchUpMs) continue
+        this.#lastCatchUpMs.set(peer, now.monotonicMs)
+      }
+      this.#beforeGrant(peer)
       this.#deferred.delete(peer)
       this.#channel.send(peer, { kind: 'grant', number })
     }
@@ -119,14 +164,23 @@ export class Turns {
       if (!own.asked.has(peer)) this.#channel.request(peer, { kind: 'ask', number: own.number })
       own.asked.add(peer)
     }
-    own.isHeld = missing.length === 0
-    if (own.isHeld) this.#startAll(now)
+    if (missing.length > 0) return
+    own.isHeld = true
+    own.heldSinceMs = now.monotonicMs
+    this.#startAll(now)
   }
 
   /** The number follows the clock, so that a restarted node does not overtake a request that it has granted. */
   #newRequest({ wallMs, monotonicMs }: Now): OwnRequest {
     this.#highestNumber = Math.max(this.#highestNumber + 1, Math.floor(wallMs))
-    return { number: this.#highestNumber, sinceMs: monotonicMs, asked: new Set(), granted: new Set(), isHeld: false }
+    return {
+      number: this.#highestNumber,
+      sinceMs: monotonicMs,
+      asked: new Set(),
+      granted: new Set(),
+      isHeld: false,
+      heldSinceMs: monotonicMs,
+    }
   }
 
   #missingGrants({ granted }: OwnRequest): readonly Peer[] {
@@ -137,7 +191,7 @@ export class Turns {
 
   #startOverdue(now: Now): void {
     for (const [id, sinceMs] of this.#waiting) {
-      if (now.monotonicMs - sinceMs < turnWaitMs) return
+      if (this.#channel.clock.since(sinceMs) < turnWaitMs) return
       this.#deps.counters.add('turns_missed')
       this.#start(now, id, false)
     }

@@ -1,0 +1,151 @@
+import type { Now } from '../../base/clock.ts'
+import { FlagsError } from '../../base/errors.ts'
+import { turnWaitMs } from '../../base/limits.ts'
+import { isLogKey, isStopKey, partName } from '../../base/register-keys.ts'
+import { RunningClock } from '../../base/running-clock.ts'
+import type { Stamp } from '../../crdt/stamp.ts'
+import type { Collection } from '../../replica/ports.ts'
+import type { RulesetUpdater } from '../visibility/ruleset-updater.ts'
+import { PlanOutdated } from './replanner.ts'
+import { resourceOf } from './write-format.ts'
+import type { Turn, WriteTurns } from './write-turns.ts'
+
+/** A long import would never finish while peers keep changing its flags, so it finally proceeds with a warning. */
+const replansMax = 2
+const catchUpCheckMs = 50
+/** Registers that decide whether a write is allowed, and which environments it reaches. */
+const policyKey = /^(?:freeze|protection|environment|inheriting)\|/
+
+export interface WriteFenceDeps {
+  readonly turns: WriteTurns
+  readonly collection: Pick<Collection, 'fault' | 'get' | 'isOutdated'>
+  readonly feed: Pick<RulesetUpdater, 'activation' | 'isActive'>
+  readonly now: () => Now
+  readonly delay: (ms: number) => Promise<void>
+}
+
+/** The write has to leave the queue and wait for `catchUp`. */
+export class NodeBehind extends Error {}
+
+/**
+ * Keeps one write from overwriting what other nodes have written, even if this node is slow, paused or behind.
+ * Invariants:
+ * 1. The write stores only in a turn. If it has lost one, it waits for the next.
+ * 2. It starts over if a peer has changed its resources since it read them.
+ * 3. It does not replace a resource while this node lacks a newer version.
+ * 4. Wherever these cannot be enforced, `ranInOrder` says so.
+ */
+export class WriteFence {
+  readonly #deps: WriteFenceDeps
+  readonly #catchUpClock = new RunningClock(catchUpCheckMs)
+  #turn: Turn | undefined
+  /** The registers that peers have changed since the attempt began. */
+  #peerChanges: (readonly string[])[] = []
+  #wasActivating = false
+  #registerKeys: readonly string[] = []
+  #replans = 0
+  #stores = 0
+  #isInOrder = true
+
+  constructor(deps: WriteFenceDeps) {
+    this.#deps = deps
+  }
+
+  get isUnanimous(): boolean {
+    return this.#turn?.isUnanimous === true
+  }
+
+  /** Returns false if the write has to call `takeTurn` first. */
+  extendTurn(): boolean {
+    return this.#turn?.extend() === true
+  }
+
+  async takeTurn(): Promise<void> {
+    if (this.#stores > 0) this.#isInOrder = false
+    this.#turn = await this.#deps.turns.take()
+  }
+
+  beforeRead(): void {
+    this.#peerChanges = []
+    this.#wasActivating = this.#deps.feed.activation() !== undefined
+  }
+
+  onPeerChange(registerKeys: readonly string[]): void {
+    this.#peerChanges.push(registerKeys)
+  }
+
+  /** Throws if the write has to start over, which it can only do before its first store. */
+  beforeStore(registerKeys: readonly string[]): void {
+    this.#registerKeys = registerKeys
+    const changed = this.#peerChanges.flat().filter((key) => !isLogKey(key) && !isSwitch(key))
+    const [isBehind, conflicts] = [this.#isBehind(), this.#conflictsWith(changed)]
+    if (this.#stores === 0) {
+      if (isBehind) throw new NodeBehind()
+      if (changed.some((key) => policyKey.test(key))) throw new PlanOutdated()
+      if (conflicts && this.#replans++ < replansMax) throw new PlanOutdated()
+    }
+    if (isBehind || conflicts) this.#isInOrder = false
+  }
+
+  /** Throws NOT_READY if peers have replaced the whole write while the disk was storing it, so a retry is safe. */
+  afterStore(stamp: Stamp): void {
+    if (this.#stores++ > 0 || this.#peerChanges.length === 0) return
+    const written = this.#registerKeys.filter((key) => !isLogKey(key))
+    // A switch-off can have replaced a switch, and a retry must not undo that.
+    const isReplaced = (key: string) => !isSwitch(key) && this.#deps.collection.get(key)?.stamp !== stamp
+    if (written.length > 0 && written.every(isReplaced) && !this.extendTurn())
+      throw refusal('This node was too slow, and another node changed the same data first.')
+  }
+
+  /** Gives up the turn and waits for the newer version. Throws NOT_READY if it does not arrive. */
+  async catchUp(): Promise<void> {
+    const { collection, delay, now } = this.#deps
+    const clock = this.#catchUpClock
+    this.#turn?.end()
+    do {
+      if (collection.fault(now()) === 'behind' || clock.nowMs >= turnWaitMs)
+        throw refusal('Another node has a newer version, which has not reached this node.')
+      await delay(clock.tickMs)
+      await this.#deps.feed.activation()
+      clock.tick()
+    } while (this.#isBehind())
+  }
+
+  /** False if the write can conflict with one at another node. Call it before `end`. */
+  ranInOrder(): boolean {
+    const { collection, now } = this.#deps
+    const wasKept = this.extendTurn() || this.#stores === 0
+    return this.#isInOrder && wasKept && this.isUnanimous && collection.fault(now()) !== 'behind'
+  }
+
+  end(): void {
+    this.#turn?.end()
+  }
+
+  #isBehind(): boolean {
+    const { collection, feed } = this.#deps
+    const isPreparing = feed.activation() !== undefined && !this.#registerKeys.every((key) => feed.isActive(key))
+    return isPreparing || collection.isOutdated(this.#registerKeys)
+  }
+
+  #conflictsWith(changed: readonly string[]): boolean {
+    const { collection, feed } = this.#deps
+    if (this.#wasActivating && feed.activation() === undefined) return true
+    if (changed.length === 0) return false
+    const resources = new Set(changed.map((key) => resourceOf(key) ?? key))
+    // The write can refer to a deleted flag or segment, or depend on a revoked key.
+    const hasDeletion = changed.some((key) => collection.get(key)?.value === null)
+    return hasDeletion || this.#registerKeys.some((key) => resources.has(resourceOf(key) ?? key))
+  }
+}
+
+/** Stops settle the conflicts between switches when they are merged. */
+function isSwitch(registerKey: string): boolean {
+  return isStopKey(registerKey) || partName(registerKey).startsWith('switch|')
+}
+
+function refusal(reason: string): FlagsError {
+  return new FlagsError('NOT_READY', `${reason} The write had no effect. Retry, or use another node.`, {
+    retryAfterSeconds: 1,
+  })
+}
