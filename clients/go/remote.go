@@ -15,6 +15,8 @@ const (
 	remoteFreshFor = 5 * time.Second
 	// remotePause is the time without requests to a node that has failed, so that few evaluations wait for the timeout.
 	remotePause = 2 * time.Second
+	// remoteRetries limits the retries after 503. A load balancer usually passes each to another node.
+	remoteRetries = 3
 )
 
 type remoteResult struct {
@@ -53,7 +55,11 @@ func (r *remoteEvaluator) evaluate(ctx context.Context, flag *engine.Flag, c Con
 	if isFresh := last.flag == flag && now.Before(last.freshUntil); !isFresh && !isPaused {
 		var result Evaluation
 		question := request{path: "/evaluate", timeout: r.transport.options.RemoteTimeout, body: body}
-		switch _, err := r.transport.send(ctx, node, question, &result); {
+		_, err := r.transport.send(ctx, node, question, &result)
+		for retry := 0; retry < remoteRetries && hasStatus(err, 503); retry++ {
+			_, err = r.transport.send(ctx, node, question, &result)
+		}
+		switch {
 		case err == nil:
 			r.remember(string(body), remoteResult{result, flag, now.Add(remoteFreshFor)})
 			return result

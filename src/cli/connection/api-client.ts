@@ -1,5 +1,6 @@
 import type { InputIssue } from '../../base/errors.ts'
 import { parseJson } from '../../base/json/parse-json.ts'
+import { isRefusal, retryRefusals } from '../../base/retry-refusals.ts'
 import { unquoted } from '../../config/unquoted.ts'
 import { CommandError, RejectedError } from '../command-error.ts'
 import { warningsOf } from '../output/warnings-of.ts'
@@ -99,7 +100,7 @@ export function createApiClient(access: Access): ApiClient {
       ...(signal && { signal }),
     })
     const sending = { path: `/api/v1${path}${search}`, isRead: method === 'GET', request, onWarning, silentMs }
-    const response = await sendToFirst(nodes, sending)
+    const response = await retryRefusals(() => sendToFirst(nodes, sending))
     if (response.body) responses.set(response.body, response)
     const warning = response.headers.get('flags-warning')
     if (warning) onWarning?.(warning)
@@ -163,7 +164,7 @@ async function sendToFirst(nodes: string[], sending: Sending): Promise<Response>
     const isLast = index === nodes.length - 1
     try {
       const response = await send(node, sending, isLast)
-      if (response.status === 503 && !isLast && (sending.isRead || (await isNotReady(response)))) {
+      if (response.status === 503 && !isLast && (sending.isRead || (await isRefusal(response)))) {
         await response.body?.cancel()
         failures.push(`${node} (status 503)`)
         continue
@@ -177,11 +178,6 @@ async function sendToFirst(nodes: string[], sending: Sending): Promise<Response>
     }
   }
   throw new CommandError(`No node responds at ${failures.join(', ')}. Start a node, or set FLAGS_URL to a running one.`)
-}
-
-/** True if the node has rejected the request before it had any effect. */
-async function isNotReady(response: Response): Promise<boolean> {
-  return parseProblem(await response.clone().text()).code === 'NOT_READY'
 }
 
 /** Failures of requests that had no effect. */

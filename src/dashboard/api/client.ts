@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals'
 import { parseJson } from '../../base/json/parse-json.ts'
+import { retryRefusals } from '../../base/retry-refusals.ts'
 import { root } from '../root.ts'
 
 /** Statuses of a node, or of a proxy before it, that is busy or not ready. */
@@ -155,7 +156,8 @@ export async function send(path: string, options: AskOptions): Promise<Response>
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== '')
   const search = new URLSearchParams(given.map(([name, value]) => [name, String(value)]))
   const key = apiKey.peek()
-  const response = await fetch(`${nodeUrl.peek() || root}/api/v1${path}${search.size > 0 ? `?${search}` : ''}`, {
+  const url = `${nodeUrl.peek() || root}/api/v1${path}${search.size > 0 ? `?${search}` : ''}`
+  const request = {
     method,
     signal,
     credentials,
@@ -166,7 +168,9 @@ export async function send(path: string, options: AskOptions): Promise<Response>
       ...headers,
     },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
-  })
+  }
+  // Pages retry their reads themselves: see `retryMsOf`.
+  const response = await (method === 'GET' ? fetch(url, request) : retryRefusals(() => fetch(url, request)))
   if (response.ok) return response
   const problem: ProblemBody = await response.json().catch(() => ({}))
   // The response to a request with an earlier key can arrive after the login with another one.

@@ -234,6 +234,19 @@ describe('a client', () => {
     await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
   })
 
+  test('starts and evaluates behind a balancer that passes refusals on', async () => {
+    const { balancer, send, client } = await startBalanced()
+    await send('PUT', '/flags/menu', onlyIf({ jsonLogic: { '==': [{ var: 'plan' }, 'pro'] } }))
+    const seen = new Set<string>()
+    balancer.refuses = ({ headers, url }) => seen.size < seen.add(`${headers['user-agent']} ${url}`).size
+    const group = await ClientGroup.start(
+      client,
+      contractLanguages.filter((language) => language !== 'remote'),
+    )
+    await group.expectSoon(status, { state: 'ready' })
+    await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
+  })
+
   test('takes its environment from its key, and warns until that exists', async () => {
     const { send, client } = await startBalanced()
     const { secret } = await send('POST', '/keys', { name: 'shop', role: 'evaluate', environments: ['qa'] })

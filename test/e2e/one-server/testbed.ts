@@ -32,6 +32,7 @@ export async function startService({
   const balancer = {
     url: '',
     holdsStreams: false,
+    refuses: (_request: IncomingMessage): boolean => false,
     choose: (_request: IncomingMessage) => requests++,
     closeConnections: (): void => server.closeAllConnections(),
     /** Ignores further requests on the open connections, as a gateway does after a long pause. */
@@ -44,6 +45,7 @@ export async function startService({
     if (forgotten.has(socket) || (balancer.holdsStreams && incoming.headers.accept?.includes('event-stream'))) return
     used.add(socket)
     const body = await buffer(incoming).catch(() => '')
+    if (balancer.refuses(incoming)) return void outgoing.writeHead(503).end('{"code":"NOT_READY"}')
     const headers = { ...incoming.headers, 'x-forwarded-for': '127.0.0.1' }
     const first = balancer.choose(incoming)
     for (const attempt of mesh.nodes.keys()) {

@@ -13,6 +13,7 @@ from ._store import log
 from ._transport import NodeError, Request, Transport
 
 _RESULTS_MAX: Final = 10_000
+_RETRIES: Final = 3
 _FRESH_SECONDS: Final = 5
 """Time for which a result of an unchanged flag needs no request. Results can depend on the clock."""
 _PAUSE_SECONDS: Final = 2
@@ -43,7 +44,7 @@ class RemoteEvaluator:
         is_paused = node == self._paused[0] and now < self._paused[1]
         if not is_fresh and not is_paused:
             try:
-                return self._ask(node, flag, body)
+                return self._ask_with_retries(node, flag, body)
             except NodeError as error:
                 if error.status in (400, 413, 422):
                     return failure("INVALID_CONTEXT", str(error))
@@ -54,6 +55,16 @@ class RemoteEvaluator:
         # The node counts only the evaluations that it answers.
         flag.tallies.of(flag.key, evaluation).count += 1
         return evaluation
+
+    def _ask_with_retries(self, node: str, flag: Flag, body: str) -> Evaluation:
+        """Retries after 503, because a load balancer usually passes the next request to another node."""
+        for _ in range(_RETRIES):
+            try:
+                return self._ask(node, flag, body)
+            except NodeError as error:
+                if error.status != 503:
+                    raise
+        return self._ask(node, flag, body)
 
     def _ask(self, node: str, flag: Flag, body: str) -> Evaluation:
         _, response = self._transport.send(node, Request("/evaluate", self._timeout, body))

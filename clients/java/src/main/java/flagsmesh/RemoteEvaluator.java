@@ -17,6 +17,8 @@ final class RemoteEvaluator {
     /** Time without requests to a node that has failed, so that few evaluations wait for the timeout. */
     private static final long PAUSE_MS = 2_000;
 
+    private static final int RETRIES = 3;
+
     private record Question(String key, Context context) {}
 
     private record Result(Evaluation evaluation, Flag flag, long freshUntilMs) {}
@@ -46,7 +48,7 @@ final class RemoteEvaluator {
         boolean isFresh = last != null && last.flag.equals(flag) && Threads.nowMs() < last.freshUntilMs;
         boolean isPaused = pause.node.equals(node) && Threads.nowMs() < pause.untilMs;
         try {
-            if (!isFresh && !isPaused) return ask(node, question, flag);
+            if (!isFresh && !isPaused) return askWithRetries(node, question, flag);
         } catch (NodeException cause) {
             if (cause.isRefusedContent()) return Evaluation.failure("INVALID_CONTEXT", cause.getMessage());
             if (error == null) Log.warn("cannot evaluate a flag at a node", cause.getMessage());
@@ -59,6 +61,17 @@ final class RemoteEvaluator {
         // The node counts only the evaluations that it answers.
         tallies.of(key, evaluation).increment();
         return evaluation;
+    }
+
+    /** Retries after 503, because a load balancer usually passes the next request to another node. */
+    private Evaluation askWithRetries(String node, Question question, Flag flag) throws NodeException {
+        for (int retry = 0; ; retry++) {
+            try {
+                return ask(node, question, flag);
+            } catch (NodeException cause) {
+                if (cause.status() != 503 || retry == RETRIES) throw cause;
+            }
+        }
     }
 
     private Evaluation ask(String node, Question question, Flag flag) throws NodeException {
