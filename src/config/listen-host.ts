@@ -1,4 +1,5 @@
-import { isIP, isIPv4 } from 'node:net'
+import { isIP } from 'node:net'
+import { isLoopback } from '../mesh/transport/address.ts'
 import type { Keyring } from '../mesh/transport/keyring.ts'
 import { UsageError } from './option-parser.ts'
 
@@ -35,8 +36,7 @@ export function unreachableFamily({
 
 /** Throws if other machines can reach a node without keys, because they could change every flag. */
 export function rejectExposure({ host, meshKeyring, adminKey }: Exposure): void {
-  const isLoopback = host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'))
-  if (isLoopback) return
+  if (isLoopback(host)) return
   const missing = [
     ...(meshKeyring.length === 0 || meshKeyring.includes(null)
       ? ['--mesh-key (create one with: flags-mesh keygen mesh)']

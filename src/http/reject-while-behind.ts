@@ -1,6 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest, onRequestHookHandler, RouteOptions } from 'fastify'
+import { FlagsError } from '../base/errors.ts'
+import type { ApiKeys } from '../catalog/access/api-keys.ts'
 import type { NodeView } from './ports.ts'
 import { checkReady } from './routes/health.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
@@ -17,12 +19,12 @@ const checkEveryMs = 10
 const aboutNode = /^\/(?:health|metrics|mesh|whoami|login)(?:\/|$)/
 
 interface BehindDeps {
-  readonly node: Pick<NodeView, 'behind' | 'joining' | 'notReady'>
+  readonly node: Pick<NodeView, 'behind' | 'isHostRewritten' | 'isYielding' | 'joining' | 'notReady'>
   readonly settings: HttpSettings
 }
 
 /**
- * Returns 503 while the node knows that others can have newer flags. Covers all later routes, and runs before the check
+ * Returns 503 for the requests that `Readiness` leaves to other nodes. Covers all later routes, and runs before the check
  * of the key, which can be newer too. The fast path and the workers pass their requests on in that time.
  */
 export function rejectWhileBehind(app: App, deps: BehindDeps): void {
@@ -34,11 +36,11 @@ export function rejectWhileBehind(app: App, deps: BehindDeps): void {
       heldUntilMs ??= performance.now() + heldMs
       while (node.behind() === 'starting' && performance.now() < heldUntilMs) await delay(checkEveryMs)
     }
-    if (mustUseOtherNode(request, deps)) checkReady(node)
+    checkAdmission(request, deps)
   }
 
   const hook: onRequestHookHandler = (request, _reply, done) => {
-    if (node.behind() === null) done()
+    if (node.behind() === null && !node.isYielding()) done()
     else admit(request).then(() => done(), done)
   }
 
@@ -47,13 +49,43 @@ export function rejectWhileBehind(app: App, deps: BehindDeps): void {
   })
 }
 
-/** A node that is cut off still serves direct callers, because they may reach no other node. */
-export function mustUseOtherNode(
-  { headers }: Pick<FastifyRequest, 'headers'>,
-  { node, settings }: BehindDeps,
-): boolean {
+/** Throws NOT_READY for a request that another node has to take. */
+export function checkAdmission(request: FastifyRequest, deps: BehindDeps): void {
+  if (!mustUseOtherNode(request, deps)) return
+  checkReady(deps.node)
+  throw unconfirmed('This node has no flags yet')
+}
+
+/** A yielding node still serves direct callers and other proxies, because they may reach no other node. */
+export function mustUseOtherNode(request: FastifyRequest, deps: BehindDeps): boolean {
+  const { node, settings } = deps
   const reason = node.behind()
-  return reason === 'starting' || (reason === 'cutOff' && isFromBalancer(headers, settings))
+  if (reason === 'starting') return true
+  if (reason === 'empty') {
+    if (copiesFlags(request)) return true
+    if (node.notReady() !== null && isForwarded(request.headers, settings)) return true
+  }
+  return node.isYielding() && (reason !== null || canWrite(request)) && isFromBalancer(request.headers, deps)
+}
+
+/** Throws NOT_READY if an unknown API key may be valid, because SDKs give up for good after 401. */
+export function checkKnowsKeys(node: NodeView, keys: Pick<ApiKeys, 'list'>): void {
+  if (node.behind() === 'starting') checkReady(node)
+  if (node.isUnconfirmed() && keys.list().length === 0) throw unconfirmed('This node does not know the API key')
+}
+
+function unconfirmed(problem: string): FlagsError {
+  const message = `${problem}, and one of its seeds does not answer. Ask another node. If the mesh is new, start with --new-mesh.`
+  return new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })
+}
+
+/** True if an empty response would replace good data: an application's flags, an export or a backup. */
+function copiesFlags({ routeOptions: { config, url = '' } }: FastifyRequest): boolean {
+  return config.access?.role === 'evaluate' || config.access?.role === 'open' || url.endsWith('/backup')
+}
+
+function canWrite({ method, routeOptions }: FastifyRequest): boolean {
+  return method !== 'GET' && method !== 'HEAD' && routeOptions.config.access?.role !== 'evaluate'
 }
 
 /** Reads without a key return only files of the program. */
@@ -62,11 +94,19 @@ function needsCurrentData({ method, url, config }: Pick<RouteOptions, 'method' |
   return method !== 'OPTIONS' && !isStatic && !aboutNode.test(url)
 }
 
-/** A balancer for HTTP adds a header. Behind one for TCP, the request has the name of the balancer. */
-function isFromBalancer(headers: IncomingHttpHeaders, settings: HttpSettings): boolean {
+function isForwarded(headers: IncomingHttpHeaders, settings: HttpSettings): boolean {
   const hops = headers['x-forwarded-for']?.toString().split(',').length ?? 0
-  if (hops > (isBehindWorkers(settings) ? 1 : 0) || headers.forwarded !== undefined) return true
-  const balancer = URL.parse(settings.balancerUrl ?? '')
+  return hops > (isBehindWorkers(settings) ? 1 : 0) || headers.forwarded !== undefined
+}
+
+/** Only the balancer that the node has asked is known to have a better node. */
+function isFromBalancer(headers: IncomingHttpHeaders, { node, settings }: BehindDeps): boolean {
+  if (node.isHostRewritten() && isForwarded(headers, settings)) return true
+  return [settings.balancerUrl, settings.publicUrl].some((url) => hasHostOf(headers, url ?? ''))
+}
+
+function hasHostOf(headers: IncomingHttpHeaders, url: string): boolean {
+  const balancer = URL.parse(url)
   const asked = balancer && URL.parse(`${balancer.protocol}//${headers.host}`)
   // Clients of the Kubernetes Service `flags` can also call it `flags.shop.svc`.
   return !!asked && asked.port === balancer.port && `${asked.hostname}.`.startsWith(`${balancer.hostname}.`)

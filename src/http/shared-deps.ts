@@ -92,7 +92,7 @@ export function createSharedDeps(
   const peerProgress = new PeerProgress({ catalog, node, onProgress: () => changes.notify() })
   // Its readers use the three listeners above, so these must receive each change first.
   const changes = new ChangeRounds(catalog)
-  node.onIsolated(() => {
+  node.onStale(() => {
     streams.review()
     changes.notify()
   })

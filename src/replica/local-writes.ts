@@ -51,6 +51,7 @@ export class LocalWrites {
     this.#checkNode(now)
     const write: LocalWrite = {
       id: this.#nextId++,
+      startedMs: now.monotonicMs,
       ...this.#stamp(this.#clockCheck.wallMs, changes, content),
       ...options,
     }

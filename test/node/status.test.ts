@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { nodeTime } from '../../src/base/node-time.ts'
+import type { Readiness } from '../../src/node/readiness/readiness.ts'
 import { describeNode, lossSentence } from '../../src/node/status.ts'
 import { meterStore } from '../../src/node/telemetry/store-meter.ts'
 import { mesh as meshResponse } from '../../src/schemas/node.ts'
@@ -28,8 +29,8 @@ test('the status lists the node first, then its peers with their replication sta
     usage: rules,
     propagation: { onPropagated: () => undefined },
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
-    readiness: { isStarting: () => false, reason: () => null },
-    cutOff: { isCutOff: false, onCutOff: () => undefined },
+    readiness: { reason: () => null, isCutOff: () => false } as Readiness,
+    startup: { isUnconfirmed: () => false },
     hints: () => [],
     certificates: { certificate: null, hints: () => ['certificate'] },
     storageNotice: null,

@@ -15,7 +15,7 @@ const stampAt = (wallMs: number) => makeStamp(wallMs, 0, 'aaaaaaaaaaaaaaaa')
 const recordOf = (key: string, wallMs = 1) => ({ key, stamp: stampAt(wallMs), seen: noStamp, value: null })
 const writeOf = (wallMs: number, ...keys: string[]): LocalWrite => {
   const records = keys.map((key) => recordOf(key, wallMs))
-  return { id: wallMs, stamp: stampAt(wallMs), records, wantAck: true }
+  return { id: wallMs, stamp: stampAt(wallMs), records, startedMs: 0, wantAck: true }
 }
 
 /**

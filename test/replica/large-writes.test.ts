@@ -11,7 +11,7 @@ const now = { monotonicMs: 0, wallMs: 0 }
 const stamp = makeStamp(1, 0, 'f'.repeat(16))
 const writeOf = (id: number, count: number): LocalWrite => {
   const records = Array.from({ length: count }, (_, i) => ({ key: `k${i}`, stamp, seen: noStamp, value: null }))
-  return { id, stamp, records, wantAck: false }
+  return { id, stamp, records, startedMs: 0, wantAck: false }
 }
 
 test('large writes are merged one after the other, a piece in each turn', () => {

@@ -17,6 +17,7 @@ const writeOf = (wallMs: number, ...keys: string[]): LocalWrite => ({
   id: wallMs,
   stamp: stampAt(wallMs),
   records: keys.map((key) => recordOf(key, wallMs)),
+  startedMs: 0,
   wantAck: false,
 })
 const notes = { issued: stampAt(9), lastContactWallMs: 8, wallMs: 7 }

@@ -47,6 +47,7 @@ export class SimCatalogs {
       requestTurn: (now, id) => void (node.life === life && rules.requestTurn(now, id)),
       extendTurn: (now, id) => node.life !== life || rules.extendTurn(now, id),
       isOutdated: (keys) => rules.isOutdated(keys),
+      silentPeers: (forMs) => rules.silentPeers(forMs),
       fault: (now) => rules.fault(now),
       endTurn: (now, id) => void (node.life === life && rules.endTurn(now, id)),
       write(...request) {
@@ -56,7 +57,8 @@ export class SimCatalogs {
       },
     } as Collection
     const sha256 = (input: string | Uint8Array) => createHash('sha256').update(input).digest('hex')
-    const delay = (ms: number) => new Promise<void>((resolve) => queue.after(ms, () => node.life === life && resolve()))
+    const delay = (ms: number) =>
+      new Promise<void>((resolve) => queue.after(ms, () => node.life === life && node.whenRunning(resolve)))
     const catalog = createCatalog({
       collection: this.#options.wrap?.(node, collection) ?? collection,
       nodeId: node.id,

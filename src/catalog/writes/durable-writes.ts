@@ -122,6 +122,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
         throw error
       }
       slot.fence?.afterStore(stamp)
+      ack.onStored?.()
       const here = since(now().monotonicMs)
       const replication = Promise.all([onDisks, served && awaitServing(served, ack, stamp)]).then(
         ([by]): Replication => {

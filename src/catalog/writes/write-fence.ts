@@ -1,6 +1,6 @@
 import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
-import { turnWaitMs } from '../../base/limits.ts'
+import { peerWaitMs, turnWaitMs } from '../../base/limits.ts'
 import { isLogKey, isStopKey, partName } from '../../base/register-keys.ts'
 import { RunningClock } from '../../base/running-clock.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
@@ -18,7 +18,7 @@ const policyKey = /^(?:freeze|protection|environment|inheriting)\|/
 
 export interface WriteFenceDeps {
   readonly turns: WriteTurns
-  readonly collection: Pick<Collection, 'fault' | 'get' | 'isOutdated'>
+  readonly collection: Pick<Collection, 'fault' | 'get' | 'isOutdated' | 'silentPeers'>
   readonly feed: Pick<RulesetUpdater, 'activation' | 'isActive'>
   readonly now: () => Now
   readonly delay: (ms: number) => Promise<void>
@@ -115,7 +115,8 @@ export class WriteFence {
   ranInOrder(): boolean {
     const { collection, now } = this.#deps
     const wasKept = this.extendTurn() || this.#stores === 0
-    return this.#isInOrder && wasKept && this.isUnanimous && collection.fault(now()) !== 'behind'
+    const reachesAll = this.isUnanimous && collection.silentPeers(peerWaitMs).length === 0
+    return this.#isInOrder && wasKept && reachesAll && collection.fault(now()) !== 'behind'
   }
 
   end(): void {

@@ -17,6 +17,8 @@ export interface AckRequest {
   readonly onTimeout?: (replicated: Replication['replicated']) => void
   /** Receives the addresses of the peers that do not serve the write after the timeout. */
   readonly onLacking?: (peers: readonly string[]) => void
+  /** A part of the write has taken effect, so it is no longer safe to retry. */
+  readonly onStored?: () => void
   /** Called for writes that take turns. If one ran out of order, a write at another node can overwrite it. */
   readonly onTurnEnded?: (ranInOrder: boolean) => void
 }

@@ -16,7 +16,7 @@ const unknownKeysMax = 1_000
  * node returns 503 for a key that may not have replicated yet: in the first minute of its use, and while
  * the node is isolated.
  */
-export function makeSdksRetry(app: App, node: Pick<NodeView, 'isolated'>): void {
+export function makeSdksRetry(app: App, node: Pick<NodeView, 'isStale'>): void {
   /** Unknown keys -> first use in monotonic milliseconds. */
   const firstUses = new BoundedCache<string, number>(unknownKeysMax)
 
@@ -25,7 +25,7 @@ export function makeSdksRetry(app: App, node: Pick<NodeView, 'isolated'>): void 
     const nowMs = performance.now()
     const firstMs = firstUses.get(secret) ?? nowMs
     firstUses.set(secret, firstMs)
-    return nowMs - firstMs < replicationMs || node.isolated()
+    return nowMs - firstMs < replicationMs || node.isStale()
   }
 
   app.setErrorHandler((error, request) => {

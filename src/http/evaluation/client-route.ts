@@ -85,7 +85,7 @@ export interface ClientDeps extends Pick<RouteServices, 'peerHeaders' | 'streamT
   readonly catalog: Pick<Catalog, 'root' | 'ruleset'>
   readonly clients: Pick<ConnectedClients, 'answer' | 'polled'>
   readonly meter: Enrollment & EnvironmentMeter & Pick<EvaluationMeter, 'count' | 'countAll' | 'countMissing'>
-  readonly node: Pick<NodeView, 'isolated'>
+  readonly node: Pick<NodeView, 'isStale'>
 }
 
 /** What they can use in the main thread. */

@@ -86,12 +86,12 @@ export function honourMinVersion(app: App, freshness: Freshness): void {
 /**
  * Adds `Flags-Stale: true` to all evaluations of a node that may be isolated. The responses are correct for its root.
  */
-export function tellIsolation(app: App, isolated: () => boolean): void {
+export function markStaleResponses(app: App, isStale: () => boolean): void {
   app.addHook('onRoute', (route) => {
     if (route.config?.access?.role !== 'evaluate') return
     route.preHandler = [route.preHandler ?? []].flat()
     route.preHandler.push((_request, reply, done) => {
-      if (isolated()) reply.header('flags-stale', 'true')
+      if (isStale()) reply.header('flags-stale', 'true')
       done()
     })
   })

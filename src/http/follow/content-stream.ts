@@ -126,7 +126,7 @@ export class ContentStream {
   /** `frame` has the changes until the monotonic time `coveredMs`. Returns false if the client is behind. */
   #send({ position, ahead, isDue }: Update, frame: Buffer, coveredMs: number): boolean {
     const { frames, node } = this.#deps
-    const isStale = ahead.length > 0 || node.isolated()
+    const isStale = ahead.length > 0 || node.isStale()
     if (isStale) this.#recheckLater()
     if (isDue) this.#warning &&= this.#content.warning()
     const isUsual = !isStale && this.#warning === undefined

@@ -11,6 +11,7 @@ import type { App } from '../types.ts'
 import type { ErrorLog } from './error-log.ts'
 import type { MethodsOf } from './method-guard.ts'
 import { problemMediaType, problemOf, toFlagsError } from './problem.ts'
+import { unconfirmedIfStored, withStatusForProxy } from './safe-retries.ts'
 
 export type ErrorHandler = (error: unknown, request: FastifyRequest, reply: FastifyReply) => void
 
@@ -20,7 +21,7 @@ export type ErrorHandler = (error: unknown, request: FastifyRequest, reply: Fast
  */
 export function problemHandler(logError: ErrorLog): ErrorHandler {
   return (error, request, reply) => {
-    const known = toFlagsError(error)
+    const known = unconfirmedIfStored(toFlagsError(error), request)
     logError(error, known, request)
     request.problemCode = known.code
     if (known.retryAfterSeconds !== undefined) reply.header('retry-after', String(Math.ceil(known.retryAfterSeconds)))
@@ -35,10 +36,8 @@ export function problemHandler(logError: ErrorLog): ErrorHandler {
       if (access && access.role !== 'open') lingerBeforeClose(request.socket)
     }
     if (known.status === 401) reply.header('www-authenticate', 'Bearer')
-    reply
-      .code(known.status)
-      .header('content-type', problemMediaType)
-      .send(JSON.stringify(problemOf(known, known.status >= 500 ? request.id : undefined)))
+    const problem = withStatusForProxy(problemOf(known, known.status >= 500 ? request.id : undefined), request.headers)
+    reply.code(problem.status).header('content-type', problemMediaType).send(JSON.stringify(problem))
   }
 }
 

@@ -39,7 +39,7 @@ export async function announceChanges(reply: FastifyReply, asked: Reader, deps: 
   }
 
   function tell(): void {
-    if (!knowsIsolation && node.isolated()) knowsIsolation = stream.push(isolatedFrame)
+    if (!knowsIsolation && node.isStale()) knowsIsolation = stream.push(isolatedFrame)
     const newest = frames.newest()
     let frame = frames.missed(reader, sent)
     if (frame && causesLoad(frame)) {

@@ -5,7 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { streamStalledMs } from '../../base/limits.ts'
 import { Agent, request as send } from '../../base/node-http.ts'
 import { hasMuchToCome } from '../server/errors.ts'
-import { problemMediaType } from '../server/problem.ts'
+import { type Problem, problemMediaType, problemOf } from '../server/problem.ts'
+import { withStatusForProxy } from '../server/safe-retries.ts'
 import { lingerBeforeClose } from '../transport/linger.ts'
 import { onClose } from '../transport/on-close.ts'
 import type { EventRelay } from './event-relay.ts'
@@ -69,7 +70,11 @@ export function proxyTo(
     // A request can be rejected before its body was read. Later errors do not matter.
     onward.on('error', () => {
       if (isAnswered || response.destroyed) return
-      response.writeHead(503, { 'content-type': problemMediaType, 'retry-after': '1' }).end(gone)
+      const mayHaveWritten = method !== 'GET' && method !== 'HEAD' && (onward.socket?.bytesWritten ?? 0) > 0
+      const problem = withStatusForProxy(mayHaveWritten ? unconfirmed : gone, request.headers)
+      response
+        .writeHead(problem.status, { 'content-type': problemMediaType, 'retry-after': '1' })
+        .end(JSON.stringify(problem))
     })
     onClose(response, () => {
       if (!response.writableFinished || !request.complete) onward.destroy()
@@ -93,12 +98,19 @@ async function connectTo(socketPath: () => string): Promise<Socket> {
   }
 }
 
-const gone = JSON.stringify({
+const gone: Problem = {
   status: 503,
   title: 'Service Unavailable',
   detail:
     'The main thread of this node does not respond, because it is stopping or recovering. Retry, or use another node.',
   code: 'OVERLOADED',
+}
+
+const unconfirmed = problemOf({
+  code: 'WRITE_UNCONFIRMED',
+  message:
+    "This node's main thread stopped responding after it received the request. Read the current state before you retry.",
+  faults: [],
 })
 
 function headersOf({ method, headers, socket }: IncomingMessage): IncomingHttpHeaders {

@@ -9,6 +9,7 @@ import { addWarning } from '../add-warning.ts'
 import { noteFeature } from '../earlier-members.ts'
 import type { WriteQuery } from '../schemas.ts'
 import { versionIn } from '../server/etag.ts'
+import { noteStored } from '../server/safe-retries.ts'
 import type { App } from '../types.ts'
 import { noteChanges } from './changed-environments.ts'
 import { noteWrite } from './replication-warnings.ts'
@@ -37,7 +38,11 @@ export function noteArrival({ raw }: FastifyRequest, catalog: Pick<Catalog, 'arr
 }
 
 /** Adds `reply.runWrite`, through which all routes write. Covers the routes that are registered later. */
-export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>): void {
+export function queueWrites(
+  app: App,
+  catalog: Pick<Catalog, 'arrive' | 'write'>,
+  checkAdmission: (request: FastifyRequest) => void,
+): void {
   const arrive: onRequestHookHandler = (request, _reply, done) => {
     // A caller that waits for a version has already seen the stops that come with it, so it arrives after that wait.
     if (!arrivals.has(request.raw) || request.headers['flags-min-version']) noteArrival(request, catalog)
@@ -55,7 +60,8 @@ export function queueWrites(app: App, catalog: Pick<Catalog, 'arrive' | 'write'>
   >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
     const { request } = this
     return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request.raw) }, async (options) => {
-      // The key can have been revoked, or its rights changed, while the write was waiting.
+      // While the write was waiting, the node can have degraded, or the key can have lost its rights.
+      checkAdmission(request)
       request.checkAccessAgain?.()
       const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
       const result = await work({ ...options, view: request.view, approval })
@@ -84,7 +90,7 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
     propose,
     ifMatch: versionIn(request.headers['if-match'], 'If-Match'),
     ifNoneMatch,
-    ack: { ack, timeoutMs, ...noteWrite(request) },
+    ack: { ack, timeoutMs, ...noteWrite(request), onStored: () => noteStored(request) },
   }
 }
 

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { type Random, unit } from '../../base/random.ts'
 import type { Address } from '../../replica/ports.ts'
 import type { SeedState } from '../diagnosis/hints.ts'
-import { type Endpoint, formatAddress } from '../transport/address.ts'
+import { type Endpoint, formatAddress, isLoopback, outwardInterfaces, parseAddress } from '../transport/address.ts'
 import { cookieBit } from '../transport/address-proof.ts'
 import type { MeshLogger } from '../transport/logger.ts'
 import { Backoff } from './backoff.ts'
@@ -81,6 +81,12 @@ export class SeedDiscovery {
     })
   }
 
+  /** A name often lists this node together with its peers, as a headless Service does, so each address counts. */
+  hasSilentAddress(): boolean {
+    const hasAnswered = (address: Address) => this.#isLive(address) || isAliasOf(this.#options.self(), address)
+    return !this.#seeds.every(({ addresses }) => addresses?.every(hasAnswered))
+  }
+
   /** A node has answered a probe with this number. */
   onAnswer(from: Address, seq: number): void {
     if (seq < cookieBit) return
@@ -136,6 +142,15 @@ export class SeedDiscovery {
     seed.searchMs = nowMs + searchEveryMs
     this.#contact(nowMs)
   }
+}
+
+/** Seed lists usually include the node itself, and Debian resolves a machine's own name to 127.0.1.1. */
+function isAliasOf(self: Address, address: Address): boolean {
+  if (address === self) return true
+  const [own, other] = [parseAddress(self), parseAddress(address)]
+  if (!own || own.port !== other?.port) return false
+  if (isLoopback(other.host)) return !isLoopback(own.host)
+  return outwardInterfaces().some(({ address: host }) => host === other.host)
 }
 
 function lookupAll(host: string, family: 4 | 6): Promise<readonly { readonly address: string }[]> {

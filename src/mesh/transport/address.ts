@@ -129,6 +129,10 @@ export function isLiteral(host: string): boolean {
   return isIP(host) !== 0
 }
 
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
+}
+
 /** Returns the addresses of this machine in networks. */
 export function outwardInterfaces(): readonly NetworkInterfaceInfo[] {
   const all = Object.values(networkInterfaces()).flatMap((infos) => infos ?? [])

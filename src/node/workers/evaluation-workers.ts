@@ -17,9 +17,9 @@ import {
   backlog,
   behind,
   type FromWorker,
-  isolated,
   newest,
   sharedBytes,
+  stale,
   type ToWorker,
   type WorkerTask,
   wrongClock,
@@ -35,7 +35,7 @@ export interface EvaluationWorkersDeps {
   readonly catalog: Pick<CatalogCore, 'root' | 'keys' | 'onChange' | 'onRegisters'>
   readonly outdated: Pick<OutdatedResources, 'fallbacks'>
   readonly workerApi: WorkerApi
-  readonly node: Pick<NodeView, 'behind' | 'isolated' | 'onIsolated'>
+  readonly node: Pick<NodeView, 'behind' | 'isStale' | 'onStale'>
   readonly events: Pick<EventExport, 'counters'> | undefined
   readonly logger: Logger
 }
@@ -63,7 +63,7 @@ export class EvaluationWorkers {
         else this.#tell({ type: 'coming', registers: registersOf(this.#deps.rules, registerKeys) })
       }),
     ]
-    deps.node.onIsolated(() => this.#publishState())
+    deps.node.onStale(() => this.#publishState())
     this.#publishState()
     this.#publishing = setInterval(() => this.#publishState(), publishEveryMs).unref()
   }
@@ -151,7 +151,7 @@ export class EvaluationWorkers {
 
   #publishState(): void {
     Atomics.store(this.#task.shared, wrongClock, Number(nodeTime.correction !== null))
-    Atomics.store(this.#task.shared, isolated, Number(this.#deps.node.isolated()))
+    Atomics.store(this.#task.shared, stale, Number(this.#deps.node.isStale()))
     Atomics.store(this.#task.shared, behind, Number(this.#deps.node.behind() !== null))
     const headers = this.#deps.workerApi.peerHeaders()
     if (!isDeepStrictEqual(headers, this.#peerHeaders)) this.#tell({ type: 'peers', headers })

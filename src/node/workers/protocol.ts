@@ -28,8 +28,8 @@ export interface WorkerTask extends TelemetrySettings {
 
 /** Index of the number of the newest change. A worker without that change proxies its requests. */
 export const newest = 0
-/** Index of a flag that is 1 while the node may be isolated. */
-export const isolated = 1
+/** Index of a flag that is 1 while the node may be stale. */
+export const stale = 1
 /** Index of a flag that is 1 while the system clock is wrong. Workers read that clock, so they proxy all requests. */
 export const wrongClock = 2
 /** Index of the characters of observations that the main thread has not recorded yet. */

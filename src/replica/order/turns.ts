@@ -13,6 +13,8 @@ const catchUpMs = 1_000
 const catchUpEveryMs = 10_000
 /** Time for which further local writes join a turn that a peer wants. Each would otherwise cost two round trips. */
 const sharedMs = 100
+/** The lease after a small write that the disk could not store within a full one. Peers would wait in vain again. */
+const shortLeaseMs = 250
 /** The shortest pause during which a peer can have found this node silent, given the interval of its pings. */
 const pauseMsMin = 0.75 * peerWaitMs
 /** Higher numbers of peers are ignored, so that those of this node stay safe integers. */
@@ -53,6 +55,7 @@ export class Turns {
   #advancedMs: number | undefined
   #highestNumber = 0
   #hasWritten = false
+  #leaseMs = turnLeaseMs
 
   constructor(deps: TurnsDeps, channel: OrderChannel, beforeGrant: (peer: Peer) => void) {
     this.#deps = deps
@@ -81,7 +84,8 @@ export class Turns {
     this.#running.delete(id)
   }
 
-  onWritten(): void {
+  onWritten(tookMs: number, isSmall: boolean): void {
+    this.#leaseMs = isSmall && tookMs > turnLeaseMs ? shortLeaseMs : turnLeaseMs
     this.#hasWritten = true
   }
 
@@ -132,7 +136,7 @@ export class Turns {
 
   #shareOrRelease(now: Now, own: OwnRequest): void {
     const isWanted = this.#deferred.size > 0
-    const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < turnLeaseMs)
+    const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < this.#leaseMs)
     const isShared = isWanted
       ? isBusy && now.monotonicMs - own.heldSinceMs < sharedMs
       : this.#running.size > 0 || now.monotonicMs - own.sinceMs < keptMs

@@ -79,7 +79,7 @@ function evaluateNow(
   const selection = selectionOf(query)
   const selected = selection && bulkEvaluation(ruleset, scope, selection)
   const token = deps.streamToken(caller)
-  const { bulk, etag } = openBulk(request, catalog, { context, stale: node.isolated(), selection, token })
+  const { bulk, etag } = openBulk(request, catalog, { context, stale: node.isStale(), selection, token })
   const isUnchanged = matchesIfNoneMatch(request, etag)
 
   function onSent(): void {

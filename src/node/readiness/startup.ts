@@ -1,12 +1,13 @@
 import type { Logger } from 'pino'
-import type { Progress } from '../base/errors.ts'
-import type { ReplicaEvent } from '../replica/ports.ts'
+import type { Progress } from '../../base/errors.ts'
+import { RunningClock } from '../../base/running-clock.ts'
+import type { ReplicaEvent } from '../../replica/ports.ts'
 
 /** Time that a node without peers waits for discovery: three announcements. */
 const discoveryGraceMs = 1_000
 /** Time after which a node with data ignores that its peers do not synchronize. */
 const syncTimeoutMs = 10_000
-/** Time that a node without data waits for silent seeds. Then it is the first node of a new mesh. */
+/** Time that a node without data waits for silent seeds. It is then ready, but `isUnconfirmed`. */
 const seedTimeoutMs = 60_000
 /** Time for which all peers of an empty node must be empty, because the one with flags may answer last. */
 const agreementMs = 100
@@ -15,8 +16,7 @@ const explainAfterMs = 10_000
 /** Interval of the checks during startup. */
 const lookEveryMs = 25
 
-/** The state that determines readiness. */
-export interface ReadinessDeps {
+export interface StartupDeps {
   /** Known members, including dead ones. */
   readonly memberCount: () => number
   /** Last roots of live peers, '' if unknown. */
@@ -28,6 +28,8 @@ export interface ReadinessDeps {
   readonly awaitsNetwork: () => boolean
   /** True while a seed has not answered. */
   readonly awaitsSeeds: () => boolean
+  /** True while one of the addresses of the seeds does not answer. */
+  readonly hasSilentSeed: () => boolean
   /** True if the operator starts a new mesh with this node. */
   readonly newMesh: boolean
   /** True if no flags were stored at the start. */
@@ -42,39 +44,36 @@ export interface ReadinessDeps {
   readonly url: () => string
   /** Known connection problems. */
   readonly hints: () => readonly string[]
-  readonly monotonicMs: () => number
   readonly logger: Pick<Logger, 'warn'>
 }
 
 /**
+ * Decides when a node has finished starting.
+ *
  * A node with data is ready when it has synchronized with a peer or found none within `discoveryGraceMs`. Its peers
  * cannot delay it for more than `syncTimeoutMs`.
  *
- * A node without data would answer without flags. It is ready when it has synchronized with a peer, or when all its
- * peers are empty too. Without any peer, it is ready after `discoveryGraceMs`, or after `seedTimeoutMs` if a seed is
- * silent. This time begins again in another network, and does not pass without a network. The node measures it in
- * checks, because a process without processor time does not receive messages either.
- *
- * A draining node is not ready.
+ * A node without data is ready when it has synchronized with a peer, when all its peers are empty too, or after
+ * `discoveryGraceMs` without any. A silent seed may have the flags, so the node then waits for `seedTimeoutMs` or for
+ * the first write. This time starts over in another network, and does not pass without a network.
  */
-export class Readiness {
-  readonly #deps: ReadinessDeps
+export class Startup {
+  readonly #deps: StartupDeps
   #ready = false
   #isSynced = false
   #hasData = false
   /** True if a peer has begun to send its flags. */
   #isReached = false
-  #draining = false
   #isActivating = false
   #callback = () => {}
-  #looks = 0
-  /** Consecutive checks without live peers in the same network. */
-  #looksAlone = 0
+  readonly #clock = new RunningClock(lookEveryMs)
+  /** Since when the node has had no live peers in the same network, or only empty ones. */
+  #aloneSinceMs: number | undefined
+  #agreedSinceMs: number | undefined
   #url = ''
-  /** Consecutive checks in which all peers had the same flags. */
-  #looksAgreed = 0
+  #isUnconfirmed = false
 
-  constructor(deps: ReadinessDeps) {
+  constructor(deps: StartupDeps) {
     this.#deps = deps
   }
 
@@ -82,15 +81,27 @@ export class Readiness {
     return !this.#ready || this.#lacksFlags()
   }
 
+  /** True if the node found no flags anywhere, but a silent seed may have them. It does not know that the mesh is new. */
+  isUnconfirmed(): boolean {
+    this.#isUnconfirmed &&= this.#deps.hasSilentSeed()
+    return this.#isUnconfirmed
+  }
+
+  /** True while an unconfirmed node has nothing to serve, and no peer has either. */
+  awaitsFirstWrite(): boolean {
+    return !this.#hasData && !this.#lacksFlags() && this.#deps.isEmpty() && this.isUnconfirmed()
+  }
+
   /** Returns null if the node is ready, otherwise the reason. */
   reason(): string | null {
-    if (this.#draining) return 'stopping: ask another node'
     if (!this.isStarting()) return null
     const progress = this.#deps.joining()
     if (progress !== null) return `receiving flags from a peer: ${progress.received} of ${progress.expected} records`
     if (this.#isSynced) return 'preparing the received flags'
     if (this.#isReached) return 'receiving flags from a peer: the transfer is slow or was interrupted'
     const causes = [...this.#deps.hints(), ...this.hints()]
+    if (causes.length === 0 && this.isUnconfirmed())
+      causes.push('a seed does not answer and may have the flags: start it, or pass --new-mesh')
     return `waiting for discovery: ${causes.join('; ') || 'peers may have newer flags than the stored ones'}`
   }
 
@@ -98,7 +109,12 @@ export class Readiness {
   hints(): readonly string[] {
     const { hints, peerRoots, knowsNothing, url } = this.#deps
     const isLate =
-      knowsNothing && !this.#ready && !this.#isSynced && !this.#isReached && this.#looks * lookEveryMs >= explainAfterMs
+      knowsNothing &&
+      !this.#isUnconfirmed &&
+      !this.#ready &&
+      !this.#isSynced &&
+      !this.#isReached &&
+      this.#clock.nowMs >= explainAfterMs
     if (!isLate || peerRoots().length === 0 || hints().length > 0) return []
     return [`no flags received from peers: allow TCP from them to ${url()}`]
   }
@@ -106,52 +122,52 @@ export class Readiness {
   onEvent(event: ReplicaEvent): void {
     // A session between two empty nodes proves nothing: others may have flags.
     if (event.type === 'synced' && !this.#deps.isEmpty()) this.#isSynced = true
-    if (this.#isSynced) this.#becomeWhenActive()
+    const isFirstWrite = event.type === 'written' && this.#isUnconfirmed
+    if (this.#isSynced || isFirstWrite) this.#becomeWhenActive()
   }
 
   /** Calls back once when the node is ready, possibly immediately. */
   whenReady(callback: () => void): void {
     this.#callback = callback
-    const startedMs = this.#deps.monotonicMs()
     const look = () => {
       this.#isReached ||= this.#deps.joining() !== null
-      const isWaitOver = this.#deps.knowsNothing ? this.#isReadyWithoutData() : this.#isReadyAfter(startedMs)
+      const isWaitOver = this.#deps.knowsNothing ? this.#isReadyWithoutData() : this.#isReadyWithData()
       if (isWaitOver || this.#isSynced) this.#becomeWhenActive()
       if (this.#ready) clearInterval(timer)
-      else if (this.#looks * lookEveryMs === explainAfterMs)
-        this.#deps.logger.warn({ reason: this.reason() }, 'not ready')
-      this.#looks++
+      else if (this.#clock.nowMs === explainAfterMs) this.#deps.logger.warn({ reason: this.reason() }, 'not ready')
+      this.#clock.tick()
     }
     const timer = setInterval(look, lookEveryMs).unref()
     look()
   }
 
-  /** Reports the node as not ready, so that load balancers use others. */
-  drain(): void {
-    this.#draining = true
-  }
-
-  #isReadyAfter(startedMs: number): boolean {
-    const { memberCount, peerRoots, root, seeksNobody, monotonicMs } = this.#deps
-    const waitedMs = monotonicMs() - startedMs
+  #isReadyWithData(): boolean {
+    const { memberCount, peerRoots, root, seeksNobody } = this.#deps
+    const waitedMs = this.#clock.nowMs
     const isAlone = memberCount() === 0 && (seeksNobody || waitedMs > discoveryGraceMs)
     return peerRoots().includes(root()) || isAlone || waitedMs > syncTimeoutMs
   }
 
   #isReadyWithoutData(): boolean {
-    const { memberCount, peerRoots, root, url, awaitsNetwork, awaitsSeeds, newMesh, logger } = this.#deps
+    const { memberCount, peerRoots, root, url, awaitsNetwork, awaitsSeeds, hasSilentSeed, isEmpty, newMesh, logger } =
+      this.#deps
+    const { nowMs } = this.#clock
     const roots = peerRoots()
     const known = roots.filter((one) => one !== '')
     const agrees = known.length > 0 && known.every((one) => one === root())
-    this.#looksAgreed = agrees ? this.#looksAgreed + 1 : 0
     const isAlone = roots.length === 0 && !awaitsNetwork()
-    this.#looksAlone = isAlone ? (url() === this.#url ? this.#looksAlone : 0) + 1 : 0
+    if (url() !== this.#url) this.#aloneSinceMs = undefined
     this.#url = url()
-    if (roots.length > 0) return this.#looksAgreed * lookEveryMs > agreementMs
-    const aloneMs = (this.#looksAlone - 1) * lookEveryMs
-    if (newMesh || (aloneMs > discoveryGraceMs && !awaitsSeeds() && memberCount() === 0)) return true
-    if (aloneMs <= seedTimeoutMs) return false
-    logger.warn({ waitedMs: aloneMs }, 'no peer found, ready without flags')
+    this.#agreedSinceMs = agrees ? (this.#agreedSinceMs ?? nowMs) : undefined
+    this.#aloneSinceMs = isAlone ? (this.#aloneSinceMs ?? nowMs) : undefined
+    const waitedMs = nowMs - (this.#agreedSinceMs ?? this.#aloneSinceMs ?? nowMs)
+    if (agrees && waitedMs >= agreementMs && (newMesh || !isEmpty() || !hasSilentSeed())) return true
+    if (newMesh && roots.length === 0) return true
+    if (waitedMs <= discoveryGraceMs) return false
+    this.#isUnconfirmed = hasSilentSeed()
+    if (!awaitsSeeds() && memberCount() === 0) return true
+    if (waitedMs <= seedTimeoutMs) return false
+    logger.warn({ waitedMs }, 'no peer found, ready without flags')
     return true
   }
 

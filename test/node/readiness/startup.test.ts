@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { Readiness, type ReadinessDeps } from '../../src/node/readiness.ts'
+import { noStamp } from '../../../src/crdt/stamp.ts'
+import { Startup, type StartupDeps } from '../../../src/node/readiness/startup.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-const stored: ReadinessDeps = {
+const stored: StartupDeps = {
   memberCount: () => 0,
   peerRoots: () => [],
   root: () => 'ours',
@@ -18,22 +19,22 @@ const stored: ReadinessDeps = {
   joining: () => null,
   url: () => 'http://10.0.0.2:8080',
   hints: () => [],
-  monotonicMs: () => performance.now(),
+  hasSilentSeed: () => false,
   logger: { warn: () => undefined },
 }
-const empty: ReadinessDeps = { ...stored, knowsNothing: true, isEmpty: () => true }
+const empty: StartupDeps = { ...stored, knowsNothing: true, isEmpty: () => true }
 
 /** Returns the milliseconds until a node is ready, or -1 if it is not within two minutes. */
-function readyAfterMs(deps: ReadinessDeps): number {
-  const readiness = new Readiness(deps)
-  expect(readiness.reason()).toMatch(/^waiting for discovery/)
+function readyAfterMs(deps: StartupDeps): number {
+  const startup = new Startup(deps)
+  expect(startup.reason()).toMatch(/^waiting for discovery/)
   const startedMs = performance.now()
   let readyMs = -1
-  readiness.whenReady(() => {
+  startup.whenReady(() => {
     readyMs = performance.now() - startedMs
   })
   vi.advanceTimersByTime(120_000)
-  expect(readiness.reason()).toEqual(readyMs < 0 ? expect.any(String) : null)
+  expect(startup.reason()).toEqual(readyMs < 0 ? expect.any(String) : null)
   return readyMs
 }
 
@@ -85,30 +86,47 @@ test('a node without data does not count time without a network, and begins agai
   expect(readyAfterMs({ ...empty, url })).toBe(1_525)
 })
 
-test('a node without data does not count time in which the process did not run', () => {
-  const monotonicMs = () => performance.now() * 1_000
-  expect(readyAfterMs({ ...stored, monotonicMs })).toBe(25)
-  expect(readyAfterMs({ ...empty, monotonicMs })).toBe(1_025)
+test.each([stored, empty])('a pause of the process does not count as time in which peers could answer', (deps) => {
+  const startup = new Startup(deps)
+  startup.whenReady(() => undefined)
+  using _ = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 120_000)
+  vi.advanceTimersToNextTimer()
+  expect(startup.isStarting()).toBe(true)
 })
 
-test('a session that brings flags makes a node ready, one between empty nodes does not, and draining ends it', () => {
+test('empty nodes wait for a silent seed even if they see each other, but the first write ends the wait', () => {
+  const deps = { ...empty, memberCount: () => 1, peerRoots: () => ['ours'], hasSilentSeed: () => true }
+  expect(readyAfterMs(deps)).toBe(60_025)
+  expect(readyAfterMs({ ...deps, newMesh: true })).toBe(100)
   let isEmpty = true
-  const readiness = new Readiness({ ...empty, isEmpty: () => isEmpty })
-  readiness.onEvent({ type: 'synced', with: '10.0.0.2:7946', received: 0, sent: 0 })
-  expect(readiness.reason()).toMatch(/^waiting for discovery/)
+  const startup = new Startup({ ...deps, isEmpty: () => isEmpty })
+  startup.whenReady(() => undefined)
+  vi.advanceTimersByTime(2_000)
+  expect([startup.awaitsFirstWrite(), startup.reason()]).toEqual([
+    true,
+    expect.stringContaining('a seed does not answer'),
+  ])
   isEmpty = false
-  readiness.onEvent({ type: 'synced', with: '10.0.0.2:7946', received: 1, sent: 0 })
-  expect(readiness.reason()).toBeNull()
-  readiness.drain()
-  expect(readiness.reason()).toBe('stopping: ask another node')
+  startup.onEvent({ type: 'written', id: 1, stamp: noStamp })
+  expect([startup.awaitsFirstWrite(), startup.reason(), startup.isUnconfirmed()]).toEqual([false, null, true])
+})
+
+test('a session that brings flags makes a node ready, but one between empty nodes does not', () => {
+  let isEmpty = true
+  const startup = new Startup({ ...empty, isEmpty: () => isEmpty })
+  startup.onEvent({ type: 'synced', with: '10.0.0.2:7946', received: 0, sent: 0 })
+  expect(startup.reason()).toMatch(/^waiting for discovery/)
+  isEmpty = false
+  startup.onEvent({ type: 'synced', with: '10.0.0.2:7946', received: 1, sent: 0 })
+  expect(startup.reason()).toBeNull()
 })
 
 test('a node that waits names the known problem, or the address at which its peers must reach it', () => {
   const warn = vi.fn()
   const waiting = { ...empty, memberCount: () => 1, peerRoots: () => ['theirs'], logger: { warn } }
-  const blocked = new Readiness({ ...waiting, hints: () => ['cannot send flags to http://10.0.0.1:8080'] })
+  const blocked = new Startup({ ...waiting, hints: () => ['cannot send flags to http://10.0.0.1:8080'] })
   expect(blocked.reason()).toBe('waiting for discovery: cannot send flags to http://10.0.0.1:8080')
-  const unreached = new Readiness(waiting)
+  const unreached = new Startup(waiting)
   unreached.whenReady(() => undefined)
   expect(unreached.hints()).toEqual([])
   vi.advanceTimersByTime(10_025)
@@ -118,45 +136,45 @@ test('a node that waits names the known problem, or the address at which its pee
 })
 
 test('a node that has received a part of the flags does not blame the firewall for a pause', () => {
-  const joining = vi.fn<ReadinessDeps['joining']>(() => ({ received: 1, expected: 2 }))
-  const readiness = new Readiness({ ...empty, memberCount: () => 1, peerRoots: () => ['theirs'], joining })
-  readiness.whenReady(() => undefined)
+  const joining = vi.fn<StartupDeps['joining']>(() => ({ received: 1, expected: 2 }))
+  const startup = new Startup({ ...empty, memberCount: () => 1, peerRoots: () => ['theirs'], joining })
+  startup.whenReady(() => undefined)
   joining.mockReturnValue(null)
   vi.advanceTimersByTime(10_025)
-  expect(readiness.hints()).toEqual([])
-  expect(readiness.reason()).toBe('receiving flags from a peer: the transfer is slow or was interrupted')
+  expect(startup.hints()).toEqual([])
+  expect(startup.reason()).toBe('receiving flags from a peer: the transfer is slow or was interrupted')
 })
 
 test('a node is ready when the flags that it received are active, although later ones are being prepared', async () => {
   const { promise, resolve } = Promise.withResolvers<void>()
   const activation = vi.fn(() => promise)
-  const readiness = new Readiness({ ...empty, isEmpty: () => false, activation })
+  const startup = new Startup({ ...empty, isEmpty: () => false, activation })
   let calls = 0
-  readiness.whenReady(() => calls++)
-  readiness.onEvent({ type: 'synced', with: 'peer', received: 3_000, sent: 0 })
-  expect([readiness.reason(), calls]).toEqual(['preparing the received flags', 0])
+  startup.whenReady(() => calls++)
+  startup.onEvent({ type: 'synced', with: 'peer', received: 3_000, sent: 0 })
+  expect([startup.reason(), calls]).toEqual(['preparing the received flags', 0])
   activation.mockReturnValue(new Promise(() => undefined))
-  readiness.onEvent({ type: 'synced', with: 'peer', received: 3_000, sent: 0 })
+  startup.onEvent({ type: 'synced', with: 'peer', received: 3_000, sent: 0 })
   resolve()
   await promise
-  expect([readiness.reason(), calls]).toEqual([null, 1])
+  expect([startup.reason(), calls]).toEqual([null, 1])
 })
 
 test('a node that receives its first flags reports the progress', () => {
-  const readiness = new Readiness({ ...empty, joining: () => ({ received: 1_200, expected: 3_000 }) })
-  expect(readiness.reason()).toBe('receiving flags from a peer: 1200 of 3000 records')
+  const startup = new Startup({ ...empty, joining: () => ({ received: 1_200, expected: 3_000 }) })
+  expect(startup.reason()).toBe('receiving flags from a peer: 1200 of 3000 records')
 })
 
 test('the first node of a mesh is not ready again if it then finds peers that have flags', () => {
   let [roots, isEmpty]: [string[], boolean] = [[], true]
-  const readiness = new Readiness({ ...empty, isEmpty: () => isEmpty, peerRoots: () => roots })
-  readiness.whenReady(() => undefined)
+  const startup = new Startup({ ...empty, isEmpty: () => isEmpty, peerRoots: () => roots })
+  startup.whenReady(() => undefined)
   vi.advanceTimersByTime(2_000)
-  expect(readiness.reason()).toBeNull()
+  expect(startup.reason()).toBeNull()
   roots = ['', 'ours']
-  expect(readiness.reason()).toBeNull()
+  expect(startup.reason()).toBeNull()
   roots = ['theirs']
-  expect(readiness.reason()).toMatch(/^waiting for discovery/)
+  expect(startup.reason()).toMatch(/^waiting for discovery/)
   isEmpty = false
-  expect(readiness.reason()).toBeNull()
+  expect(startup.reason()).toBeNull()
 })

@@ -1,0 +1,209 @@
+import type { Logger } from 'pino'
+import type { Now } from '../../base/clock.ts'
+import { peerWaitMs } from '../../base/limits.ts'
+import { RunningClock } from '../../base/running-clock.ts'
+import { countUnreachable, liveNodes } from '../../http/other-nodes.ts'
+import type { NodeView } from '../../http/ports.ts'
+import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
+import { DiskWatch } from './disk-watch.ts'
+import { type Claim, dataRanks, type Fault, faults, findReasonToYield, type OwnStanding } from './standing.ts'
+import type { Startup } from './startup.ts'
+
+/** Interval of `tick`. */
+export const readinessTickMs = 500
+/** Requests per tick. The balancer can pass each to this node, so more must fail before the node serves again. */
+const requestsWhileServing = 2
+const requestsWhileYielding = 10
+/** Time between failing the health check and refusing requests, so that a balancer with checks never sees a refusal. */
+const noticeMs = 1_500
+/** Time after which a node that has its peers back serves, although they do not synchronize. */
+const catchUpMs = 10_000
+/** By then, the membership protocol would suspect a peer that no node reaches. */
+const brokenLinkMs = 1.5 * peerWaitMs
+
+export interface ReadinessDeps {
+  readonly startup: Pick<Startup, 'awaitsFirstWrite' | 'isStarting' | 'isUnconfirmed' | 'reason'>
+  readonly node: () => Pick<NodeView, 'address' | 'id' | 'lacksSeeds' | 'members' | 'storageFailure'>
+  readonly rules: Pick<Collection, 'fault' | 'peers' | 'root' | 'silentPeers' | 'size'>
+  /** Undefined without a balancer URL. The node then never yields. */
+  readonly askBalancer: (() => Promise<Claim | undefined>) | undefined
+  readonly isActivating: () => boolean
+  readonly isClockTrusted: () => boolean
+  readonly now: () => Now
+  readonly logger: Pick<Logger, 'info' | 'warn'>
+}
+
+/**
+ * Decides whether this node takes traffic (docs/decisions/078). Invariants:
+ * 1. A fault alone never takes a node out. It yields only while a better node answers as ready at the load balancer.
+ * 2. So the best node that the balancer reaches always serves, and a node with data never yields to an empty one.
+ */
+export class Readiness {
+  readonly #deps: ReadinessDeps
+  readonly #clock = new RunningClock(readinessTickMs)
+  readonly disk = new DiskWatch(this.#clock)
+  readonly #listeners: (() => void)[] = []
+  #yielding: { readonly fault: Fault; readonly refusesFromMs: number } | undefined
+  /** The last time at which a larger group served, until this node has caught up with it. */
+  #cutOffMs = Number.NEGATIVE_INFINITY
+  #hasSynced = false
+  #lacksWrites = false
+  #isHostRewritten = false
+  #isAsking = false
+  #isDraining = false
+
+  constructor(deps: ReadinessDeps) {
+    this.#deps = deps
+  }
+
+  /** Returns null if the node is ready. */
+  reason(): string | null {
+    if (this.#isDraining) return 'stopping: ask another node'
+    const yielding = this.#yielding ? `${faults[this.#yielding.fault].reason}: ask another node` : null
+    return this.#deps.startup.reason() ?? yielding
+  }
+
+  /** See `NodeView`. */
+  behind(): ReturnType<NodeView['behind']> {
+    const { startup } = this.#deps
+    if (startup.awaitsFirstWrite()) return 'empty'
+    if (startup.isStarting()) return 'starting'
+    return this.isYielding() && this.isStale() ? 'stale' : null
+  }
+
+  isYielding(): boolean {
+    return this.#yielding !== undefined && this.#clock.nowMs >= this.#yielding.refusesFromMs
+  }
+
+  isCutOff(): boolean {
+    return this.#yielding?.fault === 'cutOff'
+  }
+
+  isStale(): boolean {
+    return this.#lacksWrites || (this.#yielding !== undefined && faults[this.#yielding.fault].isStale)
+  }
+
+  isHostRewritten(): boolean {
+    return this.#isHostRewritten
+  }
+
+  /** Calls `listener` when the node becomes stale, and when it starts to refuse requests. */
+  onStale(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
+  standing(): OwnStanding {
+    const node = this.#deps.node()
+    const liveIds = liveNodes(node).map(({ id }) => id)
+    const groupSize = liveIds.length + 1
+    const fault = this.#findFault()
+    return {
+      id: node.id,
+      dataRank: this.#dataRank(),
+      severity: fault ? faults[fault].severity : 0,
+      groupSize,
+      highestId: liveIds.reduce((highest, id) => (id > highest ? id : highest), node.id),
+      fault,
+      liveIds,
+      isMinority: countUnreachable(node) >= groupSize || node.lacksSeeds(),
+    }
+  }
+
+  async tick(): Promise<void> {
+    const { rules, now, isActivating, askBalancer } = this.#deps
+    this.#change(() => {
+      this.#clock.tick()
+      this.#lacksWrites = ['behind', 'incomplete'].includes(rules.fault(now()) ?? '')
+    })
+    if (!askBalancer || this.#isAsking || this.#isDraining) return
+    const agrees = rules.peers().every(({ root }) => root === rules.root())
+    if ((this.#hasSynced || agrees) && !isActivating() && !this.standing().isMinority)
+      this.#cutOffMs = Number.NEGATIVE_INFINITY
+    this.#isAsking = true
+    const fault = await this.#findBetterNode(askBalancer)
+    this.#isAsking = false
+    this.#change(() => this.#setYielding(fault))
+  }
+
+  onEvent(event: ReplicaEvent): void {
+    if (event.type === 'synced' && this.#yielding) this.#hasSynced = !this.standing().isMinority
+  }
+
+  /** A starting node yields until it reaches its seeds. If it starts among its peers, it has their flags. */
+  onStarted(): void {
+    const { isMinority, dataRank } = this.standing()
+    if (isMinority || dataRank < dataRanks.established) return
+    this.#cutOffMs = Number.NEGATIVE_INFINITY
+    this.#setYielding(undefined)
+  }
+
+  /** Reports the node as not ready, so that load balancers use others. */
+  drain(): void {
+    this.#isDraining = true
+  }
+
+  async #findBetterNode(askBalancer: () => Promise<Claim | undefined>): Promise<Fault | undefined> {
+    const { fault, isMinority, dataRank } = this.standing()
+    if (!fault && !isMinority && dataRank === dataRanks.established) return undefined
+    const length = this.#yielding ? requestsWhileYielding : requestsWhileServing
+    const claims = await Promise.all(Array.from({ length }, askBalancer))
+    // This node can have recovered meanwhile, and another one may already rely on it.
+    const own = this.standing()
+    for (const claim of claims) {
+      const reason = claim && findReasonToYield(own, claim)
+      if (!claim || !reason) continue
+      this.#isHostRewritten = claim.isHostRewritten
+      return reason
+    }
+    return undefined
+  }
+
+  /** Returns the most severe one. */
+  #findFault(): Fault | undefined {
+    const { rules, node, now, isClockTrusted } = this.#deps
+    if (this.#clock.since(this.#cutOffMs) < catchUpMs) return 'catchingUp'
+    const replicationFault = rules.fault(now())
+    if (replicationFault) return replicationFault
+    if (node().storageFailure() !== null) return 'failedDisk'
+    if (!isClockTrusted()) return 'wrongClock'
+    if (this.disk.isSlow()) return 'slowDisk'
+    return this.#hasBrokenLink() ? 'brokenLink' : undefined
+  }
+
+  /** The two ends cannot take turns, so the one with the higher address gives up its writes. */
+  #hasBrokenLink(): boolean {
+    const node = this.#deps.node()
+    const silent = this.#deps.rules.silentPeers(brokenLinkMs).filter((address) => address < node.address)
+    return (
+      silent.length > 0 && node.members().some(({ address, state }) => state === 'alive' && silent.includes(address))
+    )
+  }
+
+  #dataRank(): number {
+    const { values, tombstones } = this.#deps.rules.size()
+    if (values + tombstones === 0) return dataRanks.empty
+    return this.#deps.startup.isUnconfirmed() ? dataRanks.unconfirmed : dataRanks.established
+  }
+
+  #setYielding(fault: Fault | undefined): void {
+    const { logger, startup } = this.#deps
+    const { nowMs } = this.#clock
+    if (fault === 'cutOff') {
+      this.#cutOffMs = nowMs
+      this.#hasSynced = false
+    }
+    if (fault === this.#yielding?.fault) return
+    const refusesFromMs = this.#yielding?.refusesFromMs ?? (startup.isStarting() ? nowMs : nowMs + noticeMs)
+    this.#yielding = fault && { fault, refusesFromMs }
+    if (!fault) logger.info('accepting requests of the load balancer again')
+    else if (fault === 'cutOff') logger.warn('cut off from nodes that serve, rejecting requests of the load balancer')
+    else logger.warn({ reason: faults[fault].reason }, 'leaving the load balancer to healthier nodes')
+  }
+
+  #change(change: () => void): void {
+    const [wasStale, wasYielding] = [this.isStale(), this.isYielding()]
+    change()
+    if (this.isStale() && (!wasStale || this.isYielding() !== wasYielding))
+      for (const listener of this.#listeners) listener()
+  }
+}

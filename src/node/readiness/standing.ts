@@ -1,0 +1,80 @@
+import type { ReplicationFault } from '../../replica/ports.ts'
+
+export type Fault =
+  | ReplicationFault
+  | 'empty'
+  | 'cutOff'
+  | 'catchingUp'
+  | 'failedDisk'
+  | 'wrongClock'
+  | 'slowDisk'
+  | 'brokenLink'
+
+interface FaultRules {
+  /** Connected nodes yield to one with a lower severity. It is sent to other releases, so keep the numbers. */
+  readonly severity: number
+  /** False if the node has the current flags, and only writes should go elsewhere. */
+  readonly isStale: boolean
+  readonly reason: string
+}
+
+export const faults: Readonly<Record<Fault, FaultRules>> = {
+  empty: { severity: 90, isStale: true, reason: 'this node has not received the flags that other nodes serve' },
+  cutOff: { severity: 80, isStale: true, reason: 'cut off from nodes that serve' },
+  catchingUp: { severity: 70, isStale: true, reason: 'this node is catching up after a partition' },
+  behind: { severity: 60, isStale: true, reason: 'changes from peers do not reach this node over TCP' },
+  incomplete: { severity: 50, isStale: true, reason: "one peer's changes do not reach the other nodes over TCP" },
+  unsynced: { severity: 40, isStale: true, reason: 'this node cannot synchronize with any peer over TCP' },
+  failedDisk: { severity: 30, isStale: false, reason: "this node's disk cannot store writes" },
+  wrongClock: { severity: 30, isStale: false, reason: "this node's clock is wrong" },
+  slowDisk: { severity: 20, isStale: false, reason: "this node's disk is slow" },
+  brokenLink: { severity: 10, isStale: false, reason: 'this node reaches a live peer only through other nodes' },
+}
+
+/** How sure a node is that it has the mesh's flags. */
+export const dataRanks = {
+  empty: 0,
+  /** It has only what was written while a seed was silent. */
+  unconfirmed: 1,
+  established: 2,
+} as const
+
+/** What nodes compare to decide which of them serve. */
+export interface Standing {
+  readonly id: string
+  readonly dataRank: number
+  /** 0 for a healthy node. */
+  readonly severity: number
+  /** The node and its live peers. */
+  readonly groupSize: number
+  readonly highestId: string
+}
+
+/** The response of a ready node that the load balancer has selected. */
+export interface Claim extends Standing {
+  /** True if that node counts the asking one as dead, or has never met it. */
+  readonly hasLostAsker: boolean
+  /** True if the load balancer has replaced the header `Host`. */
+  readonly isHostRewritten: boolean
+}
+
+export interface OwnStanding extends Standing {
+  readonly fault: Fault | undefined
+  readonly liveIds: readonly string[]
+  /** True if the node has lost at least half of the mesh, or does not know its size. */
+  readonly isMinority: boolean
+}
+
+/** Returns why this node should leave the traffic to the other one. The order is strict, so two never yield to each other. */
+export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undefined {
+  if (other.dataRank === dataRanks.empty) return undefined
+  if (!other.hasLostAsker) {
+    // When a partition heals, the other node can be the first to notice.
+    if (own.fault === 'catchingUp' && other.groupSize > own.groupSize) return own.fault
+    // An isolated node looks healthy until it notices the partition.
+    return own.liveIds.includes(other.id) && other.severity < own.severity ? own.fault : undefined
+  }
+  if (other.dataRank !== own.dataRank) return other.dataRank > own.dataRank ? 'empty' : undefined
+  const isLarger = other.groupSize === own.groupSize ? other.highestId > own.highestId : other.groupSize > own.groupSize
+  return own.isMinority && isLarger ? 'cutOff' : undefined
+}
