@@ -31,6 +31,7 @@ const programs = new Map([
   ['scale', 'test/simulator/scale.ts'],
   ['scale-membership', 'test/simulator/scale-membership.ts'],
   ['chaos', 'scripts/chaos/main.ts'],
+  ['degraded', 'scripts/chaos/degraded/main.ts'],
 ])
 /** Benchmarks that need root, other programs or much memory, and therefore run only by name. */
 const demanding = [
@@ -44,6 +45,7 @@ const demanding = [
   'scale',
   'scale-membership',
   'chaos',
+  'degraded',
 ]
 /** Benchmarks that support `--compare`. */
 const comparing = ['shapes', 'small']

@@ -172,7 +172,7 @@ function nodeView(state: Testbed['node'], replica: MemoryReplica): NodeView {
     notReady: () => state.ready,
     storageFailure: () => state.storage,
     isolated: () => state.isolated,
-    onIsolated(listener) {
+    onStale(listener) {
       let { isolated } = state
       Object.defineProperty(state, 'isolated', {
         get: () => isolated,

@@ -73,6 +73,8 @@ export class SimNetwork {
   }
   /** Nodes with another protocol version. Messages between versions have the sender's version in their third byte. */
   readonly versions = new Map<Address, number>()
+  /** Nodes that receive datagrams, but no bulk frames. */
+  readonly withoutBulk = new Set<Address>()
   readonly #queue: EventQueue
   readonly #random: Random
   readonly #hopMs: (from: Address, to: Address) => number
@@ -137,7 +139,7 @@ export class SimNetwork {
     if (frame.length > bulkFrameBytesMax) throw new Error(`A frame of ${frame.length} bytes does not fit the channel.`)
     this.counters.frames++
     this.counters.frameBytes += frame.length
-    if (this.isCut(from, to) || this.#happens(this.faults.bulkBreakRate)) {
+    if (this.isCut(from, to) || this.withoutBulk.has(to) || this.#happens(this.faults.bulkBreakRate)) {
       this.counters.framesBroken++
       return
     }

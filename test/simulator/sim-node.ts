@@ -60,6 +60,8 @@ export class SimNode {
   /** The duration of a sync in milliseconds. */
   syncMs = 5
   life = 0
+  /** Called when a sync starts. Returns a function to call when it has ended. */
+  onSync: (() => () => void) | undefined
   /** The last stamp on the disk and the wall clock at each start. */
   readonly starts: { readonly issued: Stamp; readonly wallMs: number }[] = []
   /** The stamps of all its writes. */
@@ -192,6 +194,11 @@ export class SimNode {
     return ticket
   }
 
+  /** Runs `run` now, or after the pause. */
+  whenRunning(run: () => void): void {
+    this.#do(this.life, run)
+  }
+
   /** Runs an event of this life. Drops it after a power failure, and delays it while the machine is paused. */
   #do(life: number, run: () => void): void {
     if (this.life !== life) return
@@ -244,7 +251,9 @@ export class SimNode {
   #sync(life: number): void {
     if (this.#isSyncing) return
     this.#isSyncing = true
+    const onSynced = this.onSync?.()
     const synced = () => {
+      onSynced?.()
       const waiting = Map.groupBy(this.#unsynced, (collection) => collection)
       this.#unsynced = []
       this.#isSyncing = false

@@ -30,7 +30,11 @@ export async function startCompany(proxyName: string, whenOver: (end: () => unkn
   const places: { readonly port: number; readonly meshPort: number }[] = []
   for (let i = 0; i < 3; i++) places.push({ port: await freeTcpPort(), meshPort: await freeUdpPort() })
   const ports = places.map(({ port }) => port)
-  const proxy = await createProxy(proxyName, ports, makeDirectory(whenOver))
+  const proxy = await createProxy(
+    proxyName,
+    ports.map((port) => `127.0.0.1:${port}`),
+    makeDirectory(whenOver),
+  )
   whenOver(proxy.stop)
   const settings = {
     ...containerSettings(),

@@ -82,22 +82,24 @@ export interface ReverseProxy {
 
 export async function createProxy(
   name: string,
-  nodePorts: readonly number[],
+  nodeAddresses: readonly string[],
   directory: string,
+  host = '127.0.0.1',
 ): Promise<ReverseProxy> {
   const setup = setups[name]
   if (!setup) throw new Error(`There is no proxy ${name}. Choose one of ${Object.keys(setups).join(', ')}.`)
   const place = { directory, port: await freeTcpPort(), plainPort: await freeTcpPort() }
   const documented = documentedBelow(setup.heading)
-    .replace('10.0.0.5:80', `127.0.0.1:${place.port}`)
-    .replace(/10\.0\.1\.(\d):8080/g, (_, number) => `127.0.0.1:${nodePorts[number - 1]}`)
-  if (/\b10\.\d+\.\d+\.\d+/.test(documented)) throw new Error(`The configuration of ${name} leaves loopback.`)
+    .replace('10.0.0.5:80', `${host}:${place.port}`)
+    .replace(/10\.0\.1\.(\d):8080/g, (_, number) => nodeAddresses[number - 1] as string)
+  if (/\b10\.\d+\.\d+\.\d+/.test(documented))
+    throw new Error(`The configuration of ${name} still has an example address.`)
   // Traefik reads the format from the extension.
   const file = join(directory, 'proxy.yaml')
   writeFileSync(file, setup.file(documented, place))
   // The workers of nginx run as another user.
   chmodSync(directory, 0o755)
-  const url = `http://127.0.0.1:${place.port}${setup.prefix ?? ''}`
+  const url = `http://${host}:${place.port}${setup.prefix ?? ''}`
   let stop = async () => {}
   return {
     url,

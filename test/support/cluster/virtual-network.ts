@@ -41,7 +41,8 @@ export function whyNoVirtualNetwork(): string | null {
 export class VirtualNetwork {
   readonly hosts: readonly Host[]
   readonly #bridge: string
-  readonly #observer: string
+  /** The address of this process on the wire. */
+  readonly observer: string
   /** For each sender, the hosts that do not receive its packets. */
   readonly #cuts = new Map<Host, Set<Host>>()
   readonly #throttled = new Set<Host>()
@@ -50,7 +51,7 @@ export class VirtualNetwork {
   /** Removes the regions. */
   readonly #cleanUps: (() => void)[] = []
   #lossPercent = 0
-  #blocksTcp = false
+  #withoutTcp: readonly Host[] = []
   #packetBytesMax = Number.POSITIVE_INFINITY
   /** True if the nftables table exists. */
   #ruled = false
@@ -62,7 +63,7 @@ export class VirtualNetwork {
     const subnet = nextSubnet()
     // Linux limits interface names to 15 characters.
     this.#bridge = `${namePrefix}${id}`
-    this.#observer = `${subnet}.${observerNumber}`
+    this.observer = `${subnet}.${observerNumber}`
     this.hosts = Array.from({ length: count }, (_, i) => ({
       name: `${namePrefix}-${id}-${i + 1}`,
       address: `${subnet}.${i + 1}`,
@@ -130,9 +131,9 @@ export class VirtualNetwork {
     this.#apply()
   }
 
-  /** Drops TCP between the hosts. */
-  blockTcp(): void {
-    this.#blocksTcp = true
+  /** Drops the HTTP requests that these hosts get from other hosts. */
+  blockTcp(to = this.hosts): void {
+    this.#withoutTcp = to
     this.#apply()
   }
 
@@ -153,7 +154,7 @@ export class VirtualNetwork {
   heal(): void {
     for (const { name } of this.#throttled) tryRun('tc', ['-n', name, 'qdisc', 'del', 'dev', 'eth0', 'root'])
     this.#throttled.clear()
-    this.#blocksTcp = false
+    this.#withoutTcp = []
     this.#packetBytesMax = Number.POSITIVE_INFINITY
     this.#cuts.clear()
     this.#lossPercent = 0
@@ -178,7 +179,7 @@ export class VirtualNetwork {
   #make(): void {
     const link = ['link', 'add', this.#bridge, 'type', 'bridge', 'mcast_snooping', '0']
     run('ip', link)
-    run('ip', ['addr', 'add', `${this.#observer}/24`, 'dev', this.#bridge])
+    run('ip', ['addr', 'add', `${this.observer}/24`, 'dev', this.#bridge])
     run('ip', ['link', 'set', this.#bridge, 'up'])
     this.hosts.forEach((host, i) => {
       const plug = this.#plug(i)
@@ -203,13 +204,13 @@ export class VirtualNetwork {
     )
     const all = this.#plugs(this.hosts)
     const loss = `iifname ${all} oifname ${all} numgen random mod 100 < ${this.#lossPercent} counter drop`
-    const tcp = `iifname ${all} oifname ${all} ether type ip ip protocol tcp counter drop`
+    const tcp = `iifname ${all} oifname ${this.#plugs(this.#withoutTcp)} ether type ip tcp sport != 8080 counter drop`
     const isLimited = Number.isFinite(this.#packetBytesMax)
     const large = `iifname ${all} oifname ${all} ip length > ${this.#packetBytesMax} counter drop`
     const rules = [
       ...cuts,
       ...(this.#lossPercent > 0 ? [loss] : []),
-      ...(this.#blocksTcp ? [tcp] : []),
+      ...(this.#withoutTcp.length > 0 ? [tcp] : []),
       ...(isLimited ? [large] : []),
     ]
     const chain = `chain forward {\n type filter hook forward priority 0; policy accept;\n ${rules.join('\n ')}\n}`
