@@ -1,4 +1,4 @@
-import { withRenamedReferences, withSalt } from '../../authoring/edits/renamed.ts'
+import { withRenamedReferences } from '../../authoring/edits/renamed.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { YieldEvery } from '../../base/pauses/steps.ts'
 import { forwarding, renamedTo } from '../../evaluation/model/former-key.ts'
@@ -6,6 +6,7 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { renameReason } from '../../evaluation/model/rename-reason.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import { withNewKey } from '../model/former-definition.ts'
 import { type Revision, withoutProvenance } from '../model/resource-change.ts'
 import { checkPreconditions, withoutPreconditions } from '../writes/preconditions.ts'
 import { notThere } from '../writes/resource-writer.ts'
@@ -44,10 +45,7 @@ export async function renameFlag(
   // A flag can get its former key back.
   if (ruleset.flag(namespace, to) && renamedTo(ruleset.flag(namespace, to)) !== key)
     throw new FlagsError('ALREADY_EXISTS', `There is already a flag "${to}". Nothing was changed.`)
-  const renamed = {
-    ...(withRenamedReferences(withSalt(withoutProvenance(flag), key), key, to) as FlagDefinition),
-    key: to,
-  }
+  const renamed = withNewKey(withoutProvenance(flag), key, to) as FlagDefinition
 
   const forward = (held: object | undefined) =>
     held && forwarding(held as FlagDefinition, renamed, ruleset.startingOff(namespace))

@@ -15,16 +15,10 @@ const requestMsMax = 600_000
  */
 export async function findDeletedEnvironments(
   log: Pick<ChangeLog, 'search'>,
-  { version, requestId }: LogEntry,
+  entry: LogEntry,
   namespaces: readonly string[] | undefined,
 ): Promise<readonly DeletedEnvironment[]> {
-  if (requestId === undefined) return []
-  const { entries } = await log.search({
-    fromMs: wallMsOf(version) - requestMsMax,
-    toMs: wallMsOf(version) + requestMsMax,
-    select: (entry) => entry.kind === 'environment' && entry.requestId === requestId,
-    limit: pageEntriesMax,
-  })
+  const entries = await entriesOfRequest(log, entry, 'environment')
   // Without their own switches, all flags would go off there.
   if (entries.some(({ change }) => change !== 'deleted'))
     throw new FlagsError(
@@ -36,4 +30,24 @@ export async function findDeletedEnvironments(
     // The log has no replaced version for an environment that inherits.
     return restored.map((namespace) => ({ namespace, name, startedOff: before !== null }))
   })
+}
+
+/** Returns the version that the deletion of an environment gave to its flags, or undefined if it changed none. */
+export async function findFlagVersion(log: Pick<ChangeLog, 'search'>, deletion: LogEntry): Promise<string | undefined> {
+  return (await entriesOfRequest(log, deletion, 'flag'))[0]?.version
+}
+
+async function entriesOfRequest(
+  log: Pick<ChangeLog, 'search'>,
+  { version, requestId }: LogEntry,
+  kind: LogEntry['kind'],
+): Promise<readonly LogEntry[]> {
+  if (requestId === undefined) return []
+  const { entries } = await log.search({
+    fromMs: wallMsOf(version) - requestMsMax,
+    toMs: wallMsOf(version) + requestMsMax,
+    select: (entry) => entry.kind === kind && entry.requestId === requestId,
+    limit: pageEntriesMax,
+  })
+  return entries
 }

@@ -1,3 +1,4 @@
+import { withRenamedReferences, withSalt } from '../../authoring/edits/renamed.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Existing } from '../../evaluation/compile/check/check-references.ts'
 import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
@@ -15,4 +16,9 @@ export function findNewKey(
   if (typeof key !== 'string' || !isObject(body) || renamedTo(body) !== undefined) return undefined
   const current = currentKey(key, (name) => ruleset.flag(namespace, name))
   return current === key ? undefined : current
+}
+
+/** Returns a flag's definition as a rename leaves it: all users keep their variation. */
+export function withNewKey<Definition extends object>(definition: Definition, key: string, to: string): Definition {
+  return { ...(withRenamedReferences(withSalt(definition, key), key, to) as Definition), key: to }
 }
