@@ -97,3 +97,11 @@ test.each([
   expect(response.status, response.text).toBe(status)
   expect((await send('GET', '/flags/a/evaluate?environment=production')).json).toMatchObject({ value })
 })
+
+test('a switch-off skips the queue even if it also sets the percentage to 0', async () => {
+  const bed = await createTestbed()
+  await bed.send('POST', '/flags', { key: 'pay', enabled: true })
+  blockQueue(bed)
+  const { json } = await bed.send('PATCH', '/flags/pay', { enabled: false, rolloutPercentage: 0 })
+  expect(json).toMatchObject({ enabled: false })
+})

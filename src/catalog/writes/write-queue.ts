@@ -49,15 +49,15 @@ export class WriteQueue {
   async write<Result>(request: WriteRequest, work: WriteWork<Result>): Promise<Result> {
     const { servingPeers } = this.#deps
     const { kind, ack, arrival = this.arrive() } = request
-    const { isQueued } = writeKinds[kind]
-    const fence = isQueued && ack?.ack !== 'none' ? new WriteFence(this.#deps) : undefined
+    const { isQueued, takesTurn = isQueued } = writeKinds[kind]
+    const fence = takesTurn && ack?.ack !== 'none' ? new WriteFence(this.#deps) : undefined
     const replications: Promise<unknown>[] = []
     const slotDeps = { arrivals: this.#arrivals, arrival, fence, replications }
-    const run = () =>
+    const runNow = () =>
       this.#replanner.run((claim) => this.#attempt(request, work, new WriteSlot({ ...slotDeps, claim })))
+    const run = isQueued ? () => this.#enqueue(runNow) : runNow
     try {
-      if (fence) return await this.#runInTurn(fence, run)
-      return await (isQueued ? this.#enqueue(run) : run())
+      return await (fence ? this.#runInTurn(fence, run, isQueued) : run())
     } catch (error) {
       // An earlier write can be the cause, as for 409 and 412. The caller's next request must see it at any node.
       if (fence) replications.push(servingPeers.awaitAllWrites())
@@ -79,14 +79,15 @@ export class WriteQueue {
     for (const fence of this.#fences) fence.onPeerChange(event.keys)
   }
 
-  async #runInTurn<Result>(fence: WriteFence, run: () => Promise<Result>): Promise<Result> {
+  async #runInTurn<Result>(fence: WriteFence, run: () => Promise<Result>, isQueued: boolean): Promise<Result> {
+    const takeTurnAndRun = async () => {
+      await fence.takeTurn()
+      this.#fences.add(fence)
+      return run().finally(() => this.#fences.delete(fence))
+    }
     for (;;) {
       try {
-        return await this.#enqueueForTurn(async () => {
-          await fence.takeTurn()
-          this.#fences.add(fence)
-          return this.#enqueue(run).finally(() => this.#fences.delete(fence))
-        })
+        return await (isQueued ? this.#enqueueForTurn(takeTurnAndRun) : takeTurnAndRun())
       } catch (error) {
         if (!(error instanceof NodeBehind)) throw error
         await fence.catchUp()

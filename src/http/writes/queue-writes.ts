@@ -17,8 +17,8 @@ import { noteWrite } from './replication-warnings.ts'
 /** What a route reads from its body instead of the query. */
 interface BodyDetails extends Pick<WriteRequest, 'reason' | 'environment'> {
   readonly dryRun?: boolean | undefined
-  /** True if the request does nothing but turn flags off. */
-  readonly isSwitchOff?: boolean
+  /** Default: `change`. */
+  readonly kind?: WriteRequest['kind']
 }
 
 type Query = Partial<WriteQuery> & BodyDetails & Pick<WriteRequest, 'hold'>
@@ -76,14 +76,14 @@ function describeWrite(reply: FastifyReply, details: BodyDetails): WriteRequest 
   const { request } = reply
   const query = request.query as Query
   const { ack, timeoutMs, hold, propose } = query
-  const { reason = query.reason, environment = query.environment, dryRun = query.dryRun, isSwitchOff } = details
+  const { reason = query.reason, environment = query.environment, dryRun = query.dryRun, kind = 'change' } = details
   const ifNoneMatch = request.headers['if-none-match']
   if (ifNoneMatch !== undefined && ifNoneMatch !== '*')
     throw new FlagsError('MALFORMED', 'Writes support only If-None-Match: *, not versions.')
   if (hold) noteFeature(request, 'stops')
   return {
     ...describeCaller(reply),
-    kind: dryRun ? 'preview' : isSwitchOff ? 'switch-off' : 'change',
+    kind: dryRun ? 'preview' : kind,
     environment,
     reason,
     hold,

@@ -3,6 +3,7 @@ import { stopRegisterKey } from '../../../base/register-keys.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+import type { WriteKind } from '../write-kinds.ts'
 import type { WriteSlot } from '../write-slot.ts'
 
 /** What a write may do to the flag in an environment that a stop covers. */
@@ -117,14 +118,18 @@ function environmentsWhere(body: unknown, matches: (settings: Record<string, unk
   return all.flatMap(([name, settings]) => (isObject(settings) && matches(settings) ? name : []))
 }
 
-/** True for an unvalidated merge patch that turns a flag off, and changes nothing but switches. */
-export function isSwitchOff(patch: unknown): boolean {
-  return environmentsSetting(patch, false).length > 0 && onlyTurnsOff(patch)
+/** Returns the kind of a write that consists of these unvalidated merge patches. */
+export function kindOfPatches(patches: readonly unknown[]): WriteKind {
+  if (patches.length === 0 || patches.some((patch) => environmentsSetting(patch, false).length === 0)) return 'change'
+  if (patches.every((patch) => onlyTurnsOff(patch, false))) return 'switch-off'
+  return patches.every((patch) => onlyTurnsOff(patch, true)) ? 'off-and-zero' : 'change'
 }
 
-function onlyTurnsOff(settings: unknown): boolean {
+function onlyTurnsOff(settings: unknown, allowsZero: boolean): boolean {
   if (!isObject(settings)) return false
-  const { enabled = false, switchSchedule = null, environments = {}, ...others } = settings
+  const { enabled = false, switchSchedule = null, rolloutPercentage, environments = {}, ...others } = settings
+  const isZero = allowsZero && rolloutPercentage === 0 && settings.enabled === false
+  if (rolloutPercentage !== undefined && !isZero) return false
   const isOff = enabled === false && switchSchedule === null && Object.keys(others).length === 0
-  return isOff && isObject(environments) && Object.values(environments).every(onlyTurnsOff)
+  return isOff && isObject(environments) && Object.values(environments).every((own) => onlyTurnsOff(own, allowsZero))
 }

@@ -3,7 +3,7 @@ import { yieldEvery } from '../../../base/pauses/yield-every.ts'
 import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { differences } from '../../../catalog/model/document-diff.ts'
 import { type ResourceChange, withoutProvenance } from '../../../catalog/model/resource-change.ts'
-import { isSwitchOff } from '../../../catalog/writes/stops/intent.ts'
+import { kindOfPatches } from '../../../catalog/writes/stops/intent.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
 import { warnings } from '../../../schemas/common.ts'
 import { requiredApprovals } from '../../../schemas/planned-changes.ts'
@@ -75,16 +75,12 @@ export function bulkFlagsRoute(
     async handler({ query: { namespace, from, dryRun }, body, view }, reply) {
       const written = await reply.runWrite(
         (options) => catalog.patchFlags({ namespace, patches: body, from }, options),
-        { isSwitchOff: areSwitchOffs(Object.values(body)) },
+        { kind: kindOfPatches(Object.values(body)) },
       )
       const value = dryRun ? { ...written.value, ...shownChanges(written.changes, view) } : written.value
       return sendChanges(reply, { ...written, value }, warningCollector)
     },
   })
-}
-
-function areSwitchOffs(all: readonly unknown[]): boolean {
-  return all.length > 0 && all.every(isSwitchOff)
 }
 
 /** Lets evaluations pass between the phases of the request, each of which takes 2 ms for 1,000 patches. */

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Catalog } from '../../../catalog/ports.ts'
 import type { WarnOfWrite } from '../../../catalog/warnings/change-warnings.ts'
-import { isSwitchOff } from '../../../catalog/writes/stops/intent.ts'
+import { kindOfPatches } from '../../../catalog/writes/stops/intent.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { flagDocumentSchema, flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { writing } from '../../access/access.ts'
@@ -72,7 +72,7 @@ export function flagWriteRoutes(app: App, { catalog, warn }: FlagWriteDeps): voi
     },
     schema: { ...schema, querystring: flagPatchQuery },
     async handler({ query, params, body }, reply) {
-      const details = { isSwitchOff: isSwitchOff(body) }
+      const details = { kind: kindOfPatches([body]) }
       const written = await reply.runWrite(
         (options) => flags.patch(query.namespace, params.key, body, options),
         details,
