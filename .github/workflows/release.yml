@@ -48,7 +48,7 @@ jobs:
       - name: Sign the image and its platforms
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}"
-          digest="$(docker buildx imagetools inspect --format '{{.Manifest.Digest}}' "$image:$GITHUB_REF_NAME")"
+          digest="$(docker buildx imagetools inspect --format '{{json .Manifest}}' "$image:$GITHUB_REF_NAME" | jq -er .digest)"
           cosign sign --yes --recursive "$image@$digest"
 
   # Without a stored token: npm trusts this workflow, and records which commit built the package. Users verify it with

@@ -16,8 +16,17 @@ export function bundledLicenses(root: string, chunks: readonly Rolldown.OutputCh
   const folders = modules.flatMap(
     (id) => /\/node_modules\/(.*\/node_modules\/)?(@[^/]+\/)?[^/]+/.exec(id.replaceAll('\\', '/'))?.[0] ?? [],
   )
-  const texts = [...new Set(folders)].map((folder) => packageLicense(join(root, folder)))
+  const texts = [...new Set([...folders, ...modules.flatMap(inlinedPackages)])].map((folder) =>
+    packageLicense(join(root, folder)),
+  )
   return joinLicenses([...new Set(texts)].sort())
+}
+
+/** Some packages are bundles themselves, and name their parts in comments. Those must be installed here too. */
+function inlinedPackages(moduleId: string): readonly string[] {
+  if (!moduleId.includes('node_modules') || !existsSync(moduleId)) return []
+  const comments = readFileSync(moduleId, 'utf8').matchAll(/^\/\/#region \S*(\/node_modules\/(?:@[^/]+\/)?[^/]+)/gm)
+  return Array.from(comments, ([, folder = '']) => folder)
 }
 
 /** Returns a package's name, license and notices. Apache-2.0 requires passing on the notices too. */

@@ -7,7 +7,13 @@ import { emptyProject, tarballOf } from './empty-project.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8').trim()
-const ofServer = ['fastify/LICENSE', 'preact/LICENSE', 'swagger-ui-dist/LICENSE', 'swagger-ui-dist/NOTICE']
+const ofServer = [
+  'ajv/LICENSE',
+  'fastify/LICENSE',
+  'preact/LICENSE',
+  'swagger-ui-dist/LICENSE',
+  'swagger-ui-dist/NOTICE',
+]
 const withRuntime = [...ofServer, `node-linux-${process.arch}/LICENSE`]
 const missingFrom = (text: string, licenses: readonly string[]) =>
   ['../LICENSE', ...licenses].filter((file) => !text.includes(read(root, 'node_modules', file)))
