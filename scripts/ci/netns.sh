@@ -4,4 +4,5 @@
 
 need_namespaces
 install_packages iproute2 nftables vde-switch vde-wirefilter
+for proxy in nginx haproxy; do have "$proxy" || install_packages "$proxy"; done
 npm run test:netns

@@ -60,3 +60,12 @@ test('a body stays readable while a command opens its file, also after a garbage
   }, 60_000)
   expect(await text(body)).toBe('{"flags":[]}')
 })
+
+test.each([
+  ['NOT_READY', 9],
+  ['WRITE_UNCONFIRMED', 1],
+])('a write that gets %s is sent to the same URL %i times', async (code, times) => {
+  const { url, heard } = await startFakeNode(503, { detail: 'refused', code })
+  await expect(createApiClient({ urls: url }).request({ method: 'POST', path: '/flags' })).rejects.toThrow('refused')
+  expect(heard).toHaveLength(times)
+})

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { FlagsError } from '../../src/base/errors.ts'
 import { changeBy } from '../support/write-as.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
 import { createTestbed, type Testbed } from './testbed.ts'
@@ -104,4 +105,14 @@ test('a switch-off skips the queue even if it also sets the percentage to 0', as
   blockQueue(bed)
   const { json } = await bed.send('PATCH', '/flags/pay', { enabled: false, rolloutPercentage: 0 })
   expect(json).toMatchObject({ enabled: false })
+})
+
+test('a 503 after a stored change does not invite a retry', async () => {
+  const bed = await createTestbed()
+  const { create } = bed.catalog.flags
+  using _ = vi.spyOn(bed.catalog.flags, 'create').mockImplementation(async (...request) => {
+    await create(...request)
+    throw new FlagsError('OVERLOADED', 'Retry later.')
+  })
+  expect((await bed.send('POST', '/flags', { key: 'stored' })).json).toMatchObject({ code: 'WRITE_UNCONFIRMED' })
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { peerWaitMs, turnWaitMs } from '../../src/base/limits.ts'
+import { peerWaitMs, turnLeaseMs, turnWaitMs } from '../../src/base/limits.ts'
 import { heavy } from '../support/heavy.ts'
 import type { SimNode } from './sim-node.ts'
 import { Simulation } from './simulation.ts'
@@ -37,7 +37,12 @@ function startMesh() {
     const id = turns.size
     node.rules.requestTurn(node.now(), id)
     const waitedMs = simulation.runUntil(() => turns.has(id), 60_000)
-    return { waitedMs, isGranted: turns.get(id), end: () => node.rules.endTurn(node.now(), id) }
+    return {
+      waitedMs,
+      isGranted: turns.get(id),
+      extend: () => node.rules.extendTurn(node.now(), id),
+      end: () => node.rules.endTurn(node.now(), id),
+    }
   }
   return { simulation, takeTurn, first: simulation.node(0), second: simulation.node(1) }
 }
@@ -51,9 +56,28 @@ test('a node asks in one round trip, and keeps the turn while no other one wants
   expect(takeTurn(first).waitedMs).toBe(0)
 })
 
-test('a write starts without the turn if another one takes too long, and later ones take turns again', () => {
+test('a slow write loses the turn to a waiting peer', () => {
   const { takeTurn, first, second } = startMesh()
+  const slow = takeTurn(first)
+  expect(takeTurn(second)).toMatchObject({ isGranted: true, waitedMs: expect.closeTo(turnLeaseMs, -2.3) })
+  expect(slow.extend()).toBe(false)
+})
+
+test('a write keeps a turn that nobody wants, but not through a pause', () => {
+  const { simulation, takeTurn, first } = startMesh()
+  const turn = takeTurn(first)
+  simulation.run(20_000)
+  expect(turn.extend()).toBe(true)
+  first.pause()
+  simulation.run(peerWaitMs)
+  first.resume()
+  expect(turn.extend()).toBe(false)
+})
+
+test('a write starts without the turn if a peer never gives it up, as version 0.5.0 may', () => {
+  const { simulation, takeTurn, first, second } = startMesh()
   const long = takeTurn(first)
+  for (let atMs = 0; atMs < turnWaitMs; atMs += 1_000) simulation.queue.after(atMs, long.extend)
   const late = takeTurn(second)
   expect(late).toMatchObject({ isGranted: false, waitedMs: expect.closeTo(turnWaitMs, -2.3) })
   for (const turn of [long, late]) turn.end()
@@ -73,7 +97,7 @@ test('a peer that does not hear this node delays only one write, and counts agai
   simulation.network.mendAll()
   simulation.run(500)
   takeTurn(second)
-  expect(takeTurn(first).isGranted).toBe(false)
+  expect(takeTurn(first).waitedMs).toBeGreaterThanOrEqual(turnLeaseMs)
 })
 
 test('a node that has missed a write gets the turn when it has caught up', () => {

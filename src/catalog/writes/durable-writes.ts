@@ -1,6 +1,7 @@
 import type { Now } from '../../base/clock.ts'
-import { peerWaitMs } from '../../base/limits.ts'
+import { peerWaitMs, registersAtOnceMax } from '../../base/limits.ts'
 import type { RegisterChange } from '../../base/register.ts'
+import { isRestrictionKey } from '../../base/register-keys.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection, ReplicaEvent } from '../../replica/ports.ts'
 import { DiskWaits } from './disk-waits.ts'
@@ -11,6 +12,8 @@ import type { AckRequest, Replication, WriteOptions } from './write-options.ts'
 const diskAckMs = 500
 /** Further time for slow peers to fetch and compile a large write. A new flag has four registers. */
 const peerWaitMsPerRegister = 1
+/** Time that a freeze or protection waits for an import that a peer is already storing. */
+const restrictionWaitMs = 30_000
 
 /** A write that is visible and on the disk of this node. */
 export interface DurableWrite {
@@ -38,6 +41,8 @@ export interface DurableWrites {
    * because it can repeat one of them. Throws STORAGE_UNAVAILABLE while a write is overdue.
    */
   writeNothing(options: StoreOptions): Promise<Replication>
+  /** True while a large write has passed the policies, but not all nodes serve it yet. */
+  isStoringLarge(): boolean
   onEvent(event: ReplicaEvent): void
 }
 
@@ -62,6 +67,7 @@ interface Awaited {
 export function createDurableWrites({ collection, servingPeers, now, delay }: DurableWritesDeps): DurableWrites {
   const disk = new DiskWaits(delay)
   const acks = new Map<Stamp, Awaited>()
+  const largeWrites = new Set<Stamp>()
 
   async function awaitDisks(stamp: Stamp, ack: AckRequest, wanted: number): Promise<ReadonlyMap<string, number>> {
     const by = new Map<string, number>()
@@ -89,6 +95,7 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
 
   return {
     check: () => disk.check(),
+    isStoringLarge: () => largeWrites.size > 0,
 
     writeNothing({ ack = {}, slot }) {
       disk.check()
@@ -108,13 +115,21 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
       // A caller that asks for some nodes does not extend the wait for all of them.
       const asksForSome = ack.ack === 'one' || ack.ack === 'majority'
       const requestedMs = asksForSome ? 0 : (ack.timeoutMs ?? 0)
-      const limitMs = Math.max(requestedMs, peerWaitMs + changes.length * peerWaitMsPerRegister)
+      const restricts = changes.some(({ key, value }) => value !== null && isRestrictionKey(key))
+      const limitMs = Math.max(
+        requestedMs,
+        restricts ? restrictionWaitMs : peerWaitMs + changes.length * peerWaitMsPerRegister,
+      )
       const options = { wantAck: wanted > 0, servedWithinMs: isAwaited ? limitMs : undefined }
       const { id, stamp } = collection.write(begun, changes, options)
       const bytes = changes.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
       // Both start before the write is visible, because a fast peer can be first.
       const onDisks = awaitDisks(stamp, ack, wanted)
       const served = isAwaited ? servingPeers.awaitWrite(stamp) : undefined
+      if (served && changes.length > registersAtOnceMax) {
+        largeWrites.add(stamp)
+        void served.then(() => largeWrites.delete(stamp))
+      }
       try {
         await disk.wait(id, bytes)
       } catch (error) {

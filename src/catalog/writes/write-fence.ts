@@ -1,11 +1,10 @@
 import type { Now } from '../../base/clock.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { peerWaitMs, turnWaitMs } from '../../base/limits.ts'
-import { isLogKey, isStopKey, partName } from '../../base/register-keys.ts'
+import { isLogKey, isRestrictionKey, isStopKey, partName } from '../../base/register-keys.ts'
 import { RunningClock } from '../../base/running-clock.ts'
 import type { Stamp } from '../../crdt/stamp.ts'
 import type { Collection } from '../../replica/ports.ts'
-import type { RulesetUpdater } from '../visibility/ruleset-updater.ts'
 import { PlanOutdated } from './replanner.ts'
 import { resourceOf } from './write-format.ts'
 import type { Turn, WriteTurns } from './write-turns.ts'
@@ -13,13 +12,13 @@ import type { Turn, WriteTurns } from './write-turns.ts'
 /** A long import would never finish while peers keep changing its flags, so it finally proceeds with a warning. */
 const replansMax = 2
 const catchUpCheckMs = 50
-/** Registers that decide whether a write is allowed, and which environments it reaches. */
-const policyKey = /^(?:freeze|protection|environment|inheriting)\|/
+const environmentKey = /^(?:environment|inheriting)\|/
 
 export interface WriteFenceDeps {
   readonly turns: WriteTurns
   readonly collection: Pick<Collection, 'fault' | 'get' | 'isOutdated' | 'silentPeers'>
-  readonly feed: Pick<RulesetUpdater, 'activation' | 'isActive'>
+  /** See `RulesetUpdater`. */
+  readonly feed: { activation(): Promise<void> | undefined; isActive(registerKey: string): boolean }
   readonly now: () => Now
   readonly delay: (ms: number) => Promise<void>
 }
@@ -81,7 +80,7 @@ export class WriteFence {
     const [isBehind, conflicts] = [this.#isBehind(), this.#conflictsWith(changed)]
     if (this.#stores === 0) {
       if (isBehind) throw new NodeBehind()
-      if (changed.some((key) => policyKey.test(key))) throw new PlanOutdated()
+      if (changed.some((key) => isRestrictionKey(key) || environmentKey.test(key))) throw new PlanOutdated()
       if (conflicts && this.#replans++ < replansMax) throw new PlanOutdated()
     }
     if (isBehind || conflicts) this.#isInOrder = false

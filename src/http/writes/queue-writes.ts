@@ -7,9 +7,11 @@ import type { WriteWork } from '../../catalog/writes/write-queue.ts'
 import { actorOf, requireRole } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { noteFeature } from '../earlier-members.ts'
+import { checkAdmission } from '../reject-while-behind.ts'
 import type { WriteQuery } from '../schemas.ts'
 import { versionIn } from '../server/etag.ts'
 import { noteStored } from '../server/safe-retries.ts'
+import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
 import { noteChanges } from './changed-environments.ts'
 import { noteWrite } from './replication-warnings.ts'
@@ -38,11 +40,8 @@ export function noteArrival({ raw }: FastifyRequest, catalog: Pick<Catalog, 'arr
 }
 
 /** Adds `reply.runWrite`, through which all routes write. Covers the routes that are registered later. */
-export function queueWrites(
-  app: App,
-  catalog: Pick<Catalog, 'arrive' | 'write'>,
-  checkAdmission: (request: FastifyRequest) => void,
-): void {
+export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | 'settings'>): void {
+  const { catalog, node } = deps
   const arrive: onRequestHookHandler = (request, _reply, done) => {
     // A caller that waits for a version has already seen the stops that come with it, so it arrives after that wait.
     if (!arrivals.has(request.raw) || request.headers['flags-min-version']) noteArrival(request, catalog)
@@ -60,8 +59,9 @@ export function queueWrites(
   >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
     const { request } = this
     return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request.raw) }, async (options) => {
+      if (options.slot.fence?.isUnanimous === false) await node.checkPartition()
       // While the write was waiting, the node can have degraded, or the key can have lost its rights.
-      checkAdmission(request)
+      checkAdmission(request, deps)
       request.checkAccessAgain?.()
       const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
       const result = await work({ ...options, view: request.view, approval })

@@ -49,6 +49,7 @@ export class Readiness {
   #hasSynced = false
   #lacksWrites = false
   #isHostRewritten = false
+  #nextTick = Promise.withResolvers<void>()
   #isAsking = false
   #isDraining = false
 
@@ -68,11 +69,23 @@ export class Readiness {
     const { startup } = this.#deps
     if (startup.awaitsFirstWrite()) return 'empty'
     if (startup.isStarting()) return 'starting'
-    return this.isYielding() && this.isStale() ? 'stale' : null
+    return this.#hasGivenNotice() && this.isStale() ? 'stale' : null
   }
 
+  /** A node whose writes would be lost refuses them without notice. */
   isYielding(): boolean {
-    return this.#yielding !== undefined && this.#clock.nowMs >= this.#yielding.refusesFromMs
+    if (!this.#yielding) return false
+    return this.isStale() || this.#yielding.fault === 'brokenLink' || this.#hasGivenNotice()
+  }
+
+  /** A write is often the first to find peers silent. It waits for the decision, instead of running out of order. */
+  async checkPartition(): Promise<void> {
+    const { askBalancer } = this.#deps
+    if (!askBalancer || this.isYielding()) return
+    while (!this.#findFault() && this.#hasBrokenLink(peerWaitMs)) await this.#nextTick.promise
+    if (!['cutOff', 'brokenLink'].includes(this.#findFault() ?? '')) return
+    const fault = await this.#findBetterNode(askBalancer, requestsWhileYielding)
+    if (fault) this.#change(() => this.#setYielding(fault))
   }
 
   isCutOff(): boolean {
@@ -95,8 +108,9 @@ export class Readiness {
   standing(): OwnStanding {
     const node = this.#deps.node()
     const liveIds = liveNodes(node).map(({ id }) => id)
-    const groupSize = liveIds.length + 1
     const fault = this.#findFault()
+    const silent = fault === 'cutOff' ? this.#deps.rules.silentPeers(peerWaitMs).length : 0
+    const groupSize = liveIds.length + 1 - silent
     return {
       id: node.id,
       dataRank: this.#dataRank(),
@@ -105,7 +119,7 @@ export class Readiness {
       highestId: liveIds.reduce((highest, id) => (id > highest ? id : highest), node.id),
       fault,
       liveIds,
-      isMinority: countUnreachable(node) >= groupSize || node.lacksSeeds(),
+      isMinority: countUnreachable(node) + silent >= groupSize || node.lacksSeeds(),
     }
   }
 
@@ -115,14 +129,17 @@ export class Readiness {
       this.#clock.tick()
       this.#lacksWrites = ['behind', 'incomplete'].includes(rules.fault(now()) ?? '')
     })
+    this.#nextTick.resolve()
+    this.#nextTick = Promise.withResolvers()
     if (!askBalancer || this.#isAsking || this.#isDraining) return
     const agrees = rules.peers().every(({ root }) => root === rules.root())
     if ((this.#hasSynced || agrees) && !isActivating() && !this.standing().isMinority)
       this.#cutOffMs = Number.NEGATIVE_INFINITY
     this.#isAsking = true
-    const fault = await this.#findBetterNode(askBalancer)
+    const before = this.#yielding
+    const fault = await this.#findBetterNode(askBalancer, before ? requestsWhileYielding : requestsWhileServing)
     this.#isAsking = false
-    this.#change(() => this.#setYielding(fault))
+    if (this.#yielding === before) this.#change(() => this.#setYielding(fault))
   }
 
   onEvent(event: ReplicaEvent): void {
@@ -142,10 +159,9 @@ export class Readiness {
     this.#isDraining = true
   }
 
-  async #findBetterNode(askBalancer: () => Promise<Claim | undefined>): Promise<Fault | undefined> {
+  async #findBetterNode(askBalancer: () => Promise<Claim | undefined>, length: number): Promise<Fault | undefined> {
     const { fault, isMinority, dataRank } = this.standing()
     if (!fault && !isMinority && dataRank === dataRanks.established) return undefined
-    const length = this.#yielding ? requestsWhileYielding : requestsWhileServing
     const claims = await Promise.all(Array.from({ length }, askBalancer))
     // This node can have recovered meanwhile, and another one may already rely on it.
     const own = this.standing()
@@ -161,22 +177,35 @@ export class Readiness {
   /** Returns the most severe one. */
   #findFault(): Fault | undefined {
     const { rules, node, now, isClockTrusted } = this.#deps
+    if (this.#areMostPeersSilent()) return 'cutOff'
     if (this.#clock.since(this.#cutOffMs) < catchUpMs) return 'catchingUp'
     const replicationFault = rules.fault(now())
     if (replicationFault) return replicationFault
     if (node().storageFailure() !== null) return 'failedDisk'
     if (!isClockTrusted()) return 'wrongClock'
     if (this.disk.isSlow()) return 'slowDisk'
-    return this.#hasBrokenLink() ? 'brokenLink' : undefined
+    return this.#hasBrokenLink(brokenLinkMs) ? 'brokenLink' : undefined
   }
 
   /** The two ends cannot take turns, so the one with the higher address gives up its writes. */
-  #hasBrokenLink(): boolean {
+  #hasBrokenLink(forMs: number): boolean {
     const node = this.#deps.node()
-    const silent = this.#deps.rules.silentPeers(brokenLinkMs).filter((address) => address < node.address)
+    const silent = this.#deps.rules.silentPeers(forMs).filter((address) => address < node.address)
     return (
       silent.length > 0 && node.members().some(({ address, state }) => state === 'alive' && silent.includes(address))
     )
+  }
+
+  #hasGivenNotice(): boolean {
+    return this.#yielding !== undefined && this.#clock.nowMs >= this.#yielding.refusesFromMs
+  }
+
+  /** Writes notice silent peers several seconds before the membership protocol declares them dead. */
+  #areMostPeersSilent(): boolean {
+    const silent = this.#deps.rules.silentPeers(peerWaitMs).length
+    if (silent === 0) return false
+    const node = this.#deps.node()
+    return countUnreachable(node) + silent > liveNodes(node).length + 1 - silent
   }
 
   #dataRank(): number {
@@ -201,9 +230,9 @@ export class Readiness {
   }
 
   #change(change: () => void): void {
-    const [wasStale, wasYielding] = [this.isStale(), this.isYielding()]
+    const [wasStale, hadGivenNotice] = [this.isStale(), this.#hasGivenNotice()]
     change()
-    if (this.isStale() && (!wasStale || this.isYielding() !== wasYielding))
+    if (this.isStale() && (!wasStale || this.#hasGivenNotice() !== hadGivenNotice))
       for (const listener of this.#listeners) listener()
   }
 }

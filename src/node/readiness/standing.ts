@@ -69,8 +69,9 @@ export interface OwnStanding extends Standing {
 export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undefined {
   if (other.dataRank === dataRanks.empty) return undefined
   if (!other.hasLostAsker) {
-    // When a partition heals, the other node can be the first to notice.
-    if (own.fault === 'catchingUp' && other.groupSize > own.groupSize) return own.fault
+    // The two sides of a partition notice its start and its end at different times.
+    const wasCutOff = own.fault === 'cutOff' || own.fault === 'catchingUp'
+    if (wasCutOff && other.groupSize > own.groupSize && other.severity < own.severity) return own.fault
     // An isolated node looks healthy until it notices the partition.
     return own.liveIds.includes(other.id) && other.severity < own.severity ? own.fault : undefined
   }

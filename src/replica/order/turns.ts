@@ -137,9 +137,8 @@ export class Turns {
   #shareOrRelease(now: Now, own: OwnRequest): void {
     const isWanted = this.#deferred.size > 0
     const isBusy = this.#running.values().some((sinceMs) => now.monotonicMs - sinceMs < this.#leaseMs)
-    const isShared = isWanted
-      ? isBusy && now.monotonicMs - own.heldSinceMs < sharedMs
-      : this.#running.size > 0 || now.monotonicMs - own.sinceMs < keptMs
+    const isKept = this.#running.size > 0 || now.monotonicMs - own.sinceMs < keptMs
+    const isShared = isWanted ? isBusy && now.monotonicMs - own.heldSinceMs < sharedMs : isKept
     if (isShared && this.#missingGrants(own).length === 0) this.#startAll(now)
     else if (!isBusy) this.#release()
   }

@@ -10,7 +10,7 @@ import { ask } from '../../support/cluster/api.ts'
 import { builtServer } from '../../support/cluster/built-server.ts'
 import { type NodeProcess, whenReady } from '../../support/cluster/launch.ts'
 import { type Ended, makeDirectory, spawnForTest, uniqueCluster } from '../../support/cluster/node-process.ts'
-import { cdnNetwork, createProxy } from './proxy.ts'
+import { cdnNetwork, createProxy } from '../../support/cluster/reverse-proxy.ts'
 
 /** Another build of the server, to see what the rehearsal finds in it. */
 const program = process.env.REHEARSAL_PROGRAM ?? builtServer

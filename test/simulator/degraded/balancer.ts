@@ -24,7 +24,8 @@ export class SimBalancer {
   }
 
   /** Throws like the HTTP layer, which checks a write again when it leaves the queue. */
-  checkAdmission(node: SimNode): void {
+  async checkAdmission(node: SimNode): Promise<void> {
+    if (node.isUp) await this.#readinessOf(node).checkPartition()
     if (!node.isUp || this.#readinessOf(node).isYielding()) throw new FlagsError('NOT_READY', 'ask another node')
   }
 

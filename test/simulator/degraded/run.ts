@@ -49,8 +49,8 @@ export async function runDegraded(seed: number, faults: readonly DegradationName
     }
     writes.push(write)
     catalog
-      .write({ ...change, ack: { onTurnEnded } }, (options) => {
-        balancer.checkAdmission(node)
+      .write({ ...change, ack: { onTurnEnded } }, async (options) => {
+        await balancer.checkAdmission(node)
         return catalog.segments.patch(namespace, 'beta', { included: [...usersAt(node), write.user] }, options)
       })
       .then(() => Object.assign(write, { tookMs: queue.nowMs - startedMs }), ignoreRefusal)

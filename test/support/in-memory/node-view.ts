@@ -40,6 +40,7 @@ export function loneNode(more: Partial<NodeView> = {}): NodeView {
     isolated: () => false,
     isStale: () => more.isolated?.() ?? false,
     isYielding: () => false,
+    checkPartition: async () => undefined,
     isHostRewritten: () => false,
     isUnconfirmed: () => false,
     answerPeer: () => ({}),

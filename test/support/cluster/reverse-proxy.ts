@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freeTcpPort } from '../../../scripts/cluster/free-ports.ts'
-import { until } from '../../support/cluster/until.ts'
+import { until } from './until.ts'
 
 /** What a proxy needs besides the configuration of the documentation, to run from a folder and on loopback only. */
 interface Setup {

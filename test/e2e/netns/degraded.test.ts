@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest'
+import { runScenario } from '../../../scripts/chaos/degraded/run.ts'
+import { Service } from '../../../scripts/chaos/degraded/service.ts'
+import { send } from '../../../scripts/chaos/degraded/traffic.ts'
+
+const slowly = { timeout: 120_000 }
+
+// `npm run bench -- degraded` runs all combinations, and measures the times.
+test.each([
+  { proxy: 'nginx', fault: 'no-tcp', importedFlags: 0 },
+  { proxy: 'haproxy', fault: 'partition', importedFlags: 0 },
+] as const)('$fault behind $proxy fails no evaluation, and loses no write without a warning', async (scenario) => {
+  const damage = await runScenario(scenario)
+  expect(damage).toMatchObject({ failedEvaluations: 0, lostWithoutWarning: 0 })
+  expect(damage.writes).toBeGreaterThan(2 * (damage.failedWrites + damage.lostWrites))
+})
+
+test.each(['nginx', 'haproxy'])('%s does not retry a write that can still take effect', async (proxy) => {
+  await using service = new Service()
+  await service.start(proxy)
+  const repairs = [0, 1, 2].map((index) => service.slowDisk(index, 600_000))
+  const created = await send(service.url, 'POST', '/keys', { name: 'once', role: 'read' })
+  expect(created).toMatchObject({ status: 504, body: { code: 'WRITE_UNCONFIRMED' } })
+  for (const repair of repairs) repair()
+  await expect.poll(async () => (await send(service.url, 'GET', '/keys')).body.keys, slowly).toHaveLength(1)
+})
+
+test('an empty node with silent seeds refuses applications, but accepts a direct write', async () => {
+  await using service = new Service()
+  await service.start('nginx')
+  await Promise.all(service.nodes.map((node) => node.end('SIGKILL')))
+  service.wipe(0)
+  await service.startNode(0, 'listening')
+  const { url } = service.node(0)
+  const statusOf = async (path: string, key?: string) => (await send(url, 'GET', path, undefined, key)).status
+  await expect.poll(() => statusOf('/flags'), slowly).toBe(200)
+  for (const path of ['/ruleset', '/export', '/backup', '/api/client/features'])
+    expect(await statusOf(path), path).toBe(503)
+  expect((await send(url, 'POST', '/flags', { key: 'first' })).status).toBe(201)
+  expect([await statusOf('/ruleset'), await statusOf('/ruleset', 'a-key-of-the-real-cluster')]).toEqual([200, 503])
+})

@@ -1,0 +1,113 @@
+import { expect, test } from 'vitest'
+import { Readiness, readinessTickMs } from '../../../src/node/readiness/readiness.ts'
+import { type Claim, dataRanks, faults } from '../../../src/node/readiness/standing.ts'
+import type { ReplicationFault } from '../../../src/replica/ports.ts'
+import { livePeer, loneNode } from '../../support/in-memory/node-view.ts'
+
+const healthy: Claim = {
+  id: '0',
+  dataRank: dataRanks.established,
+  severity: 0,
+  groupSize: 3,
+  highestId: '0',
+  hasLostAsker: false,
+  isHostRewritten: false,
+}
+const group = (groupSize: number, more?: Partial<Claim>): Claim => ({
+  ...healthy,
+  groupSize,
+  hasLostAsker: true,
+  ...more,
+})
+
+interface World {
+  live: number
+  dead: number
+  values: number
+  claim?: Claim
+  fault?: ReplicationFault
+  peerRoot?: string
+}
+
+/** `after` changes what the node sees, and resolves with the reason why it is then not ready. */
+function start() {
+  const world: World = { live: 2, dead: 0, values: 1 }
+  const members = () =>
+    Array.from({ length: world.live + world.dead }, (_, i) =>
+      livePeer({ id: `${i}`, state: i < world.live ? 'alive' : 'dead' }),
+    )
+  const readiness = new Readiness({
+    startup: { isStarting: () => false, reason: () => null, isUnconfirmed: () => false, awaitsFirstWrite: () => false },
+    node: () => loneNode({ members }),
+    rules: {
+      fault: () => world.fault,
+      peers: () => [{ root: world.peerRoot } as never],
+      root: () => 'ours',
+      silentPeers: () => [],
+      size: () => ({ values: world.values, tombstones: 0 }),
+    },
+    askBalancer: async () => world.claim,
+    isActivating: () => false,
+    isClockTrusted: () => true,
+    now: () => ({ monotonicMs: 0, wallMs: 0 }),
+    logger: { info() {}, warn() {} },
+  })
+  async function after(change: Partial<World>, ms = readinessTickMs) {
+    Object.assign(world, change)
+    for (let atMs = 0; atMs < ms; atMs += readinessTickMs) await readiness.tick()
+    return readiness.reason()?.replace(': ask another node', '')
+  }
+  return { readiness, after }
+}
+
+test.each<[string, Partial<World>, (keyof typeof faults)?]>([
+  ['one of three yields', { live: 0, dead: 2, claim: group(2) }, 'cutOff'],
+  ['two of five yield', { live: 1, dead: 3, claim: group(3) }, 'cutOff'],
+  ['two of three serve', { live: 1, dead: 1, claim: group(1) }],
+  ['the half with the highest id serves', { live: 1, dead: 2, claim: group(2) }],
+  ['the other half yields', { live: 1, dead: 2, claim: group(2, { highestId: 'f' }) }, 'cutOff'],
+  ['the last node serves', { live: 0, dead: 2 }],
+  ['a node with data outranks two empty ones', { live: 0, dead: 2, claim: group(2, { dataRank: dataRanks.empty }) }],
+  ['and does so after their first write', { live: 0, dead: 2, claim: group(2, { dataRank: dataRanks.unconfirmed }) }],
+  ['empty nodes yield to a single one with data', { values: 0, claim: group(1) }, 'empty'],
+  ['a node that is behind yields to a healthy peer', { fault: 'behind', claim: healthy }, 'behind'],
+  ['but not to an isolated one', { fault: 'behind', claim: group(1) }],
+  ['nor to one with the same fault', { fault: 'behind', claim: { ...healthy, severity: faults.behind.severity } }],
+])('%s', async (_name, world, fault) => {
+  expect(await start().after(world)).toBe(fault && faults[fault].reason)
+})
+
+test.each([
+  ['when it has caught up', { peerRoot: 'ours' }, 500],
+  ['when no other node serves', { claim: undefined }, 500],
+  ['after ten seconds without a synchronization', {}, 10_000],
+])('a node that has its peers back serves %s', async (_name, change, ms) => {
+  const { after } = start()
+  await after({ live: 0, dead: 2, claim: group(2) })
+  expect(await after({ live: 2, dead: 0, claim: healthy })).toBe(faults.catchingUp.reason)
+  expect(await after(change, ms)).toBeUndefined()
+})
+
+test('a node that starts among its peers serves at once, until it stops', async () => {
+  const { readiness, after } = start()
+  await after({ live: 0, dead: 2, claim: group(2) })
+  await after({ live: 2, dead: 0, claim: healthy })
+  readiness.onStarted()
+  expect(readiness.reason()).toBeNull()
+  readiness.drain()
+  expect(readiness.reason()).toBe('stopping: ask another node')
+})
+
+test('a slow disk fails the health check first, then refuses only writes, and recovers with a quick one', async () => {
+  const { readiness, after } = start()
+  const endImport = readiness.disk.onAppend(20_000_000)
+  expect(await after({ claim: healthy }, 10_000)).toBeUndefined()
+  endImport()
+  const end = readiness.disk.onAppend(500)
+  expect([await after({}, 1_000), readiness.isYielding()]).toEqual([faults.slowDisk.reason, false])
+  end()
+  await after({}, 1_500)
+  expect([readiness.isYielding(), readiness.behind(), readiness.isStale()]).toEqual([true, null, false])
+  readiness.disk.onAppend(500)()
+  expect(await after({})).toBeUndefined()
+})
