@@ -30,7 +30,7 @@ test('backups during writes have every earlier write, also those that the node h
     expect(statSync(file).mode & 0o777).toBe(0o600)
     const restored = await start(['--restore', file])
     expect([...(await flagKeysOf(restored))]).toEqual(expect.arrayContaining(earlier))
-    expect((await ask(restored, 'GET', '/audit/verify'))?.body.intact).toBe(true)
+    expect((await ask(restored, 'GET', '/audit/verify'))?.body).toMatchObject({ intact: true, broken: [] })
     expect((await ask(restored, 'GET', '/health'))?.body.notice).toBeUndefined()
     expect((await meshOf(restored)).self.id).not.toBe((await meshOf(second)).self.id)
   }

@@ -85,17 +85,17 @@ test("peers' changes wait for company, and go to the disk together", () => {
   expect(timers).toEqual([200])
 })
 
-test("a local write takes along the peers' changes that wait, so that one flush stores both", () => {
+test("a local write reaches the disk after the peers' changes that it has seen", () => {
   const { pendingWrites, hear, appends } = journalOf()
   hear('a', 1)
   hear('b', 1)
   pendingWrites.write(writeOf(2, 'b'))
   // The write replaces the peer's change of `b`.
-  expect(appends).toEqual([['b'], ['a']])
+  expect(appends).toEqual([['a'], ['b']])
   hear('c', 1)
   pendingWrites.write(writeOf(3, 'd'))
   // The disk still works on the first batch.
-  expect(appends).toEqual([['b'], ['a'], ['d']])
+  expect(appends).toEqual([['a'], ['b'], ['c'], ['d']])
 })
 
 test('rare saves happen every 30 seconds while no live peer has a copy', () => {
