@@ -1,6 +1,6 @@
 import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
-import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
+import type { EnvironmentSettings, FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withPart } from './merge-edits.ts'
 
@@ -25,6 +25,20 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
 export function targetingOf({ targeting }: EffectiveSettings) {
   const { overrides = {}, rules = [], prerequisites = [], fallthrough, offVariation } = targeting
   return { overrides, rules, prerequisites, fallthrough, offVariation } satisfies Record<keyof Targeting, unknown>
+}
+
+/** Returns everything that applies in an environment, whether it is inherited or not. */
+export function completeSettings(flag: FlagDefinition, environment: string): EnvironmentSettings {
+  const settings = settingsIn(flag, environment)
+  const { enabled, switchSchedule } = settings
+  return { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined, ...targetingOf(settings) }
+}
+
+/** Returns an environment's former values of the targeting settings that `after` changes. */
+export function findReplacedTargeting(before: FlagDefinition, after: FlagDefinition, environment: string): Targeting {
+  const next: Readonly<Record<string, unknown>> = targetingOf(settingsIn(after, environment))
+  const former = Object.entries(targetingOf(settingsIn(before, environment)))
+  return Object.fromEntries(former.filter(([name, value]) => !sameJson(value, next[name])))
 }
 
 /** Copies the settings to an environment that may be new. */

@@ -1,15 +1,18 @@
-import { targetingOf } from '../../authoring/edits/copy-settings.ts'
+import { findReplacedTargeting, targetingOf } from '../../authoring/edits/copy-settings.ts'
 import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
 import { renamedVariations, withOwnRenamed, withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import { resourceKey } from '../../base/register-keys.ts'
 import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
+import { flagReferences } from '../../evaluation/model/references.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import { isInitialized, listEnvironments } from './declared-environments.ts'
 import type { Finding, PendingWrite } from './pending-write.ts'
+import { idOf } from './pending-write.ts'
 import type { Named } from './stops/intent.ts'
 import { writeKinds } from './write-kinds.ts'
 
@@ -27,9 +30,10 @@ export function* checkNamedEnvironments(write: PendingWrite): Iterable<Finding |
   if (!isInitialized(write.environments) || writeKinds[write.options.kind].exemption) return
   const flags = write.changes.filter(({ kind, after }) => kind === 'flag' && after)
   const losses = flags.flatMap(findVariationLoss)
+  const deleted = new Set(write.changes.filter(({ after }) => !after).map(idOf))
   for (const change of flags) {
     const named = write.options.intentOf?.(change)?.named ?? nothingNamed
-    yield typeof named === 'string' ? undefined : findUnnamed(write, change, named, losses)
+    yield typeof named === 'string' ? undefined : findUnnamed(write, change, named, { losses, deleted })
   }
 }
 
@@ -43,7 +47,7 @@ function findUnnamed(
   { environments: ruleset, options: { view } }: PendingWrite,
   change: ResourceChange,
   named: Named,
-  losses: readonly VariationLoss[],
+  { losses, deleted }: { readonly losses: readonly VariationLoss[]; readonly deleted: ReadonlySet<string> },
 ): Finding | undefined {
   const { namespace } = change
   const known = () => listEnvironments(ruleset, { namespace, view })
@@ -59,20 +63,38 @@ function findUnnamed(
   const after = change.after as FlagDefinition
   const { before, usesRemoved } = applyLosses(change, losses)
   const names = [...named.environments, ...(view.environments ?? [])]
-  const differs = (flag: FlagDefinition, name: string) => !sameJson(effectIn(before, name), effectIn(flag, name))
-  const reached = ruleset.startingOff(namespace).filter((name) => !names.includes(name) && differs(after, name))
-  // An environment gets its own copy of each setting that it would otherwise inherit with a new value.
-  const keep = (flag: object) =>
-    reached.reduce((kept, name) => withSettingsIn(kept, name, lostIn(before, kept, name)), flag as FlagDefinition)
-  const cannotKeep = (name: string) => usesRemoved(lostIn(before, after, name)) || differs(keep(after), name)
-  const changing = named.isDefinition ? reached : reached.filter(cannotKeep)
+  const isBroken = (settings: Targeting) => usesRemoved(settings) || usesDeleted(settings, namespace, deleted)
+  const isUnnamed = (name: string) => !names.includes(name)
+  const omitted = Object.entries(before.environments ?? {}).filter(
+    ([name, own]) => isUnnamed(name) && !sameJson(own, after.environments?.[name]),
+  )
+  const restore = (flag: FlagDefinition) =>
+    omitted.length > 0 ? { ...flag, environments: { ...flag.environments, ...Object.fromEntries(omitted) } } : flag
+  // A declared environment gets its own copy of each setting that it would otherwise inherit with a new value.
+  const copy = (flag: FlagDefinition, name: string) => {
+    const replaced = Object.entries(findReplacedTargeting(before, flag, name))
+    const usable = replaced.filter(([property, value]) => value !== undefined && !isBroken({ [property]: value }))
+    return usable.length > 0 ? withSettingsIn(flag, name, Object.fromEntries(usable)) : flag
+  }
+  const declared = ruleset.startingOff(namespace).filter(isUnnamed)
+  const keep = (flag: object) => declared.reduce(copy, restore(flag as FlagDefinition))
+  // The author of a whole definition expects its top level to reach the users who inherit it, so a copy would mislead.
+  const result = named.isDefinition ? restore(after) : keep(after)
+  const changing = [
+    ...new Set([
+      ...omitted.flatMap(([name, own]) => (isBroken(own) ? name : [])),
+      ...declared.filter((name) => !sameJson(effectIn(before, name), effectIn(result, name))),
+    ]),
+  ]
   if (changing.length > 0) return reject(changing.map(pathOf), 'is missing, but would change. Add its settings')
 
-  const topLevel = named.followsVariations ? Object.entries(lostIn(before, after, defaultEnvironment)) : []
+  const topLevel = named.followsVariations
+    ? Object.entries(findReplacedTargeting(before, after, defaultEnvironment))
+    : []
   const unplaced = topLevel.filter(([, setting]) => !usesRemoved(setting)).map(([name]) => name)
   if (names.length === 0 && isSwitched(before, after)) unplaced.push('enabled')
   if (unplaced.length > 0) return reject(unplaced, `needs an environment: set it in \`environments\` for ${known()}`)
-  return reached.length > 0 ? { change, faults: [], adjust: keep } : undefined
+  return keep(after) === after ? undefined : { change, faults: [], adjust: keep }
 }
 
 /** Gives the stored flag the write's new variation names, so that a rename alone does not count as a change. */
@@ -101,9 +123,9 @@ function effectIn(flag: FlagDefinition, environment: string): object {
   return canBeOn(settings) ? { enabled, switchSchedule, ...targetingOf(settings) } : { off: targeting.offVariation }
 }
 
-/** Returns the targeting settings of an environment that `after` replaces. */
-function lostIn(before: FlagDefinition, after: FlagDefinition, environment: string): object {
-  const next: Readonly<Record<string, unknown>> = targetingOf(settingsIn(after, environment))
-  const former = Object.entries(targetingOf(settingsIn(before, environment)))
-  return Object.fromEntries(former.filter(([name, value]) => !sameJson(value, next[name])))
+function usesDeleted(settings: Targeting, namespace: string, deleted: ReadonlySet<string>): boolean {
+  const references = flagReferences(settings)
+  return (['flag', 'segment'] as const).some((kind) =>
+    references[`${kind}s`].keys().some((key) => deleted.has(resourceKey(kind, namespace, key))),
+  )
 }
