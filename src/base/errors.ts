@@ -14,6 +14,7 @@ export const errorCatalogue = {
   FLAG_NOT_FOUND: { status: 404, title: 'Flag not found' },
   METHOD_NOT_ALLOWED: { status: 405, title: 'The route does not support this method' },
   ALREADY_EXISTS: { status: 409, title: 'The key already exists' },
+  MERGE_CONFLICT: { status: 409, title: 'The file and the cluster have conflicting changes' },
   VERSION_MISMATCH: { status: 412, title: 'The current version differs' },
   TOO_LARGE: { status: 413, title: 'The body is too large' },
   RULESET_TOO_LARGE: { status: 413, title: 'The ruleset is full' },

@@ -3,6 +3,7 @@ import type { Warning } from '../authoring/warnings/warning.ts'
 import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputIssue, rejectionOfDocument } from '../base/errors.ts'
 import { jsonDepthMax } from '../base/limits.ts'
+import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
 import { shapeIssues } from '../evaluation/model/values/shape-issues.ts'
 import { illFormedParts } from '../evaluation/model/values/well-formed.ts'
 import { droppedProperties } from './dropped-properties.ts'
@@ -18,6 +19,7 @@ export interface Translated {
 export interface TranslatedDocument {
   readonly flags: readonly Translated[]
   readonly segments: readonly Translated[]
+  readonly coverage: FileCoverage
   /** Parts without an equivalent. Flags and segments with an issue cannot be imported. */
   readonly faults: readonly InputIssue[]
   /** Parts that the import changes or lacks. */

@@ -3,6 +3,7 @@ import type { DocumentFormat } from '../base/document-formats.ts'
 import { FlagsError, type InputIssue } from '../base/errors.ts'
 import { translatedIssue, withoutRepeated } from '../base/translated-issues.ts'
 import { parseFlag, parseSegment } from '../evaluation/compile/check/parse.ts'
+import type { FileCoverage } from '../evaluation/model/flag-properties.ts'
 import { withoutMalformed } from './leave-out.ts'
 import { moveLongLists } from './long-lists.ts'
 import type { Importers } from './read-vendor.ts'
@@ -14,6 +15,7 @@ export type VendorFormat = Exclude<DocumentFormat, 'flags'>
 /** A vendor document in the format of Flags. */
 export interface ImportedDocument {
   readonly document: { readonly flags: readonly unknown[]; readonly segments: readonly unknown[] }
+  readonly coverage: FileCoverage
   /** Paths of the flags and segments in the original document. */
   readonly origins: { readonly flags: readonly string[]; readonly segments: readonly string[] }
   /** Parts that were skipped because no equivalent exists. */
@@ -68,6 +70,7 @@ export function* vendorSteps(
   const originOf = ({ origin }: Translated) => pathOf(origin)
   return {
     document: { flags: flags.map(inNamespace), segments: segments.map(inNamespace) },
+    coverage: translated.coverage,
     origins: { flags: flags.map(originOf), segments: segments.map(originOf) },
     skipped: [...skipped, ...issues.map((issue) => ({ ...issue, path: pathOf(issue.path) }))],
     skippedKeys: [...leftOut, ...keysOf(translated).difference(keysOf({ flags, segments }))],

@@ -74,6 +74,25 @@ export const importReport = z.looseObject({
   approvals: requiredApprovals,
   changes: z.array(plannedChange).optional().describe('Only for a dry run: the changes, deletions first'),
   changesLeftOut: z.int().optional().describe('Number of further changes that the answer leaves out'),
+  environments: z
+    .array(z.string())
+    .optional()
+    .describe('The environments that the import writes, unless it writes whole flags'),
+  drift: z
+    .array(
+      z.object({
+        kind: z.enum(['flag', 'segment']),
+        namespace: z.string(),
+        key: z.string(),
+        path: z.string(),
+        file: z.unknown().optional(),
+        cluster: z.unknown().optional(),
+      }),
+    )
+    .optional()
+    .describe(
+      'With threeWay: up to 1,000 changes in the cluster that the import keeps. An empty path is the whole resource',
+    ),
   skipped: z.array(issue).optional().describe('Skipped flags and segments, with their path in the document'),
   warnings,
 })

@@ -20,3 +20,9 @@ function banditOf(serve: Serve | undefined): object | undefined {
   if (!serve || !('rollout' in serve) || !serve.rollout.bandit) return undefined
   return { ...serve.rollout, weights: serve.rollout.weights.map(({ variation }) => variation) }
 }
+
+/** Leaves out the weights that a bandit or a release sets by itself. */
+export function withoutProgress(serve: Serve): object {
+  if (!('rollout' in serve) || !(serve.rollout.bandit || serve.rollout.waitingSteps)) return serve
+  return { ...serve.rollout, weights: serve.rollout.weights.map(({ variation }) => variation) }
+}

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts'
-import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Warning } from './warning.ts'
@@ -35,7 +35,10 @@ export function withRenamed<T>(definition: T, flag: string, names: ReadonlyMap<s
 const servingSettings = ['variation', 'offVariation', 'against', 'overrides', 'jsonLogic']
 
 /** Returns a flag whose targeting serves its own variations under their new names. */
-export function withOwnRenamed(flag: FlagDefinition, names: ReadonlyMap<string, string>): FlagDefinition {
+export function withOwnRenamed<Settings extends Targeting>(
+  flag: Settings,
+  names: ReadonlyMap<string, string>,
+): Settings {
   const renamed = (value: unknown, isServed: boolean): unknown => {
     if (typeof value === 'string') return (isServed && names.get(value)) || value
     if (Array.isArray(value)) return value.map((item) => renamed(item, isServed))
@@ -46,7 +49,7 @@ export function withOwnRenamed(flag: FlagDefinition, names: ReadonlyMap<string, 
     })
     return Object.fromEntries(entries)
   }
-  return renamed(flag, false) as FlagDefinition
+  return renamed(flag, false) as Settings
 }
 
 /** Warns about flags that require variations which a flag does not have, for example after a new name. */

@@ -1,7 +1,9 @@
 import { keepUnset } from '../../authoring/edits/keep-unset.ts'
 import type { Warning } from '../../authoring/warnings/warnings.ts'
 import { isObject } from '../../base/is-object.ts'
+import { resourceKey } from '../../base/register-keys.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
@@ -13,8 +15,8 @@ export interface ParsedDefinition<D> {
   readonly warnings: readonly Warning[]
 }
 
-/** Results by the body as it was sent, each with the state that it depends on. */
-export type ParseCache = Map<unknown, ParsedDefinition<unknown> & { readonly basis: string }>
+/** Results by resource, each with the body and the state that it depends on. */
+export type ParseCache = Map<string, ParsedDefinition<unknown> & { readonly sent: unknown; readonly basis: string }>
 
 export interface DefinitionParserDeps extends Pick<BatchDeps, 'now'> {
   readonly ruleset: Pick<Ruleset, 'startingOff'>
@@ -40,10 +42,12 @@ export function definitionParser<D extends Definition, T extends D & Stored>(
 ): (sent: unknown) => ParsedDefinition<D> {
   return (sent) => {
     const namespace = namespaceOf(sent) ?? defaultNamespace
-    const stored = isObject(sent) && typeof sent.key === 'string' ? model.get(namespace, sent.key) : undefined
-    const basis = `${model.kind} ${stored?.version} ${settingsVersion()} ${ruleset.startingOff(namespace)}`
-    const known = parsed.get(sent)
-    if (known?.basis === basis) return known as ParsedDefinition<D>
+    const key = isObject(sent) && typeof sent.key === 'string' ? sent.key : ''
+    const id = resourceKey(model.kind, namespace, key)
+    const stored = model.get(namespace, key)
+    const basis = `${stored?.version} ${settingsVersion()} ${ruleset.startingOff(namespace)}`
+    const known = parsed.get(id)
+    if (known?.basis === basis && sameJson(known.sent, sent)) return known as ParsedDefinition<D>
     const seen = stored && view.flag(stored)
     const body =
       keepsUnset && seen && isObject(sent) && model.kind === 'flag'
@@ -52,14 +56,14 @@ export function definitionParser<D extends Definition, T extends D & Stored>(
     const own = parseOver(model, namespace, body, seen)
     // Keeps the environments that the key does not see.
     const definition = model.settle(stored ? view.complete(stored, own) : own)
-    const result = { definition, warnings: model.ignored(body, definition, stored), basis }
-    parsed.set(sent, result)
+    const result = { definition, warnings: model.ignored(body, definition, stored), sent, basis }
+    parsed.set(id, result)
     return result
   }
 }
 
 /** Tolerates the issues that the stored definition already has. Most bodies have none, so it tries without it first. */
-function parseOver<D, T extends D & Stored>(
+export function parseOver<D, T extends D & Stored>(
   model: ResourceModel<D, T>,
   namespace: string,
   body: unknown,

@@ -1,8 +1,13 @@
 import { FlagsError } from '../../base/errors.ts'
 import { importedAtOnceMax } from '../../base/limits.ts'
 
+export interface Sections {
+  readonly flags: readonly unknown[]
+  readonly segments: readonly unknown[]
+}
+
 /** Returns the flags and segments of a document. Throws MALFORMED or LIMIT_EXCEEDED. */
-export function documentSections(document: unknown): { flags: readonly unknown[]; segments: readonly unknown[] } {
+export function documentSections(document: unknown): Sections {
   const example =
     'It must be like {"flags": [...], "segments": [...]}, or a file of flagd, Unleash, GO Feature Flag or LaunchDarkly.'
   if (document === undefined || document === null)

@@ -1,5 +1,6 @@
 import type { Warning } from '../../authoring/warnings/warnings.ts'
 import type { InputIssue } from '../../base/errors.ts'
+import type { RegisterChange } from '../../base/register.ts'
 import type { Difference } from '../model/document-diff.ts'
 import type { BatchReport, RequiredApproval } from '../model/resource-change.ts'
 import type { ParseCache } from './definition-parser.ts'
@@ -7,6 +8,12 @@ import type { ParseCache } from './definition-parser.ts'
 export interface ImportOptions {
   /** From `catalog.parseImport`. Without it, the import parses everything while other writes wait. */
   readonly parsed?: ParseCache
+  /** Bodies to leave out. One with an issue counts as invalid. */
+  readonly excluded?: ReadonlyMap<unknown, InputIssue | undefined>
+  /** The flags before they were merged with the stored ones, which show what their author has named. */
+  readonly sentFlags?: readonly unknown[]
+  /** Further registers of the same write. */
+  readonly also?: readonly RegisterChange[]
   /** Skips invalid definitions and those that refer to them, and lists them in `skipped`. */
   readonly skipInvalid?: boolean
   /** Keeps the switch, rules and environments that the document does not set for an existing flag. */

@@ -3,7 +3,7 @@ import type { Flag } from '../../evaluation/model/model.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import type { ApiResponse } from '../../schemas/responses.ts'
 import { RejectedError } from '../command-error.ts'
-import { readOptional } from './read-optional.ts'
+import { readAvailable, readOptional } from './read-optional.ts'
 import { readPages } from './read-pages.ts'
 import type { Session } from './session.ts'
 
@@ -41,4 +41,10 @@ export async function readEnvironments({
     const names = new Set(flags.flatMap(({ environments = {} }) => Object.keys(environments)))
     return [defaultEnvironment, ...[...names].sort()].map((name) => ({ name, startsOff: false }))
   }
+}
+
+/** Returns none before `init`, and for keys that cannot read them. */
+export async function readDeclaredEnvironments({ api, namespace }: Session): Promise<readonly string[]> {
+  const found = await readAvailable<ApiResponse<'environments'>>(api, '/environments', { namespace })
+  return found?.environments.flatMap(({ name, shared, startsOff }) => (shared && startsOff ? name : [])) ?? []
 }

@@ -3,6 +3,7 @@ import { summarizeChanges } from '../../authoring/description/summarize-changes.
 import { printable } from '../../base/text/printable.ts'
 import { type Difference, differencesMax, differenceText } from '../../catalog/model/document-diff.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
 import { utcTime } from './ago.ts'
 import { formatTable } from './table.ts'
 import type { Terminal } from './terminal.ts'
@@ -21,8 +22,12 @@ interface Change {
   readonly differs?: readonly Difference[]
 }
 
+type Drift = NonNullable<ApiResponse<'importReport'>['drift']>[number]
+
 /** The response of an import. */
 export interface ImportReport {
+  readonly environments?: readonly string[]
+  readonly drift?: readonly Drift[]
   readonly format?: string
   readonly flags: Counts
   readonly segments: Counts
@@ -98,6 +103,7 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
   return [
     ...changes.map((change) => describeChange(change, columns === undefined ? listPaths : listSentences)),
     changesLeftOut > 0 ? `… and ${changesLeftOut} more changes\n` : '',
+    ...(report.drift ?? []).map((drift) => `drift: ${printable(describeDrift(drift))}\n`),
     warningLines([...warnings, ...approvals.map(needsApproval)]),
     ...skipped.map(({ path, message }) => `skipped: ${printable(`${path} ${message}`)}\n`),
     table,
@@ -108,6 +114,11 @@ export function describeReport(report: ImportReport, { columns }: Pick<Terminal,
 export function needsApproval({ environment }: { readonly environment: string }) {
   const message = 'requires approval: apply and import propose these changes'
   return { path: joinPath('environments', environment), message }
+}
+
+function describeDrift({ kind, key, path, file, cluster }: Drift): string {
+  if (path === '') return `${kind} ${key} was ${cluster} in the cluster`
+  return `${kind} ${key} keeps ${path}: ${differenceText(cluster)} (file: ${differenceText(file)})`
 }
 
 function describeChange({ kind, key, change, before, after, differs = [] }: Change, list: typeof listPaths): string {

@@ -49,6 +49,11 @@ export function environmentsWith(
   return Object.entries(environments).flatMap(([name, own]) => (hasOwn(own) ? name : []))
 }
 
+/** Returns `default`, and the environments for which the flag has settings. */
+export function listFlagEnvironments({ environments = {} }: Pick<FlagDefinition, 'environments'>): readonly string[] {
+  return [defaultEnvironment, ...Object.keys(environments)]
+}
+
 function environmentOf({ environments }: FlagDefinition, environment: string) {
   return environments && Object.hasOwn(environments, environment) ? environments[environment] : undefined
 }

@@ -82,3 +82,11 @@ export function pickProperties<Holder, Name extends keyof Holder>(
   for (const name of names) if (holder[name] !== undefined) picked[name] = holder[name]
   return picked
 }
+
+/** What another server's file decides about its flags, apart from their variations. */
+export interface FileCoverage {
+  /** `default` if the file names none. */
+  readonly environments: readonly string[]
+  /** The shared properties that its format can express. */
+  readonly properties: readonly FlagPropertyName[]
+}

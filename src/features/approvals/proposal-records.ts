@@ -19,6 +19,8 @@ export interface ProposalData {
   readonly segments: readonly string[]
   /** The ids of the stops that the author has seen. Missing in proposals of earlier releases. */
   readonly stops?: readonly string[]
+  /** Further registers of the write as text, such as the bases of a three-way apply. */
+  readonly also?: readonly { readonly key: string; readonly text: string | null }[] | undefined
 }
 
 export interface Proposal extends ProposalData {

@@ -18,6 +18,8 @@ export type ScopeSource = 'none' | 'default' | 'header' | 'all' | 'whole'
 /** The permission that a route requires, and the data that it returns. */
 export interface Access {
   readonly role: RequiredRole
+  /** The role that suffices with `?dryRun=true`. */
+  readonly dryRunRole?: Role
   /**
    * The most detailed level of data in the responses. Keys that may not see it are rejected; `request.view` filters the
    * responses for all others.

@@ -113,6 +113,12 @@ export function viewOf(holder: KeyHolder | null): Permissions {
 
 type Admit = (request: FastifyRequest, reply: FastifyReply) => void
 
+function isAllowedDryRun({ query }: FastifyRequest, { dryRunRole }: Access, { rank }: Credential): boolean {
+  // Validation turns the text into a boolean before the second check.
+  const { dryRun } = query as { readonly dryRun?: unknown }
+  return dryRunRole !== undefined && (dryRun === 'true' || dryRun === true) && rank >= roles.indexOf(dryRunRole)
+}
+
 /** Returns a function that throws UNAUTHENTICATED, RATE_LIMITED or FORBIDDEN. */
 function admission(callers: Callers, access: Access, role: Exclude<RequiredRole, 'open'>): Admit {
   const rank = roles.indexOf(role)
@@ -121,7 +127,7 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
   function authorize(request: FastifyRequest, credential: Credential): void {
     const { caller } = credential
     request.caller = caller
-    if (credential.rank < rank) {
+    if (credential.rank < rank && !isAllowedDryRun(request, access, credential)) {
       throw new FlagsError('FORBIDDEN', `This request requires the role ${role}. The key has the role ${caller.role}.`)
     }
     if (!sees(caller, access.shows)) {

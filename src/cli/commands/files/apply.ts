@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { lacksSegmentsError } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
 import { parseCount, reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
@@ -10,6 +10,8 @@ import { changedBy, describeReport, type ImportReport } from '../../output/impor
 interface ApplyOptions {
   readonly file: string
   readonly prune?: boolean
+  readonly threeWay?: boolean
+  readonly prefer?: 'file' | 'cluster'
   readonly keepUnset?: boolean
   readonly turnOn?: boolean
   readonly dryRun?: boolean
@@ -22,6 +24,17 @@ export function addApplyCommands(program: Command, start: Start): void {
   const reading = (name: string, description: string) =>
     talking(program.command(name).description(description), 'namespace')
       .requiredOption('-f, --file <path>', 'a file, or a folder with files, in JSON or YAML; - is standard input')
+      .addOption(
+        new Option('--three-way', 'write only what changed in the files since the last three-way apply').conflicts(
+          'keepUnset',
+        ),
+      )
+      .addOption(
+        new Option('--prefer <side>', 'with --three-way, the side that wins if both changed a setting').choices([
+          'file',
+          'cluster',
+        ]),
+      )
       .option('--prune', 'also delete flags and segments without a file, in the namespaces of the files')
       .option('--keep-unset', 'keep the switch, rules and environments of flags that the files do not set')
       .option('--turn-on', 'turn flags on as the files say, even if an alert, a guard or off --hold has stopped them')
@@ -53,6 +66,9 @@ export function addApplyCommands(program: Command, start: Start): void {
       start(async (session, options: ApplyOptions) => {
         const files = await definitionsIn(session, options)
         const plan = await planOf(session, files, options)
+        // Even without changes, the cluster has to remember the files as its base.
+        if (options.threeWay && !options.dryRun && changedBy(plan) === 0)
+          await post(session, files, { ...options, ifMatch: plan.plan })
         if (options.dryRun || changedBy(plan) === 0)
           return session.print(plan, () => describeReport(plan, session.terminal))
         session.terminal.err(describeReport(plan, session.terminal))
@@ -86,13 +102,24 @@ async function planOf(session: Session, files: DefinitionFiles, options: ApplyOp
 async function post(
   { api, namespace }: Session,
   { document, placed }: DefinitionFiles,
-  { prune, keepUnset, turnOn, dryRun, reason, ifMatch }: ApplyOptions & { readonly ifMatch?: string | undefined },
+  {
+    prune,
+    threeWay,
+    prefer,
+    keepUnset,
+    turnOn,
+    dryRun,
+    reason,
+    ifMatch,
+  }: ApplyOptions & { readonly ifMatch?: string | undefined },
 ): Promise<ImportReport> {
   const query = {
     namespace,
     reason,
     format: 'flags',
     mode: prune ? 'replace' : 'merge',
+    threeWay: threeWay ? 'true' : undefined,
+    prefer,
     keepUnset: keepUnset ? 'true' : undefined,
     turnOn: turnOn ? 'true' : undefined,
     dryRun: dryRun ? 'true' : undefined,

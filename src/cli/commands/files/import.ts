@@ -3,9 +3,11 @@ import { documentFormats } from '../../../base/document-formats.ts'
 import { parseJson } from '../../../base/json/parse-json.ts'
 import { importBytesMax } from '../../../base/limits.ts'
 import { UsageError } from '../../../config/option-parser.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { parseDefinition } from '../../../evaluation/model/values/whole-numbers.ts'
 import { findCut, lacksSegments, lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
 import { CommandError, RejectedError } from '../../command-error.ts'
+import { readDeclaredEnvironments } from '../../connection/read-environments.ts'
 import { reasonOption, type Session, type Start, talking } from '../../connection/session.ts'
 import type { Document, ImportSource } from '../../connection/vendor-server.ts'
 import { asker, confirmed } from '../../input/confirm.ts'
@@ -22,6 +24,7 @@ interface ImportOptions {
   readonly token?: string
   readonly mode?: 'merge' | 'replace'
   readonly format?: string
+  readonly environment?: string | undefined
   readonly dryRun?: boolean
   readonly skipInvalid?: boolean
   readonly yes?: boolean
@@ -75,6 +78,7 @@ export function addImportCommand(
     .addOption(new Option('--format <format>', 'format of the document, detected by default').choices(documentFormats))
   addSourceOptions(command, sources)
   command
+    .option('-e, --environment <name>', 'write only this environment (default: those that the file names)')
     .option('--dry-run', 'show the changes without writing them')
     .option('--skip-invalid', 'skip invalid flags and segments, and list them')
     .option('--yes', 'skip the confirmation before deleting flags')
@@ -88,7 +92,11 @@ export function addImportCommand(
             session,
           )
         : await readDocument(session, file as string, given)
-      const options = source?.format ? { ...given, format: source.format } : given
+      const options = await withImpliedEnvironment(
+        session,
+        document,
+        source?.format ? { ...given, format: source.format } : given,
+      )
       if (options.dryRun) {
         // Shows what the project loses together with what it keeps.
         const report = await importAll(
@@ -114,6 +122,19 @@ export function addImportCommand(
   )
 }
 
+/** After `init`, FLAGS_ENVIRONMENT or the profile chooses the target, but only for a file that names no environment. */
+async function withImpliedEnvironment(
+  session: Session,
+  document: Document,
+  options: ImportOptions,
+): Promise<ImportOptions> {
+  const { environment } = session
+  if (environment === options.environment || options.mode === 'replace') return options
+  if ((await readDeclaredEnvironments(session)).length === 0) return options
+  const { environments } = await importAll(session, document, { ...options, dryRun: true, skipInvalid: true })
+  return environments?.join() === defaultEnvironment ? { ...options, environment } : options
+}
+
 /** Returns the parts of a document that is too large for one import, or nothing. */
 function partsOf({ content, contentType }: Document, { format = 'flags' }: ImportOptions): readonly ImportPart[] {
   if (contentType !== 'application/json' || format !== 'flags') return []
@@ -135,12 +156,13 @@ async function importAll(session: Session, document: Document, options: ImportOp
 async function postImport(
   { api, namespace, terminal }: Session,
   { content, contentType }: Document,
-  { mode, format, dryRun, skipInvalid, reason }: ImportOptions,
+  { mode, format, environment, dryRun, skipInvalid, reason }: ImportOptions,
 ): Promise<Imported> {
   const query = {
     mode,
     format,
     namespace,
+    environment,
     reason,
     dryRun: dryRun ? 'true' : undefined,
     skipInvalid: skipInvalid ? 'true' : undefined,

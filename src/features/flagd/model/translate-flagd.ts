@@ -1,5 +1,6 @@
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Json } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
@@ -38,7 +39,13 @@ export function translateFlagd(body: unknown): TranslatedDocument {
   const flags = Object.entries(document.flags).map(([key, flag]) => {
     return translateFlag(key, flag, { document, origin: form.pathOf(joinPath('flags', key)), faults })
   })
-  return { flags, segments: [], faults, warnings }
+  return {
+    flags,
+    segments: [],
+    faults,
+    warnings,
+    coverage: { environments: [defaultEnvironment], properties: ['description', 'metadata'] },
+  }
 }
 
 interface Place {

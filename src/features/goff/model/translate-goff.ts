@@ -3,6 +3,7 @@ import type { InputIssue } from '../../../base/errors.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { conditionsMax } from '../../../base/limits.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, Json, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { commonType } from '../../../evaluation/model/values/typed-values.ts'
 import { joinPath, withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
@@ -40,7 +41,13 @@ export function translateGoff(body: unknown): TranslatedDocument {
   })
   const faults: InputIssue[] = []
   const flags = Object.entries(document).map(([key, flag]) => translateFlag(key, flag, faults))
-  return { flags, segments: [], faults, warnings }
+  return {
+    flags,
+    segments: [],
+    faults,
+    warnings,
+    coverage: { environments: [defaultEnvironment], properties: ['metadata', 'tags'] },
+  }
 }
 
 function translateFlag(key: string, flag: GoffFlag, issues: InputIssue[]): Translated {

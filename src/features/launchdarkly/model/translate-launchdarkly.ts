@@ -1,5 +1,6 @@
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../../base/errors.ts'
+import type { FileCoverage } from '../../../evaluation/model/flag-properties.ts'
 import type {
   EnvironmentSettings,
   Json,
@@ -66,7 +67,17 @@ export function translateLaunchDarkly(body: unknown): TranslatedDocument {
     ...[...project.flags.values()].flatMap(experimentWarnings),
     ...appOnlyWarnings(project),
   ]
-  return { flags, segments: segments.definitions, faults, warnings }
+  return { flags, segments: segments.definitions, faults, warnings, coverage: findCoverage(project) }
+}
+
+function findCoverage({ environments, flags }: LdProject): FileCoverage {
+  const names = environments.map((name) => name || topLevel)
+  // SDK payloads have no names, tags or owners.
+  const isDescribed = flags.values().some(({ description }) => description.name)
+  return {
+    environments: names.length > 1 ? [...new Set([topLevel, ...names])] : names,
+    properties: isDescribed ? ['availableTo', 'name', 'description', 'tags', 'owner', 'lifecycle'] : ['availableTo'],
+  }
 }
 
 interface Translation {

@@ -3,6 +3,7 @@ import type { InputIssue } from '../../../base/errors.ts'
 import { murmur32 } from '../../../base/hashing/hash.ts'
 import { isObject } from '../../../base/is-object.ts'
 import { weightsOfParts } from '../../../evaluation/compile/vendors/parts.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import type { Condition, Prerequisite, Rule, Serve } from '../../../evaluation/model/model.ts'
 import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
 import { independent } from '../../../formats/independent-settings.ts'
@@ -52,7 +53,7 @@ export function translateUnleash(body: unknown): TranslatedDocument {
   const warnings: Warning[] = []
   const document = readVendor<typeof unleashEvents | typeof unleashFeatures>(schema, body, { kind, warnings })
   const state = stateOf(document)
-  const translated = translateState(state, (translation) =>
+  const translated = translateState(state, [defaultEnvironment], (translation) =>
     [...state.features.values()].map(({ part, origin }) => {
       const settings = settingsOf(part, origin, translation)
       const definition = withoutUndefined({ ...describe(part, translation), ...settings, offVariation: off })
@@ -86,11 +87,12 @@ function translateExport(body: unknown): TranslatedDocument {
     const message = `is a disabled strategy of "${featureName}", which the import drops`
     if (disabled) warnings.push({ code: 'PROPERTY_IGNORED', path: `featureStrategies[${index}]`, message })
   }
-  return { ...translateState(state, translate), warnings }
+  return { ...translateState(state, [...names], translate), warnings }
 }
 
 function translateState(
   state: UnleashState,
+  environments: readonly string[],
   translate: (translation: Translation) => readonly Translated[],
 ): TranslatedDocument {
   const faults: InputIssue[] = []
@@ -100,6 +102,7 @@ function translateState(
   return {
     flags: translated.map(({ flag }) => flag),
     segments: [...segments, ...translated.flatMap((one) => one.segments)],
+    coverage: { environments, properties: ['description', 'tags'] },
     faults,
   }
 }

@@ -1,0 +1,126 @@
+import { withoutProgress } from '../../authoring/edits/learned-weights.ts'
+import { withPart } from '../../authoring/edits/merge-edits.ts'
+import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
+import { withSalt } from '../../authoring/edits/renamed.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
+import { withNamedAlgorithms } from '../model/named-algorithms.ts'
+import type { AppliedBases, Base } from './applied-bases.ts'
+import type { FileEntry } from './file-entries.ts'
+
+type Definition = FlagDefinition | SegmentDefinition
+
+/** A setting that has one value in the file and another in the cluster. The path '' is the whole definition. */
+export interface Divergence {
+  readonly path: string
+  readonly file?: unknown
+  readonly cluster?: unknown
+}
+
+export interface MergedSettings {
+  /** The paths to take from the file. */
+  readonly changed: readonly string[]
+  readonly drift: readonly Divergence[]
+  readonly conflicts: readonly Divergence[]
+}
+
+type Hasher = Pick<AppliedBases, 'hash'>
+
+/** What a flag has until somebody sets it. */
+const defaults: Readonly<Record<string, unknown>> = {
+  type: 'boolean',
+  variations: { on: true, off: false },
+  enabled: false,
+  offVariation: 'off',
+  fallthrough: { variation: 'on' },
+}
+
+/** Returns the base that applying this definition leaves. */
+export function createBase({ body, definition }: FileEntry<Definition>, hasher: Hasher): Base {
+  const applied = listComparable(definition)
+  return new Map(
+    listSettings(body)
+      .entries()
+      .map(([path, value]) => [path, [hasher.hash(value), hasher.hash(applied.get(path))]]),
+  )
+}
+
+export function hasFileChanged(path: string, before: Base, after: Base): boolean {
+  return [0, 1].every((index) => before.get(path)?.[index] !== after.get(path)?.[index])
+}
+
+/** Returns the paths that have changed in the cluster since the last apply. */
+export function findClusterChanges(stored: Definition, base: Base, hasher: Hasher): ReadonlySet<string> {
+  const values = listComparable(stored)
+  const hasChanged = (path: string) => {
+    const [, applied] = base.get(path) ?? []
+    const value = values.get(path)
+    return applied
+      ? applied !== hasher.hash(value)
+      : value !== undefined && !sameJson(value, defaults[placeOf(path).name])
+  }
+  return new Set([...values.keys(), ...base.keys()].filter(hasChanged))
+}
+
+/** Decides each setting. Without an earlier base, the file gets everything that it sets. */
+export function mergeSettings(
+  { definition, stored }: { readonly definition: Definition; readonly stored: Definition },
+  { before, after }: { readonly before: Base | undefined; readonly after: Base },
+  hasher: Hasher,
+): MergedSettings {
+  const [inFile, inCluster] = [listComparable(definition), listComparable(stored)]
+  const [file, cluster] = [listSettings(definition), listSettings(stored)]
+  const clusterChanges = findClusterChanges(stored, before ?? new Map(), hasher)
+  const changed: string[] = []
+  const drift: Divergence[] = []
+  const conflicts: Divergence[] = []
+  for (const path of new Set([...after.keys(), ...inCluster.keys()])) {
+    if (sameJson(inFile.get(path), inCluster.get(path))) continue
+    const divergence = { path, file: file.get(path), cluster: cluster.get(path) }
+    if (!hasFileChanged(path, before ?? new Map(), after)) {
+      if (clusterChanges.has(path)) drift.push(divergence)
+    } else if (before && clusterChanges.has(path)) conflicts.push(divergence)
+    else changed.push(path)
+  }
+  return { changed, drift, conflicts }
+}
+
+/** Returns `target` with these settings from `source`. */
+export function takeSettings<Target extends object>(target: Target, source: object, paths: readonly string[]): Target {
+  const parts = partsOf(source)
+  return paths
+    .flatMap((path) => (placeOf(path).name === 'enabled' ? [path, path.replace(/enabled$/, 'switchSchedule')] : path))
+    .reduce((result, path) => withPart(result, path, parts.get(path)), target)
+}
+
+/** A switch and its schedule are one setting, because either can overrule the other. */
+function listSettings(definition: object): ReadonlyMap<string, unknown> {
+  const parts = partsOf(definition)
+  const settings = new Map(parts)
+  for (const [path, value] of parts) {
+    const { environment = defaultEnvironment, name } = placeOf(path)
+    const owner =
+      name === 'switchSchedule' ? 'enabled' : /^rollout_?percentage$/i.test(name) ? 'fallthrough' : undefined
+    if (owner !== undefined || value === undefined || name === '$schema') settings.delete(path)
+    if (owner === undefined || value === undefined) continue
+    const ownerPath = pathIn(environment, owner)
+    settings.set(ownerPath, withoutUndefined({ [owner]: parts.get(ownerPath), [name]: value }))
+  }
+  return settings
+}
+
+/** Leaves out what is no decision: implied hashes and salts, the order of users, and the progress of a rollout. */
+function listComparable(definition: Definition): ReadonlyMap<string, unknown> {
+  const explicit = 'variations' in definition ? withSalt(withNamedAlgorithms(definition), definition.key) : definition
+  const settings = new Map(listSettings(explicit))
+  for (const [path, value] of settings) {
+    const { environment, name } = placeOf(path)
+    const hidesInherited = environment !== undefined && name in definition
+    if (typeof value === 'object' && Object.keys(value ?? {}).length === 0 && !hidesInherited) settings.delete(path)
+    else if (name === 'fallthrough') settings.set(path, withoutProgress(value as Serve))
+    else if (name === 'included' || name === 'excluded') settings.set(path, (value as string[]).toSorted())
+  }
+  return settings
+}

@@ -1,0 +1,215 @@
+import { keepUnset } from '../../authoring/edits/keep-unset.ts'
+import { environmentsOf, placeOf } from '../../authoring/edits/parts.ts'
+import { FlagsError } from '../../base/errors.ts'
+import { issuesListedMax, plannedChangesMax } from '../../base/limits.ts'
+import type { Steps } from '../../base/pauses/steps.ts'
+import { resourceKey } from '../../base/register-keys.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
+import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
+import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { namespaceOf } from '../batch/definition-parser.ts'
+import type { Sections } from '../batch/document-sections.ts'
+import { differences, differenceText } from '../model/document-diff.ts'
+import { withNamedAlgorithms } from '../model/named-algorithms.ts'
+import { isInitialized } from '../writes/declared-environments.ts'
+import { idOf, within } from '../writes/pending-write.ts'
+import type { Base } from './applied-bases.ts'
+import { AppliedBases } from './applied-bases.ts'
+import type { FileEntry } from './file-entries.ts'
+import { readFileFlags, readFileSegments } from './file-entries.ts'
+import type { Divergence } from './merge-settings.ts'
+import { createBase, findClusterChanges, hasFileChanged, mergeSettings, takeSettings } from './merge-settings.ts'
+import type { ImportCatalog, ImportRequest, PreparedImport } from './prepare-import.ts'
+
+export interface ThreeWayOptions {
+  /** The side that wins a conflict. Without it, a conflict fails the import. */
+  readonly prefer?: 'file' | 'cluster' | undefined
+  readonly turnOn?: boolean
+  readonly nowMs: number
+}
+
+interface Resource {
+  readonly kind: 'flag' | 'segment'
+  readonly namespace: string
+  readonly key: string
+}
+
+/** A change in the cluster that the import keeps. */
+export type Drift = Resource & Divergence
+
+type Definition = FlagDefinition | SegmentDefinition
+
+/** Writes only what has changed in the file since the last three-way apply (decision 79). Throws MERGE_CONFLICT. */
+export function* mergeThreeWay(catalog: ImportCatalog, file: Sections, request: ImportRequest): Steps<PreparedImport> {
+  const merge = new ThreeWayMerge(catalog, request)
+  const flagEntries = yield* readFileFlags(catalog, file.flags, request)
+  const segmentEntries = yield* readFileSegments(catalog, file.segments, request)
+  const flags = yield* merge.mergeSection('flag', file.flags, flagEntries)
+  const segments = yield* merge.mergeSection('segment', file.segments, segmentEntries)
+  // The import reports an invalid definition, which must not look like a deleted one.
+  const isValid = flagEntries.length === flags.length && segmentEntries.length === segments.length
+  if (request.mode === 'replace' && isValid) {
+    const named = [...file.flags, ...file.segments].map((body) => namespaceOf(body) ?? request.namespace)
+    for (const namespace of new Set(named.length > 0 ? named : [request.namespace])) {
+      request.view.checkWrite(namespace)
+      const stored = catalog.exportDocument([namespace])
+      flags.push(
+        ...(yield* merge.findSurvivors(
+          'flag',
+          stored.flags.map((flag) => withNamedAlgorithms(request.view.flag(flag))),
+        )),
+      )
+      segments.push(...(yield* merge.findSurvivors('segment', stored.segments)))
+    }
+  }
+  if (merge.conflicts.length > 0) throw describeConflicts(merge.conflicts)
+  return {
+    document: { flags, segments },
+    options: { excluded: merge.excluded, sentFlags: file.flags, also: merge.bases.changes },
+    report: { drift: merge.drift.slice(0, plannedChangesMax) },
+  }
+}
+
+class ThreeWayMerge {
+  readonly bases: AppliedBases
+  readonly drift: Drift[] = []
+  readonly conflicts: Drift[] = []
+  /** The definitions that stay deleted. */
+  readonly excluded = new Map<unknown, undefined>()
+  readonly #ruleset: ImportCatalog['ruleset']
+  readonly #request: ImportRequest
+  readonly #inFile = new Set<string>()
+  /** By namespace and current key. */
+  readonly #formerFlags = new Map<string, ReadonlyMap<string, readonly Flag[]>>()
+
+  constructor({ ruleset, registers }: ImportCatalog, request: ImportRequest) {
+    this.bases = new AppliedBases(registers)
+    this.#ruleset = ruleset
+    this.#request = request
+  }
+
+  *mergeSection(
+    kind: Resource['kind'],
+    bodies: readonly unknown[],
+    entries: readonly FileEntry<Definition>[],
+  ): Steps<unknown[]> {
+    const merged = [...bodies]
+    for (const entry of entries) {
+      yield
+      const { namespace, key } = entry.definition
+      merged[entry.index] = this.#mergeOne({ kind, namespace, key }, entry)
+    }
+    return merged
+  }
+
+  /** Pruning deletes only what the files once had. Returns the other definitions that they lack. */
+  *findSurvivors(kind: Resource['kind'], definitions: readonly Definition[]): Steps<readonly Definition[]> {
+    const survivors: Definition[] = []
+    for (const stored of definitions) {
+      yield
+      const resource = { kind, namespace: stored.namespace, key: stored.key }
+      if (this.#inFile.has(idOf(resource))) continue
+      const base = this.bases.get(idOf(resource))
+      // The base of a former key has moved to its flag.
+      if (!base || this.bases.isChanging(idOf(resource))) {
+        this.#note(this.drift, resource, { path: '', cluster: 'created' })
+        survivors.push(stored)
+        continue
+      }
+      const isChanged = findClusterChanges(stored, base, this.bases).size > 0
+      if (isChanged && !this.#fileWins(resource, { path: '', file: 'deleted', cluster: 'changed' }))
+        survivors.push(stored)
+      this.bases.set(idOf(resource), undefined)
+    }
+    return survivors
+  }
+
+  #mergeOne(resource: Resource, entry: FileEntry<Definition>): unknown {
+    const { body, definition, stored } = entry
+    const before = this.#takeBase(resource)
+    const after = new Map(
+      [...(before ?? [])].filter(([path]) => !this.#speaksFor(body, path)).concat([...createBase(entry, this.bases)]),
+    )
+    this.#inFile.add(idOf(resource))
+    this.bases.set(idOf(resource), after)
+    if (!stored) {
+      if (!before) return body
+      const isChanged = [...before.keys(), ...after.keys()].some((path) => hasFileChanged(path, before, after))
+      if (!isChanged) this.#note(this.drift, resource, { path: '', cluster: 'deleted' })
+      if (!isChanged || !this.#fileWins(resource, { path: '', file: 'changed', cluster: 'deleted' }))
+        this.excluded.set(body, undefined)
+      return body
+    }
+    this.#request.view.checkEnvironments(Object.keys(environmentsOf(body)))
+    const { changed, drift, conflicts } = mergeSettings({ definition, stored }, { before, after }, this.bases)
+    const taken = [...changed]
+    for (const divergence of [...drift, ...conflicts]) {
+      if (this.#endsHold(resource, divergence)) taken.push(divergence.path)
+      else if (drift.includes(divergence)) this.#note(this.drift, resource, divergence)
+      else if (this.#fileWins(resource, divergence)) taken.push(divergence.path)
+    }
+    if (!('variations' in stored)) return takeSettings(stored, definition, taken)
+    // The first apply removes nothing, not even the schedule of a switch that the file sets.
+    const source = before ? definition : keepUnset(definition, stored, this.#request.nowMs)
+    return withNamedAlgorithms(takeSettings(stored, source, taken))
+  }
+
+  /** A renamed flag takes over the base of its former key. */
+  #takeBase(resource: Resource): Base | undefined {
+    const { kind, namespace, key } = resource
+    const own = this.bases.get(idOf(resource))
+    if (own || kind !== 'flag') return own
+    const ruleset = this.#ruleset
+    const byCurrentKey = this.#formerFlags.getOrInsertComputed(namespace, () =>
+      Map.groupBy(ruleset.flags(namespace).filter(renamedTo), (flag) =>
+        currentKey(flag.key, (name) => ruleset.flag(namespace, name)),
+      ),
+    )
+    for (const former of byCurrentKey.get(key) ?? []) {
+      const id = resourceKey(kind, namespace, former.key)
+      const base = this.bases.get(id)
+      if (!this.#inFile.has(id)) this.bases.set(id, undefined)
+      if (base) return base
+    }
+    return undefined
+  }
+
+  /** False if leaving out this setting is no decision, because the file leaves out its whole environment. */
+  #speaksFor(body: object, path: string): boolean {
+    const { environment } = placeOf(path)
+    if (environment === undefined || Object.hasOwn(environmentsOf(body), environment)) return true
+    return !isInitialized(this.#ruleset) && this.#request.view.seesEnvironment(environment)
+  }
+
+  #endsHold({ kind, namespace, key }: Resource, { path }: Divergence): boolean {
+    const { environment = defaultEnvironment, name } = placeOf(path)
+    if (!this.#request.turnOn || kind !== 'flag' || name !== 'enabled') return false
+    return this.#ruleset.stops(namespace, key).some((stop) => stop.held && stop.environment === environment)
+  }
+
+  #fileWins(resource: Resource, conflict: Divergence): boolean {
+    const { prefer } = this.#request
+    if (prefer !== 'file') this.#note(prefer ? this.drift : this.conflicts, resource, conflict)
+    return prefer === 'file'
+  }
+
+  /** Narrows a setting down to the parts that differ, such as the weights of a rollout. */
+  #note(list: Drift[], resource: Resource, { path, file, cluster }: Divergence): void {
+    const isUsers = path === 'included' || path === 'excluded'
+    const only = (own: unknown, other: unknown) =>
+      isUsers ? [...new Set(own as string[]).difference(new Set(other as string[]))] : own
+    for (const found of differences({ [path]: only(file, cluster) }, { [path]: only(cluster, file) }))
+      list.push({ ...resource, path: found.path, file: found.before, cluster: found.after })
+  }
+}
+
+function describeConflicts(conflicts: readonly Drift[]): FlagsError {
+  const faults = conflicts.slice(0, issuesListedMax).map(({ kind, namespace, key, path, file, cluster }) => {
+    const [ours, theirs] = [file, cluster].map(path === '' ? String : differenceText)
+    const place = namespace === 'default' ? '' : ` (namespace ${namespace})`
+    return within(kind, key, { path, message: `is ${ours} in the file, but ${theirs} in the cluster${place}` })
+  })
+  const message =
+    'The files and the cluster have both changed the same settings. Nothing was written. Make them agree, or choose a side with --prefer file or --prefer cluster.'
+  return new FlagsError('MERGE_CONFLICT', message, { faults, apiAdvice: 'The query parameter is `prefer`.' })
+}

@@ -1,0 +1,202 @@
+import { z } from 'zod'
+import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { type DocumentFormat, documentFormats } from '../../../base/document-formats.ts'
+import { FlagsError, rejectionOfDocument } from '../../../base/errors.ts'
+import { importBytesMax } from '../../../base/limits.ts'
+import { nodeTime } from '../../../base/node-time.ts'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
+import { firstNames } from '../../../base/text/list-text.ts'
+import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
+import { prepareImport } from '../../../catalog/imports/prepare-import.ts'
+import type { ImportOptions } from '../../../catalog/ports.ts'
+import {
+  declaredEnvironments,
+  isInitialized,
+  requireEnvironment,
+  resolveEnvironment,
+} from '../../../catalog/writes/declared-environments.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import type { FileCoverage } from '../../../evaluation/model/flag-properties.ts'
+import { findLongNumber } from '../../../evaluation/model/values/whole-numbers.ts'
+import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
+import { keepStoredForms } from '../../../formats/ambiguous-numbers.ts'
+import { isCollection, wholeDocument, withoutEmpty } from '../../../formats/combine-documents.ts'
+import { detectFormat } from '../../../formats/detect-format.ts'
+import { lacksSegmentsError, lacksSegmentsWarning } from '../../../formats/export-marks.ts'
+import { writing } from '../../access/access.ts'
+import * as examples from '../../openapi/examples.ts'
+import { ifMatch, invalid } from '../../openapi/operation.ts'
+import { key, trueOrFalse, writeQuery } from '../../schemas.ts'
+import { acceptYaml, createYamlParser, yamlNotesOf } from '../../server/yaml-body.ts'
+import type { RouteServices } from '../../services.ts'
+import type { App } from '../../types.ts'
+import { sendChanges } from '../../writes/writing.ts'
+
+const importQuery = writeQuery.extend({
+  mode: z.enum(['merge', 'replace']).default('merge').describe('replace also deletes what the document leaves out'),
+  format: z.enum(documentFormats).optional().describe('Default: recognized by the content'),
+  environment: key.optional().describe('Write only this environment. Default: those that the document names'),
+  threeWay: trueOrFalse.describe('Write only what has changed in the document since the last three-way import'),
+  prefer: z
+    .enum(['file', 'cluster'])
+    .optional()
+    .describe('With threeWay: the side that wins if both changed a setting'),
+  dryRun: trueOrFalse.describe('Write nothing, and tell what would change. Needs only the role read'),
+  keepUnset: trueOrFalse.describe('Keep the switch, rules and environments of flags that the document does not set'),
+  turnOn: trueOrFalse.describe('Turn flags on as the document says, even if they have a held stop'),
+  skipInvalid: trueOrFalse.describe('Leave out what is not valid, and list it in `skipped`'),
+})
+const importBody = z.looseObject({}).describe('{"flags": […], "segments": […]}, or the document of another format')
+/** Adds `POST /import`, which stores everything or nothing. */
+export function importRoute(app: App, { catalog, budgets, warningCollector }: RouteServices): void {
+  app.register(async (scope: App) => {
+    const parseYaml = createYamlParser()
+    acceptYaml(scope, budgets.bodies, parseYaml)
+    scope.route({
+      method: 'POST',
+      url: '/import',
+      config: {
+        access: { ...writing, dryRunRole: 'read' },
+        operation: {
+          tag: 'Flags',
+          summary: 'Import a document, all or nothing',
+          body: importBody,
+          example: { flags: [examples.newFlag], segments: [examples.newSegment] },
+          headers: ifMatch,
+          errorResponses: {
+            409: 'With threeWay: the document and the cluster changed the same setting',
+            412: 'It would not change what the dry run said whose `plan` If-Match names',
+            ...invalid,
+          },
+          responses: { 200: 'importReport' },
+        },
+      },
+      schema: { querystring: importQuery, body: z.unknown() },
+      bodyLimit: importBytesMax,
+      async handler(request, reply) {
+        checkCombination(request.query)
+        const body = isCollection(request.body) ? await parseYaml(jsonBytes(request.body)) : request.body
+        const { mode, namespace, keepUnset, turnOn, skipInvalid, format = detectFormat(body) } = request.query
+        const { ambiguous, lacksSegments, ignored } = yamlNotesOf(body)
+        const warnings = keepStoredForms(body, ambiguous, (one) =>
+          catalog.ruleset.flag(one.namespace ?? namespace, one.key),
+        )
+        for (const message of ignored) warnings.push({ code: 'PROPERTY_IGNORED', path: '', message })
+        if (lacksSegments) warnings.push({ code: 'DOCUMENT_INCOMPLETE', path: '', message: lacksSegmentsWarning })
+        const { document: file, coverage, ...read } = await readDocument(body, { format, namespace, skipInvalid })
+        const environment = findTarget(catalog.ruleset, request.query, request.view, coverage)
+        if (environment === undefined) warnings.push(...warnOfMissingTarget(catalog.ruleset, coverage))
+        const prepare = () =>
+          yieldEvery(
+            prepareImport(catalog, file, {
+              ...request.query,
+              environment,
+              coverage,
+              view: request.view,
+              nowMs: nodeTime.wallMs(),
+            }),
+          )
+        const ahead = await prepare()
+        const parsed = await catalog.parseImport(ahead.document, namespace, {
+          view: request.view,
+          keepUnset,
+          skipInvalid,
+        })
+        const settings = {
+          ...read,
+          parsed,
+          keepUnset,
+          turnOn,
+          skipInvalid,
+          warnings: [...warnings, ...(read.warnings ?? [])],
+        }
+        const written = await reply.runWrite(async (options) => {
+          const prepared = await prepare()
+          const run = (kind = options.kind) =>
+            catalog.importDocument(prepared.document, mode, namespace, {
+              ...options,
+              ...settings,
+              ...prepared.options,
+              kind,
+            })
+          if (lacksSegments && mode === 'replace' && (await run('preview')).value.segments.deleted > 0)
+            throw new FlagsError('MALFORMED', lacksSegmentsError)
+          const result = await run()
+          return { ...result, value: { format, ...result.value, ...prepared.report } }
+        })
+        return sendChanges(reply, written, warningCollector)
+      },
+    })
+  })
+}
+
+type ImportQuery = z.infer<typeof importQuery>
+
+function checkCombination({ environment, threeWay, prefer, mode, keepUnset, skipInvalid }: ImportQuery): void {
+  const reject = (reason: string) => new FlagsError('MALFORMED', `${reason}. Nothing was imported.`)
+  if (prefer && !threeWay) throw reject('Only a three-way import can prefer a side')
+  if (threeWay && (environment !== undefined || keepUnset || skipInvalid))
+    throw reject('threeWay cannot be combined with environment, keepUnset or skipInvalid')
+  if (environment !== undefined && keepUnset) throw reject('keepUnset cannot be combined with environment')
+  if (environment !== undefined && mode === 'replace')
+    throw reject('The mode replace deletes flags from all environments, so it cannot target one')
+}
+
+/** Returns the only environment to write, if any. A key for one environment implies it for a file that names none. */
+function findTarget(
+  ruleset: Ruleset,
+  query: ImportQuery,
+  view: Permissions,
+  coverage?: FileCoverage,
+): string | undefined {
+  const place = { ...query, view }
+  const environment = namesNoEnvironment(coverage) ? resolveEnvironment(ruleset, place) : query.environment
+  if (environment === undefined) return undefined
+  view.checkEnvironments([environment])
+  requireEnvironment(ruleset, { ...place, environment })
+  return environment
+}
+
+function namesNoEnvironment(coverage: FileCoverage | undefined): boolean {
+  return coverage?.environments.join() === defaultEnvironment
+}
+
+function warnOfMissingTarget(ruleset: Ruleset, coverage: FileCoverage | undefined): readonly Warning[] {
+  if (!namesNoEnvironment(coverage) || !isInitialized(ruleset)) return []
+  const names = firstNames(declaredEnvironments(ruleset), 10)
+  const message = `the file names no environment, so it has no effect in ${names}. Choose one with -e or ?environment=`
+  return [{ code: 'STARTS_OFF', path: '', message }]
+}
+
+/** Returns a resource as text for the YAML parser, which also reads the documents in it. */
+function jsonBytes(resource: unknown): Buffer {
+  const issue = findLongNumber(resource)
+  if (issue) throw rejectionOfDocument([issue])
+  return Buffer.from(JSON.stringify(resource))
+}
+
+interface Reading {
+  readonly format: DocumentFormat
+  readonly namespace: string
+  readonly skipInvalid: boolean
+}
+
+/**
+ * Returns a document in our format, and the position of its parts in the request. Throws MALFORMED or INVALID with the
+ * path of each fault.
+ */
+async function readDocument(
+  body: unknown,
+  { format, namespace, skipInvalid }: Reading,
+): Promise<
+  Pick<ImportOptions, 'origins' | 'skipped' | 'skippedKeys' | 'warnings'> & {
+    readonly document: unknown
+    readonly coverage?: FileCoverage
+  }
+> {
+  if (format === 'flags') return { document: withoutEmpty(wholeDocument(body)) }
+  // Loaded on demand, because few nodes need it and it takes 2 MB.
+  const { vendorSteps } = await import('../../../formats/vendor-import.ts')
+  const { importers } = await import('../../../features/importers.ts')
+  return yieldEvery(vendorSteps(importers, format, body, namespace, { skipInvalid }))
+}
