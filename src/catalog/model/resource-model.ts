@@ -5,6 +5,7 @@ import type { Warning } from '../../authoring/warnings/warning.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { RegisterChange } from '../../base/register.ts'
 import { parseFlag, parseSegment } from '../../evaluation/compile/check/parse.ts'
+import { isOnAt } from '../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import type { Flag, FlagDefinition, Segment, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -78,6 +79,7 @@ export function flagModelOf(
   ruleset: Ruleset,
   serverNamespaces: readonly string[] = [],
   withDefaults = (flag: FlagDefinition) => flag,
+  wallMs = () => 0,
 ): ResourceModel<FlagDefinition, Flag> {
   const parseEdit: typeof parseFlag = (...input) => withDefaults(parseFlag(...input))
   return {
@@ -93,7 +95,7 @@ export function flagModelOf(
       return availableTo ? { ...flag, availableTo } : flag
     },
     settle: (flag) => withOwnSwitches(flag, ruleset.startingOff(flag.namespace)),
-    patch: (body, held) => replaceFallthroughs(endSwitchSchedules(body), held),
+    patch: (body, held) => replaceFallthroughs(cancelSwitchSchedules(body, held, wallMs()), held),
     ignored: (body, flag, held) => [
       ...percentageWarnings(body, flag, held),
       ...(held ? [] : startingOffWarnings(body, flag, ruleset.startingOff(flag.namespace))),
@@ -161,19 +163,20 @@ export function registersOf<D, T extends D & Stored>(
 }
 
 /**
- * Removes the schedule of each switch that a merge patch turns on or off, unless the patch includes a new schedule.
- * Otherwise, the schedule could turn a harmful flag on again.
+ * Cancels the schedule of each switch that a merge patch sets, unless the patch includes a schedule. `enabled: true`
+ * cancels nothing while the flag is on. `enabled: false` always does, or the schedule could turn a harmful flag back on.
  */
-function endSwitchSchedules(patch: object): object {
+function cancelSwitchSchedules(patch: object, stored: FlagDefinition, nowMs: number): object {
+  function complete(settings: object, environment: string): object {
+    if (!('enabled' in settings) || 'switchSchedule' in settings) return settings
+    const current = settingsIn(stored, environment)
+    const isRepeated = settings.enabled === true && isOnAt(current, nowMs)
+    const pending = isRepeated ? current.switchSchedule.filter(({ at }) => Date.parse(at) > nowMs) : []
+    return { ...settings, switchSchedule: pending.length > 0 ? pending : null }
+  }
   const { environments } = patch as { readonly environments?: unknown }
-  if (!isObject(environments)) return ended(patch)
-  const named = Object.entries(environments).map(([name, settings]) => [
-    name,
-    isObject(settings) ? ended(settings) : settings,
-  ])
-  return { ...ended(patch), environments: Object.fromEntries(named) }
-}
-
-function ended(settings: object): object {
-  return 'enabled' in settings && !('switchSchedule' in settings) ? { ...settings, switchSchedule: null } : settings
+  const top = complete(patch, defaultEnvironment)
+  if (!isObject(environments)) return top
+  const named = Object.entries(environments).map(([name, own]) => [name, isObject(own) ? complete(own, name) : own])
+  return { ...top, environments: Object.fromEntries(named) }
 }

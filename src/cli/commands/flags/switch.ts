@@ -34,7 +34,9 @@ export function addSwitchCommands(program: Command, start: Start): void {
         const { at } = options
         if (at === undefined) {
           const { keys, flags } = await followRenames(session, named)
-          return writeSwitches(session, flags, new Map(keys.map((key) => [key, { enabled }])), { ...options, enabled })
+          // A node keeps the schedule of a flag that is already on, unless the patch removes it.
+          const settings = enabled ? { enabled, switchSchedule: null } : { enabled }
+          return writeSwitches(session, flags, new Map(keys.map((key) => [key, settings])), { ...options, enabled })
         }
         await editFlags(session, named, (flags, conditional) => {
           const patches = flags.map((flag) => [flag.key, withStep(flag, session.environment, { at, enabled })] as const)
