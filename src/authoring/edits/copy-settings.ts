@@ -2,6 +2,7 @@ import { type EffectiveSettings, settingsIn } from '../../evaluation/model/effec
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { EnvironmentSettings, FlagDefinition, Targeting } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { keepHashes } from './keep-hashes.ts'
 import { withPart } from './merge-edits.ts'
 
 /** Returns the flag with all settings of one environment copied to the other. */
@@ -13,7 +14,9 @@ export function withSettings<T extends FlagDefinition>(flag: T, from: string, to
   const isSwitchSame = enabled === target.enabled && sameJson(switchSchedule, target.switchSchedule)
   const switches = { enabled, switchSchedule: switchSchedule.length > 0 ? switchSchedule : undefined }
   const held = targetingOf(target) as Readonly<Record<string, unknown>>
-  const targeting = Object.entries(targetingOf(source)).filter(([name, value]) => !sameJson(value, held[name]))
+  const targeting = Object.entries(keepHashes(targetingOf(source), target.targeting)).filter(
+    ([name, value]) => !sameJson(value, held[name]),
+  )
   const prefix = to === 'default' ? '' : `environments.${to}.`
   return [...(isSwitchSame ? [] : Object.entries(switches)), ...targeting].reduce(
     (document, [name, value]) => withPart(document, prefix + name, value),

@@ -1,3 +1,4 @@
+import { needsOwnHash, predecessorIn, rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type {
   FlagDefinition,
@@ -7,7 +8,6 @@ import type {
   Serve,
   Targeting,
 } from '../../../evaluation/model/model.ts'
-import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 
 /** The algorithms that a namespace can select. `unleash` stands for both hashes of Unleash. */
 export const defaultAlgorithms = ['flags', 'launchdarkly', 'unleash', 'flagd', 'goff'] as const
@@ -45,23 +45,6 @@ export function withDefaultAlgorithm(
     ...completed(flag, defaultEnvironment),
     ...(flag.environments && { environments: Object.fromEntries(environments) }),
   }
-}
-
-function rolloutOf(serve: Serve | undefined): Rollout | undefined {
-  return serve && 'rollout' in serve ? serve.rollout : undefined
-}
-
-/** Other algorithms have no coverage, and only one attribute. */
-function needsOwnHash({ coverage, bucketBy }: Rollout): boolean {
-  return coverage !== undefined || typeof bucketBy === 'object'
-}
-
-/** Returns the stored percentage in the same place, or else any other of the environment. */
-function predecessorIn({ rules = [], fallthrough }: Targeting, rollout: Rollout, rule?: Rule): Rollout | undefined {
-  const isSameRule = (held: Rule) => (rule?.id === undefined ? sameJson(held.if, rule?.if) : held.id === rule.id)
-  const inPlace = (rule ? rules.filter(isSameRule).map(({ serve }) => serve) : [fallthrough]).map(rolloutOf)
-  const others = [fallthrough, ...rules.map(({ serve }) => serve)].map(rolloutOf)
-  return inPlace.find((held) => held && sameJson(held, rollout)) ?? [...inPlace, ...others].find(Boolean)
 }
 
 function algorithmFor(
