@@ -43,7 +43,7 @@ export function addUserCommand(program: Command, start: Start): void {
       if (!remove || removable.length === 0) {
         const isLeft = remove && places.length > 0
         await print({ places }, () => (isLeft ? `Nothing was removed. ${byHand(id, places)}` : tableOf(id, places)))
-        return checkRemoved(id, remove ? places : [])
+        return checkRemoved(user, remove ? places : [])
       }
       terminal.err(tableOf(id, removable))
       await confirmed(`Remove ${id} from these places?`, terminal, yes)
@@ -51,14 +51,15 @@ export function addUserCommand(program: Command, start: Start): void {
       const { removed, left } = (await api.request({ method: 'POST', ...request })) as Removal
       const rest = left.length === 0 ? '' : `\n${byHand(id, left)}`
       await print({ removed, left }, () => `Removed ${id} from ${removed.length} places.${rest}\n`)
-      checkRemoved(id, left)
+      checkRemoved(user, left)
     }),
   )
 }
 
 /** Throws CommandError if the user can still be named, so that a job for deletion requests fails. */
-function checkRemoved(id: string, left: readonly Place[]): void {
-  if (left.some(canMeanUser)) throw new CommandError(`${printable(id)} is not completely removed.`)
+function checkRemoved(user: User, left: readonly Place[]): void {
+  if (left.some((place) => canMeanUser(place, user)))
+    throw new CommandError(`${printable(user.id)} is not completely removed.`)
 }
 
 /** Searches the export and the proposals, so that keys that only read can do it. */

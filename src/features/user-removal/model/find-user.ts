@@ -27,9 +27,9 @@ const listOperators = new Set(['eq', 'neq', 'in', 'notIn'])
 /** Attributes that name one user. The same value of another one, such as `companyId`, means something else. */
 const userAttribute =
   /^(?:targetingKey|(?:(?:user|customer|member|visitor)[._]?)?(?:id|key|e?mail|name)|user|customer|member|visitor|login|uid)$/i
-/** Attributes that certainly name something else. */
-const otherAttribute =
-  /^(?:company|org|organi[sz]ation|team|tenant|workspace|project|group|country|plan)(?:[._]?(?:id|key|name))?$/i
+/** Attributes that may name a person, such as `ownerId` or `billingEmail`. */
+const personAttribute =
+  /user|customer|member|visitor|person|employee|account|owner|author|buyer|client|contact|player|subscriber|device|login|mail|phone|uuid/i
 
 /** Shorter ids are parts of too many texts. */
 const idCharactersMin = 3
@@ -112,8 +112,13 @@ function isCondition(path: string): boolean {
 }
 
 /** False if the place has the same value for something else, such as a company. */
-export function canMeanUser({ attribute = '' }: Place): boolean {
-  return !otherAttribute.test(attribute)
+export function canMeanUser({ attribute }: Place, { attributes = [] }: User): boolean {
+  return (
+    attribute === undefined ||
+    attributes.includes(attribute) ||
+    userAttribute.test(attribute) ||
+    personAttribute.test(attribute)
+  )
 }
 
 export interface OpenProposal {
