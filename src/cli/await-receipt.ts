@@ -5,6 +5,7 @@ import { printable } from '../base/text/printable.ts'
 import type { ApiResponse } from '../schemas/responses.ts'
 import { CommandError, RejectedError } from './command-error.ts'
 import { pathOf } from './connection/api-client.ts'
+import { readDeclaredEnvironments } from './connection/read-environments.ts'
 import type { Session } from './connection/session.ts'
 import { ago } from './output/ago.ts'
 
@@ -56,6 +57,17 @@ export async function printReceipt(
   if (reverted.length > 0) throw new CommandError(reverted.join(' '))
   if (!all.every(isComplete))
     throw new CommandError(`The change is stored, but some did not confirm it within ${change.timeoutMs / 1_000} s.`)
+  if (change.enabled === false && change.isPartial) await reportClientsStillOn(session, all)
+}
+
+/** After `init`, turning a flag off in `default` reaches no declared environment. Fails if it has reached nobody. */
+async function reportClientsStillOn(session: Session, receipts: readonly Receipt[]): Promise<void> {
+  for (const { key, clients, switch: { clientsOn = 0 } = {} } of receipts) {
+    if (clientsOn === 0 || (await readDeclaredEnvironments(session)).length === 0) continue
+    const message = `${key} is still on in ${clientsOn} of ${clients.total} connected clients. Name their environment with -e`
+    if (clientsOn === clients.confirmed) throw new CommandError(`${message}.`)
+    session.warn(message)
+  }
 }
 
 interface Awaited extends Change {

@@ -32,6 +32,11 @@ export const evaluation = z
       .optional()
       .describe('The percentage has no effect, because the context lacks targetingKey, or the attributes in bucketBy'),
     steps: z.array(step).optional(),
+    environment: z.string().optional().describe('With explain, after init'),
+    differsIn: z
+      .array(z.object({ environment: z.string(), value: anyJson, variation: z.string().optional() }))
+      .optional()
+      .describe('With explain, after init: the declared environments that serve another variation'),
   })
   .meta({ id: 'Evaluation' })
 export const evaluations = z.object({ results: z.array(z.union([evaluation, problem])) })

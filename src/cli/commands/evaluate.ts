@@ -1,13 +1,19 @@
 import type { Command } from 'commander'
 import { stepPlace, stepWords } from '../../authoring/description/step-words.ts'
 import { isObject } from '../../base/is-object.ts'
+import { printable } from '../../base/text/printable.ts'
 import { UsageError } from '../../config/option-parser.ts'
 import { decisiveSteps } from '../../evaluation/compile/explain/decisive-steps.ts'
 import type { Step } from '../../evaluation/compile/explain/trace.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { parseDigits } from '../../evaluation/model/values/whole-numbers.ts'
+import type { ApiResponse } from '../../schemas/responses.ts'
 import { CommandError } from '../command-error.ts'
-import { readAvailable } from '../connection/read-optional.ts'
+import {
+  evaluatedEnvironment,
+  readDeclaredEnvironments,
+  warnOfImpliedDefault,
+} from '../connection/read-environments.ts'
 import { readHeldStops, reportStops } from '../connection/read-stops.ts'
 import { absoluteTime, type Session, type Start, talking } from '../connection/session.ts'
 import { splitSetting } from '../input/patch-from.ts'
@@ -25,7 +31,8 @@ interface BulkOptions extends EvaluateOptions {
   readonly tag?: string
 }
 
-type Result = Readonly<Record<string, unknown>> & { readonly steps?: readonly Step[] }
+type Result = Readonly<Record<string, unknown>> &
+  Pick<ApiResponse<'evaluation'>, 'differsIn'> & { readonly steps?: readonly Step[] }
 
 /** `eval` and `why`. */
 export function addEvaluateCommands(program: Command, start: Start): void {
@@ -58,6 +65,15 @@ export function addEvaluateCommands(program: Command, start: Start): void {
           warn('without --user, percentages and rules for single users do not apply')
         const evaluated = await evaluatedEnvironment(session)
         await print(response, () => formatTable(rowsOf({ ...response, environment: evaluated })))
+        if (evaluated === defaultEnvironment && (await readDeclaredEnvironments(session)).length > 0) {
+          const explained = await api.request({
+            method: 'POST',
+            path: '/evaluate',
+            query: { ...query, explain: 'true' },
+            body,
+          })
+          reportDifferences(session, evaluated, (explained as Result).differsIn)
+        }
       }),
     )
 
@@ -71,24 +87,24 @@ export function addEvaluateCommands(program: Command, start: Start): void {
         const body = JSON.stringify({ flagKey: key, context: contextOf(options) })
         const query = { namespace, environment, at: options.at, explain: 'true' }
         const response = (await api.request({ method: 'POST', path: '/evaluate', query, body })) as Result
-        const { steps = [], ...evaluation } = response
+        const { steps = [], differsIn, ...evaluation } = response
         const result = { ...evaluation, environment: await evaluatedEnvironment(session) }
         await print(
           response,
           () =>
             `${formatTable((options.all ? steps : decisiveSteps(steps)).map((step) => stepRow(step, steps)))}\n${formatTable(rowsOf(result))}`,
         )
+        reportDifferences(session, result.environment, differsIn)
         if (options.at === undefined)
           reportStops(session, await readHeldStops({ ...session, environment: result.environment }, key))
       }),
     )
 }
 
-/** Returns the environment of the session, or else that of its key. */
-async function evaluatedEnvironment({ api, environment }: Session): Promise<string> {
-  if (environment !== undefined) return environment
-  const { environments = [] } = (await readAvailable<{ environments?: readonly string[] }>(api, '/whoami', {})) ?? {}
-  return environments.length === 1 ? (environments[0] as string) : defaultEnvironment
+function reportDifferences({ terminal }: Session, evaluated: string, differsIn: Result['differsIn'] = []): void {
+  if (differsIn.length === 0) return
+  const others = differsIn.map(({ environment, variation }) => `${variation ?? "the code's default"} in ${environment}`)
+  terminal.err(`${printable(`This is the answer for ${evaluated}. The same user gets ${others.join(' and ')}.`)}\n`)
 }
 
 interface BulkResponse {
@@ -117,6 +133,7 @@ async function evaluateBulk(session: Session, keys: readonly string[], options: 
   ])
   if (session.terminal.watched) session.terminal.err(`In ${await evaluatedEnvironment(session)}:\n`)
   await print({ flags }, () => formatTable([['KEY', 'VALUE', 'VARIATION', 'REASON'], ...rows]))
+  await warnOfImpliedDefault(session)
   const found = new Set(flags.map(({ key }) => key))
   const missing = prefix === undefined && tag === undefined ? keys.filter((key) => !found.has(key)) : []
   if (missing.length > 0) throw new CommandError(`There is no flag ${missing.join(', ')}.`)

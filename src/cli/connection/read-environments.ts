@@ -48,3 +48,17 @@ export async function readDeclaredEnvironments({ api, namespace }: Session): Pro
   const found = await readAvailable<ApiResponse<'environments'>>(api, '/environments', { namespace })
   return found?.environments.flatMap(({ name, shared, startsOff }) => (shared && startsOff ? name : [])) ?? []
 }
+
+/** Returns the environment of the session, or else that of its key. */
+export async function evaluatedEnvironment({ api, environment }: Session): Promise<string> {
+  if (environment !== undefined) return environment
+  const { environments = [] } = (await readAvailable<{ environments?: readonly string[] }>(api, '/whoami', {})) ?? {}
+  return environments.length === 1 ? (environments[0] as string) : defaultEnvironment
+}
+
+/** After `init`, an answer for `default` is rarely what the user meant. */
+export async function warnOfImpliedDefault(session: Session): Promise<void> {
+  const declared = session.environment === undefined ? await readDeclaredEnvironments(session) : []
+  if (declared.length > 0 && (await evaluatedEnvironment(session)) === defaultEnvironment)
+    session.warn(`this is the answer for default. Add -e for ${declared.join(' or ')}`)
+}

@@ -8,7 +8,7 @@ import { ReasonDialog } from '../components/reason-dialog.tsx'
 import { protections } from '../state/approvals.ts'
 import { draftIn } from '../state/drafts.ts'
 import { environmentsSwitched, flip, flipping } from '../state/flip.ts'
-import { isProduction, may } from '../state/scope.ts'
+import { declared, isProduction, may } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { TurnOnDialog } from './turn-on-dialog.tsx'
 
@@ -86,11 +86,15 @@ export function SwitchOffDialog() {
   const close = () => {
     switchingOff.value = undefined
   }
+  const effect =
+    environment === 'default' && declared.value.length > 0
+      ? texts.switchOff.onlyDefault(declared.value)
+      : texts.switchOff.text(settingsIn(flag, environment).targeting.offVariation)
   return (
     <ReasonDialog
       heading={texts.switchOff.heading(flag.key)}
       environment={environment}
-      text={`${texts.switchOff.text(settingsIn(flag, environment).targeting.offVariation)} ${texts.switchOff.holds}`}
+      text={`${effect} ${texts.switchOff.holds}`}
       action={texts.switchOff.go}
       isGrave
       onClose={close}

@@ -4,7 +4,7 @@ import { get } from '../api/client.ts'
 import type { Flag } from '../api/types.ts'
 import { loadDeclared } from './declared.ts'
 import { type EnvironmentUse, unusedEnvironments } from './environment-names.ts'
-import { flags, namespace, unused } from './scope.ts'
+import { flags, isDefaultNeeded, namespace, unused } from './scope.ts'
 
 /** True after the whole list was loaded. */
 export const isLoaded = signal(false)
@@ -28,8 +28,8 @@ export async function onFlags({ flags: sent, removed, ahead = '' }: FlagsEvent, 
     const changed = sent.filter(({ key, version }) => flags.peek().has(key) || !isOlder(version, ahead))
     return take(changed, removed.flags)
   }
-  void loadDeclared()
-  const names = isLoaded.peek() ? unused.peek() : await loadUnused()
+  const declaring = loadDeclared()
+  const [names] = isLoaded.peek() ? [unused.peek()] : await Promise.all([loadUnused(), declaring])
   if (signal.aborted) return
   unused.value = names
   flags.value = new Map(sent.map((flag) => [flag.key, flag]))
@@ -45,7 +45,12 @@ function loadUnused(): Promise<readonly string[]> {
   return new Promise((resolve) => {
     setTimeout(() => resolve([]), useWaitMs)
     get<Use>('/usage/environments', { namespace: namespace.peek() }).then(
-      ({ environments }) => resolve(unusedEnvironments(environments)),
+      ({ environments }) => {
+        isDefaultNeeded.value = environments.some(({ name, startsOff, evaluations }) =>
+          name === 'default' ? evaluations > 0 : !startsOff,
+        )
+        resolve(unusedEnvironments(environments))
+      },
       () => resolve([]),
     )
   })

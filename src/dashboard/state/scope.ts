@@ -34,37 +34,50 @@ export const unused = signal<readonly string[]>([])
 /** The environments that `init` has declared for all namespaces. */
 export const declared = signal<readonly string[]>([])
 
+/** True while an application evaluates in `default`, or an environment inherits its switches. */
+export const isDefaultNeeded = signal(false)
+
 /** The namespace for settings of an environment. After `init`, they apply to all. */
 export const namespaceOfSettings = computed(() => (declared.value.length > 0 ? undefined : namespace.value))
 
 /**
  * The environments of all flags in the namespace that the key can access, and the selected one. Production follows the
- * others. `default` is first, or last if it is unused.
+ * others. `default` is first, or last if it is unused. After `init`, it is last, and only there while it is needed.
  */
 export const environments = computed<readonly string[]>(() => {
-  const names = new Set(['default', ...declared.value])
+  const isInitialized = declared.value.length > 0
+  const names = new Set(declared.value)
+  if (!isInitialized || isDefaultNeeded.value) names.add('default')
   for (const { environments } of flags.value.values()) for (const name in environments) names.add(name)
   if (chosenEnvironment.value !== '') names.add(chosenEnvironment.value)
   const allowed = self.value?.environments
   const seen = [...names].filter((name) => allowed?.includes(name) ?? true)
   const rank = (name: string) =>
-    name === 'default' ? (unused.value.includes(name) ? 3 : 0) : isProduction(name) ? 2 : 1
+    name === 'default' ? (isInitialized || unused.value.includes(name) ? 3 : 0) : isProduction(name) ? 2 : 1
   return (seen.length > 0 ? seen : (allowed ?? [])).toSorted((a, b) => rank(a) - rank(b) || a.localeCompare(b))
 })
 
 /** The selected environment. Each tab selects one at its start; after that, only the user changes it. */
 export const environment = computed(() => {
-  const chosen = chosenEnvironment.value || 'default'
-  const known = environments.value
-  return known.includes(chosen) ? chosen : startEnvironment(known, '')
+  const chosen = chosenEnvironment.value
+  return environments.value.includes(chosen) ? chosen : suggestEnvironment()
 })
+
+/** Returns the environment to show unless the user has chosen one. After `init`, that is never `default`. */
+export function suggestEnvironment(last = ''): string {
+  const known = environments.value
+  const real = known.filter((name) => declared.value.includes(name) || (name === last && name !== 'default'))
+  return declared.value.length > 0 && real.length > 0
+    ? startEnvironment(real, last)
+    : startEnvironment(known, last, unused.peek())
+}
 
 /** False until the first flags are loaded. */
 export const isEnvironmentChosen = computed(() => chosenEnvironment.value !== '')
 
 effect(() => {
   if (chosenEnvironment.value === '' && flags.value.size > 0)
-    chosenEnvironment.value = startEnvironment(environments.value, lastEnvironment.peek(), unused.peek())
+    chosenEnvironment.value = suggestEnvironment(lastEnvironment.peek())
 })
 
 export function chooseEnvironment(name: string): void {

@@ -36,6 +36,8 @@ export const dataTexts = {
 
   import: {
     into: (namespace: string) => `into ${namespace}`,
+    environment: 'Import into',
+    fromFile: 'The environments that the file names',
     drop: 'Drop a file here',
     formats: 'Flags, flagd, Unleash, GO Feature Flag or LaunchDarkly',
     choose: 'Choose file',

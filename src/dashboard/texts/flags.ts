@@ -50,6 +50,8 @@ export const flagsTexts = {
       variation === 'off'
         ? 'The flag will be off for all users.'
         : `All users will get ${variation === undefined ? 'the default value in the code' : `the variation ${variation}`}.`,
+    onlyDefault: (declared: readonly string[]) =>
+      `This does not affect ${listed(declared)}, only applications that use default.`,
     holds: 'Rollouts stop. The flag stays off, also after an import or an undo, until a user turns it on.',
     inEnvironment: 'Environment',
     reason: 'Reason (shown in the history)',

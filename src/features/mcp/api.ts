@@ -1,4 +1,5 @@
 import type { InputIssue } from '../../base/errors.ts'
+import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 
 /** A request to the API of a node. */
 export interface AgentRequest {
@@ -42,4 +43,14 @@ export class ApiRejection extends Error {
 export function flagPath(flag: string): string {
   if (!/^\.\.?$/.test(flag)) return `/flags/${encodeURIComponent(flag)}`
   throw new ApiRejection({ status: 404, code: 'FLAG_NOT_FOUND', detail: `There is no flag "${flag}".` })
+}
+
+/** Returns the environment that a node answers for: the named one, or else the only one of the key. */
+export async function findEnvironment(
+  api: AgentApi,
+  { environment }: { readonly environment?: string | undefined },
+): Promise<string> {
+  if (environment !== undefined) return environment
+  const { environments } = await api.request({ method: 'GET', path: '/whoami' })
+  return Array.isArray(environments) && environments.length === 1 ? environments[0] : defaultEnvironment
 }

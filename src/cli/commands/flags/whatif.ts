@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { warnOfImpliedDefault } from '../../connection/read-environments.ts'
 import { type Start, talking } from '../../connection/session.ts'
 import { readContexts } from '../../input/contexts.ts'
 import { patchFrom } from '../../input/patch-from.ts'
@@ -39,6 +40,7 @@ export function addWhatIfCommand(program: Command, start: Start): void {
       const body = JSON.stringify({ key, patch, contexts: await readContexts(file) })
       const response = await api.request({ method: 'POST', path: '/whatif', query: { namespace, environment }, body })
       await print(response, () => describe(response as WhatIfResponse))
+      await warnOfImpliedDefault(session)
     }),
   )
 }

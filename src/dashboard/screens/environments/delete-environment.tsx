@@ -4,6 +4,7 @@ import { pathOf } from '../../api/client.ts'
 import { Button } from '../../components/button.tsx'
 import { ReasonDialog } from '../../components/reason-dialog.tsx'
 import { loadDeclared } from '../../state/declared.ts'
+import { startEnvironment } from '../../state/environment-names.ts'
 import { chooseEnvironment, declared, flags, namespaceOfSettings } from '../../state/scope.ts'
 import { show, showProblem } from '../../state/toast.ts'
 import { write } from '../../state/writes.ts'
@@ -21,7 +22,12 @@ export function DeleteEnvironment({ name }: { readonly name: string }) {
       query: { namespace: namespaceOfSettings.peek(), reason },
     })
     void loadDeclared()
-    chooseEnvironment('default')
+    chooseEnvironment(
+      startEnvironment(
+        declared.peek().filter((one) => one !== name),
+        '',
+      ),
+    )
     show({ text: t.deleted(name) })
   }
   return (

@@ -55,7 +55,14 @@ export function InEffect({ flagKey }: { readonly flagKey: string }) {
         {reverted}
       </p>
     )
-  const text = t.text([nodes.reached, nodes.total], [clients.confirmed, clients.total])
+  const stillOn = switched?.enabled === false ? (receipt.switch?.clientsOn ?? 0) : 0
+  const text = t.text([nodes.reached, nodes.total], [clients.confirmed - stillOn, clients.total])
+  if (stillOn > 0)
+    return (
+      <p class="strip stopped" role="alert">
+        {text}. {t.stillOn(stillOn)}
+      </p>
+    )
   if (isEverywhere(receipt))
     return (
       <p class="strip done" role="status">

@@ -5,7 +5,7 @@ import { TextField } from '../../components/fields.tsx'
 import { FormDialog } from '../../components/form-dialog.tsx'
 import { loadDeclared } from '../../state/declared.ts'
 import { startEnvironment } from '../../state/environment-names.ts'
-import { chooseEnvironment, declared, may, self, unused } from '../../state/scope.ts'
+import { chooseEnvironment, declared, may, self } from '../../state/scope.ts'
 import { show } from '../../state/toast.ts'
 import { taskTexts } from '../../texts/tasks.ts'
 
@@ -21,7 +21,6 @@ export function DeclareEnvironments() {
   async function declare(): Promise<void> {
     const environments = text.split(/[\s,]+/).filter(Boolean)
     await ask('/init', { method: 'POST', body: { environments }, warnings: 'toast' })
-    unused.value = ['default']
     await loadDeclared()
     chooseEnvironment(startEnvironment(environments, ''))
     show({ text: t.done(environments.join(', ')) })

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Reason } from '../../../evaluation/model/model.ts'
+import { findEnvironment } from '../api.ts'
 import { environment, key, namespace, readingTool } from '../tool.ts'
 
 /** How to change the value, by the reason for it. */
@@ -10,6 +11,9 @@ const nextSteps: Partial<Record<Reason, string>> = {
   TARGETING_MATCH: 'The last step is the rule that decides. Change it, or add an override for the user (change_flag).',
 }
 const withoutId = 'Send the id of the user as targetingKey. Percentages and lists of users need it.'
+
+const chooseEnvironment =
+  'Other environments serve another value (differsIn). Ask again with the environment that the application uses.'
 
 export const explainValue = readingTool({
   name: 'explain_value',
@@ -29,6 +33,12 @@ export const explainValue = readingTool({
     const result = await api.request({ method: 'POST', path: '/evaluate', query: { ...query, explain: 'true' }, body })
     const reason = result.reason as Reason
     const next = 'targetingKey' in context || reason === 'DISABLED' ? nextSteps[reason] : withoutId
-    return { ...result, next }
+    const isAmbiguous =
+      query.environment === undefined && Array.isArray(result.differsIn) && result.differsIn.length > 0
+    return {
+      ...result,
+      environment: result.environment ?? (await findEnvironment(api, query)),
+      next: isAmbiguous ? chooseEnvironment : next,
+    }
   },
 })

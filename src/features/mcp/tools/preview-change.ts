@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { findEnvironment } from '../api.ts'
 import { environment, key, namespace, patch, readingTool } from '../tool.ts'
 
 interface Preview {
@@ -19,6 +20,6 @@ export const previewChange = readingTool({
     const body = { key, patch: patchIn(query.environment, patch), contexts }
     const result = await api.request({ method: 'POST', path: '/whatif', query, body })
     const results = (result.results as Preview[]).filter(({ changes }) => changes)
-    return { ...result, contexts: contexts.length, results }
+    return { ...result, environment: await findEnvironment(api, query), contexts: contexts.length, results }
   },
 })

@@ -3,11 +3,12 @@ import { FlagsError } from '../../../base/errors.ts'
 import { batchRequestsMax } from '../../../base/limits.ts'
 import { nodeTime } from '../../../base/node-time.ts'
 import type { Steps } from '../../../base/pauses/steps.ts'
+import { declaredEnvironments, isInitialized } from '../../../catalog/writes/declared-environments.ts'
 import type { CompiledFlag } from '../../../evaluation/compile/compiled-flag.ts'
 import { subjectWarning } from '../../../evaluation/model/intended-names.ts'
 import type { EvaluationContext } from '../../../evaluation/model/model.ts'
 import { evaluating } from '../../access/access.ts'
-import { requireRole } from '../../access/guard.ts'
+import { requireRole, viewOf } from '../../access/guard.ts'
 import { rulesetFor } from '../../access/ruleset-for.ts'
 import { joinWarnings } from '../../add-warning.ts'
 import type {
@@ -109,8 +110,28 @@ function investigate(request: EvaluateRequest, body: NativeRequest, context: Eva
     const headers = evaluationHeaders(services.catalog.root(), warnings)
     if (!flag && body.default === undefined) return missingFlagProblem(flagKeyOf(body), headers)
     const response = nativeResponse(flag, body, context, { explain, nowMs: at ?? nodeTime.wallMs() })
-    return { json: JSON.stringify(response), headers }
+    const comparison = flag && at === undefined ? compareEnvironments(request, services, body, response) : undefined
+    return { json: JSON.stringify({ ...response, ...comparison }), headers }
   }
+}
+
+/** After `init`, names the environment of an explanation, and the declared ones that serve another variation. */
+function compareEnvironments(
+  { scope, caller }: EvaluateRequest,
+  { catalog: { ruleset } }: ClientDeps,
+  body: NativeRequest,
+  { variation }: NativeResponse,
+) {
+  if (!isInitialized(ruleset)) return undefined
+  const others = declaredEnvironments(ruleset).filter(
+    (name) => name !== scope.environment && viewOf(caller).seesEnvironment(name),
+  )
+  const differsIn = others.flatMap((environment) => {
+    const flag = ruleset.find(scope.namespace, environment, flagKeyOf(body))
+    const result = nativeResponse(flag, body, contextOf(body), { explain: false, nowMs: nodeTime.wallMs() })
+    return result.variation === variation ? [] : { environment, value: result.value, variation: result.variation }
+  })
+  return { environment: scope.environment, differsIn }
 }
 
 /** Adds `POST /evaluate/batch`. Each request of a batch has its own response or problem. */
