@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { FlagsError } from '../base/errors.ts'
 import { keyCharactersMax, keyNameCharactersMax, pageFlagsMax, reasonCharactersMax } from '../base/limits.ts'
 import { withOffsetColon } from '../base/offset-colon.ts'
+import { allNamespaces } from '../base/register-keys.ts'
 import { pathSegmentCharactersMax } from './transport/limits.ts'
 
 /** The key of a flag, segment, namespace or environment. */
@@ -118,3 +119,9 @@ export const line = z
   .max(keyNameCharactersMax)
   .trim()
   .refine((text) => text !== '', 'must not be blank')
+
+/** For changes that reach every team only on request. */
+export const namespaceOrWildcard = z
+  .union([key, z.literal(allNamespaces)])
+  .optional()
+  .describe('* for all. Default: what all namespaces share, or else default')

@@ -7,7 +7,7 @@ import { namespaceOf, parseOver } from '../batch/definition-parser.ts'
 import { findNewKeys } from '../batch/find-new-keys.ts'
 import { withImpliedAlgorithms } from '../model/named-algorithms.ts'
 import { withoutProvenance } from '../model/resource-change.ts'
-import type { ImportCatalog, ImportRequest } from './prepare-import.ts'
+import type { ImportCatalog, ImportRequest } from './types.ts'
 
 /** A valid definition in a file. */
 export interface FileEntry<Definition> {

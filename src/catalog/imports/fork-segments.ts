@@ -10,7 +10,7 @@ import type { Sections } from '../batch/document-sections.ts'
 import { isInitialized } from '../writes/declared-environments.ts'
 import { readFileSegments } from './file-entries.ts'
 import type { Sources } from './flag-merge.ts'
-import type { ImportCatalog, ImportRequest } from './prepare-import.ts'
+import type { ImportCatalog, ImportRequest } from './types.ts'
 
 export interface SegmentForks {
   readonly segments: readonly unknown[]

@@ -5,7 +5,6 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { defaultEnvironment, listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
-import type { FileCoverage } from '../../evaluation/model/flag-properties.ts'
 import { renamedTo } from '../../evaluation/model/former-key.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
@@ -18,14 +17,7 @@ import { readFileFlags } from './file-entries.ts'
 import type { Sources } from './flag-merge.ts'
 import { FlagMerge } from './flag-merge.ts'
 import { forkSegments } from './fork-segments.ts'
-import type { ImportCatalog, ImportRequest, PreparedImport } from './prepare-import.ts'
-
-export interface ImportScope {
-  /** The only environment to write. */
-  readonly environment?: string | undefined
-  /** Missing for our own format, which describes whole flags. */
-  readonly coverage?: FileCoverage | undefined
-}
+import type { ImportCatalog, ImportRequest, ImportScope, PreparedImport } from './types.ts'
 
 /** Writes the environments that the file or the request names, and leaves the others as they are. Throws INVALID. */
 export function* mergeEnvironments(

@@ -9,15 +9,9 @@ import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { withNamedAlgorithms } from '../model/named-algorithms.ts'
 import type { AppliedBases, Base } from './applied-bases.ts'
 import type { FileEntry } from './file-entries.ts'
+import type { Divergence } from './types.ts'
 
 type Definition = FlagDefinition | SegmentDefinition
-
-/** A setting that has one value in the file and another in the cluster. The path '' is the whole definition. */
-export interface Divergence {
-  readonly path: string
-  readonly file?: unknown
-  readonly cluster?: unknown
-}
 
 export interface MergedSettings {
   /** The paths to take from the file. */

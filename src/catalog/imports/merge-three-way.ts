@@ -17,25 +17,8 @@ import type { Base } from './applied-bases.ts'
 import { AppliedBases } from './applied-bases.ts'
 import type { FileEntry } from './file-entries.ts'
 import { readFileFlags, readFileSegments } from './file-entries.ts'
-import type { Divergence } from './merge-settings.ts'
 import { createBase, findClusterChanges, hasFileChanged, mergeSettings, takeSettings } from './merge-settings.ts'
-import type { ImportCatalog, ImportRequest, PreparedImport } from './prepare-import.ts'
-
-export interface ThreeWayOptions {
-  /** The side that wins a conflict. Without it, a conflict fails the import. */
-  readonly prefer?: 'file' | 'cluster' | undefined
-  readonly turnOn?: boolean
-  readonly nowMs: number
-}
-
-interface Resource {
-  readonly kind: 'flag' | 'segment'
-  readonly namespace: string
-  readonly key: string
-}
-
-/** A change in the cluster that the import keeps. */
-export type Drift = Resource & Divergence
+import type { Divergence, Drift, ImportCatalog, ImportRequest, PreparedImport, Resource } from './types.ts'
 
 type Definition = FlagDefinition | SegmentDefinition
 

@@ -1,31 +1,9 @@
 import type { Steps } from '../../base/pauses/steps.ts'
-import type { Permissions } from '../audit-log/permissions.ts'
 import { namespaceOf } from '../batch/definition-parser.ts'
-import type { Sections } from '../batch/document-sections.ts'
 import { documentSections } from '../batch/document-sections.ts'
-import type { ImportOptions } from '../batch/import-types.ts'
-import type { Catalog } from '../ports.ts'
-import type { ImportScope } from './merge-environments.ts'
 import { mergeEnvironments } from './merge-environments.ts'
-import type { Drift, ThreeWayOptions } from './merge-three-way.ts'
 import { mergeThreeWay } from './merge-three-way.ts'
-
-/** Its `segments` must return long segments whole. */
-export type ImportCatalog = Pick<Catalog, 'ruleset' | 'segments' | 'registers' | 'exportDocument'>
-
-export interface ImportRequest extends ImportScope, ThreeWayOptions {
-  readonly namespace: string
-  readonly mode: 'merge' | 'replace'
-  readonly view: Permissions
-  readonly threeWay?: boolean
-}
-
-export interface PreparedImport {
-  /** Complete definitions, at the positions that they had in the file. */
-  readonly document: Sections
-  readonly options?: Pick<ImportOptions, 'excluded' | 'sentFlags' | 'also'>
-  readonly report?: { readonly environments?: readonly string[]; readonly drift?: readonly Drift[] }
-}
+import type { ImportCatalog, ImportRequest, PreparedImport } from './types.ts'
 
 /**
  * An import stores complete definitions. If a file decides only a part of them, this fills in the rest from the stored

@@ -1,6 +1,7 @@
 import { memoize } from '../../base/cache/memoize.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { allNamespaces } from '../../base/register-keys.ts'
+import { firstNames } from '../../base/text/list-text.ts'
 import type { Restriction } from './policies.ts'
 import type { RegisterTable } from './register-table.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -48,18 +49,41 @@ export class RestrictionTable<Row extends Restriction, Data> {
     return { ...row, ...(await this.#table.write(idOf(row), { data: data as Data }, logged ?? data, options)) }
   }
 
-  /** Removes each row that applies to the place. Throws NOT_FOUND, and INVALID if one applies to others too. */
-  async remove({ namespace, environment }: Place, options: WriteOptions): Promise<void> {
-    const isForAll = namespace === allNamespaces
-    if (!isForAll && this.get({ namespace: allNamespaces, environment })) {
+  /**
+   * Without a namespace, removes the shared row and that of `default`, but none that another team has set. Returns a
+   * warning about those. Throws NOT_FOUND, and INVALID for one namespace of a shared row.
+   */
+  async remove(
+    { namespace, environment }: Partial<Place> & Pick<Place, 'environment'>,
+    options: WriteOptions,
+  ): Promise<string | undefined> {
+    const isForOne = namespace !== undefined && namespace !== allNamespaces
+    if (isForOne && this.get({ namespace: allNamespaces, environment })) {
       const message = `The environment "${environment}" is ${this.#state} in all namespaces. Nothing was changed. Omit the namespace.`
       throw new FlagsError('INVALID', message)
     }
-    const rows = (isForAll ? this.list() : this.of(namespace)).filter((row) => row.environment === environment)
-    const scope = isForAll ? '' : ` of the namespace "${namespace}"`
-    if (rows.length === 0)
-      throw new FlagsError('NOT_FOUND', `The environment "${environment}"${scope} is not ${this.#state}.`)
-    for (const row of rows) await this.#table.write(idOf(row), null, null, options)
+    const { removed = [], kept = [] } = Object.groupBy(
+      this.list().filter((row) => row.environment === environment),
+      (row) =>
+        namespace === allNamespaces || [allNamespaces, namespace ?? 'default'].includes(row.namespace)
+          ? 'removed'
+          : 'kept',
+    )
+    const others = isForOne
+      ? ''
+      : firstNames(
+          kept.map((row) => row.namespace),
+          10,
+        )
+    if (removed.length === 0) {
+      const scope = namespace === allNamespaces ? '' : ` of the namespace "${namespace ?? 'default'}"`
+      throw new FlagsError(
+        'NOT_FOUND',
+        `The environment "${environment}"${scope} is not ${this.#state}.${others && ` It is in ${others}.`}`,
+      )
+    }
+    for (const row of removed) await this.#table.write(idOf(row), null, null, options)
+    return others ? `${environment} is still ${this.#state} in ${others}: name a namespace, or * for all` : undefined
   }
 }
 

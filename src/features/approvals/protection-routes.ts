@@ -7,7 +7,7 @@ import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
-import { ackFields, key, namespaceOrAll, reason } from '../../http/schemas.ts'
+import { ackFields, key, namespaceOrAll, namespaceOrWildcard, reason } from '../../http/schemas.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { HttpSettings } from '../../http/transport/limits.ts'
 import type { App } from '../../http/types.ts'
@@ -95,12 +95,12 @@ export function protectionRoutes(
         responses: { 204: null },
       },
     },
-    schema: { params, querystring: writeQuery },
+    schema: { params, querystring: writeQuery.extend({ namespace: namespaceOrWildcard }) },
     async handler(request, reply) {
       await reply.runWrite(async (options) => {
-        const namespace = namespaceOfSetting(ruleset, request.query.namespace)
+        const { namespace } = request.query
         const released = await watchProposals(proposals)
-        await protections.remove({ namespace, ...request.params }, options)
+        addWarning(reply, await protections.remove({ namespace, ...request.params }, options))
         addWarning(reply, await released())
       })
       return reply.code(204).send()

@@ -13,7 +13,7 @@ import { addWarning } from '../../http/add-warning.ts'
 import { noteFeature } from '../../http/earlier-members.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { warnOfOthers } from '../../http/routes/changes/environment-warnings.ts'
-import { ackFields, instant, key, namespaceOrAll, reason } from '../../http/schemas.ts'
+import { ackFields, instant, key, namespaceOrAll, namespaceOrWildcard, reason } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import type { Freeze, Freezes } from './freezes.ts'
 
@@ -114,11 +114,11 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
         responses: { 204: null },
       },
     },
-    schema: { params, querystring: writeQuery },
+    schema: { params, querystring: writeQuery.extend({ namespace: namespaceOrWildcard }) },
     async handler(request, reply) {
       await reply.runWrite(async (options) => {
-        const namespace = namespaceOfSetting(ruleset, request.query.namespace)
-        await freezes.remove({ namespace, ...request.params }, options)
+        const { namespace } = request.query
+        addWarning(reply, await freezes.remove({ namespace, ...request.params }, options))
       })
       return reply.code(204).send()
     },

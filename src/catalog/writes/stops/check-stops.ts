@@ -7,6 +7,7 @@ import { canBeOn, stopText } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
+import { isInitialized } from '../declared-environments.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { findIntent, verdictOf } from './intent.ts'
 import { withFormerPercentages, withoutPendingSteps, withoutUnguardedSteps } from './percentages.ts'
@@ -23,7 +24,9 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
     const pause = (after: object) =>
-      before ? withoutUnguardedSteps(before, after as FlagDefinition, write.nowMs) : after
+      before
+        ? withoutUnguardedSteps(before, after as FlagDefinition, write.nowMs, listIndependent(write, change.namespace))
+        : after
     if (pause(change.after) !== change.after) yield { change, faults: [], adjust: pause }
     const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
@@ -36,12 +39,18 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
   }
 }
 
+/** Returns the environments that a change of `default` must not reach. */
+function listIndependent({ environments }: PendingWrite, namespace: string): readonly string[] {
+  return isInitialized(environments) ? environments.startingOff(namespace) : []
+}
+
 function applyStops(
-  { options, nowMs }: PendingWrite,
+  write: PendingWrite,
   stops: readonly FlagStop[],
   before: FlagDefinition | null,
   after: FlagDefinition,
 ): { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] } {
+  const { options, nowMs } = write
   const { view } = options
   const intent = findIntent(options, after)
   const warnings = new Map<string, Warning>()
@@ -88,7 +97,8 @@ function applyStops(
         'turns the flag on, although CAUSE. Use off --hold to prevent this',
       )
   }
-  if (intent.stop?.held) for (const name of intent.stop.environments) flag = withoutPendingSteps(flag, name, nowMs)
+  const stopped = intent.stop?.held ? intent.stop.environments : []
+  for (const name of stopped) flag = withoutPendingSteps(flag, name, nowMs, listIndependent(write, flag.namespace))
   return { flag, warnings: [...warnings.values()] }
 }
 

@@ -9,10 +9,15 @@ import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 
 /**
- * Returns the flag in which the rollouts of an environment keep their current weights. Environments that stay on keep
- * the schedules that they inherit.
+ * Returns the flag in which the rollouts of an environment keep their current weights. Environments that stay on or are
+ * `declared` keep the schedules that they inherit.
  */
-export function withoutPendingSteps(flag: FlagDefinition, environment: string, nowMs: number): FlagDefinition {
+export function withoutPendingSteps(
+  flag: FlagDefinition,
+  environment: string,
+  nowMs: number,
+  declared: readonly string[] = [],
+): FlagDefinition {
   const { fallthrough, rules } = settingsIn(flag, environment).targeting
   const frozen = {
     fallthrough: fallthrough && constant(fallthrough, nowMs),
@@ -25,7 +30,8 @@ export function withoutPendingSteps(flag: FlagDefinition, environment: string, n
     result = withSettingsIn(result, environment, { [property]: frozen[property] })
     for (const name of others) {
       const settings = settingsIn(flag, name)
-      if (canBeOn(settings)) result = withSettingsIn(result, name, { [property]: settings.targeting[property] })
+      if (canBeOn(settings) || declared.includes(name))
+        result = withSettingsIn(result, name, { [property]: settings.targeting[property] })
     }
   }
   return result
@@ -35,13 +41,18 @@ export function withoutPendingSteps(flag: FlagDefinition, environment: string, n
  * Returns `after` without the scheduled steps of the guarded rollouts that it turns off. They would pass without
  * evidence. Returns the same object if there are none.
  */
-export function withoutUnguardedSteps(before: FlagDefinition, after: FlagDefinition, nowMs: number): FlagDefinition {
+export function withoutUnguardedSteps(
+  before: FlagDefinition,
+  after: FlagDefinition,
+  nowMs: number,
+  declared: readonly string[],
+): FlagDefinition {
   let result = after
   for (const name of [defaultEnvironment, ...Object.keys(after.environments ?? {})]) {
     const { guards, schedule } = rolloutIn(result, name) ?? {}
     if (!guards || !schedule || !sameJson(schedule, rolloutIn(before, name)?.schedule)) continue
     if (isOnAt(settingsIn(before, name), nowMs) && !canBeOn(settingsIn(result, name)))
-      result = withoutPendingSteps(result, name, nowMs)
+      result = withoutPendingSteps(result, name, nowMs, declared)
   }
   return result
 }
