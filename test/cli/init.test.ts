@@ -5,7 +5,11 @@ const init = 'init staging production'
 const released = [init, 'create pay', 'on pay -e production']
 
 test('a later namespace has the environments, and its flags are off there', async () => {
-  const { run, value } = await createMesh(init, 'environments create qa', 'environments create pr-1 --inherit')
+  const { run, value } = await createMesh(
+    init,
+    'environments create qa -n *',
+    'environments create pr-1 --inherit -n *',
+  )
   expect((await run('environments -n billing')).out).toBe('default\npr-1\nproduction\nqa\nstaging\n')
   await run('create prices --on -n billing')
   const values = ['production', 'qa', 'pr-1'].map((name) => value(`prices -n billing -e ${name}`))
@@ -61,7 +65,7 @@ test('a change of default leaves production as it is', async () => {
 test('a file changes only the environments that it names', async () => {
   const { apply, value } = await createMesh(...released)
   const inStaging = { key: 'pay', environments: { staging: { enabled: true } } }
-  expect(await apply(inStaging)).toMatchObject(failure('production'))
+  expect(await apply(inStaging)).toMatchObject({ code: 0 })
   expect(await apply({ key: 'pay', rolloutPercentage: 0 }, '--keep-unset')).toMatchObject(failure('production'))
   expect(await apply({ key: 'pay', enabled: true }, '--keep-unset')).toMatchObject(failure('needs an environment'))
   expect(await apply({ key: 'new', environments: { prod: {} } })).toMatchObject(failure('does not exist'))
@@ -77,7 +81,8 @@ test('a freeze covers later namespaces, unless it names one', async () => {
   expect((await run('freeze -n billing')).out).toMatch(/billing +production/)
   expect(await run('freeze prod --until +1d')).toMatchObject(failure('production, staging'))
   expect(await run('freeze production --remove -n billing')).toMatchObject(failure('in all namespaces'))
-  for (const name of ['production', 'staging']) await run(`freeze ${name} --remove`)
+  expect(await run('freeze staging --remove')).toMatchObject(failure('It is in shop'))
+  for (const place of ['production', 'staging -n shop']) await run(`freeze ${place} --remove`)
   expect((await run('freeze')).out).toBe('No environment is frozen.\n')
 })
 

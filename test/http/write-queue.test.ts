@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { FlagsError } from '../../src/base/errors.ts'
 import { changeBy } from '../support/write-as.ts'
 import { adminKey, createGuardedTestbed } from './access-keys.ts'
-import { createTestbed, type Testbed } from './testbed.ts'
+import { createNewTestbed, createTestbed, type Testbed } from './testbed.ts'
 
 const change = changeBy({ id: 'test', name: 'test', from: '' })
 
@@ -108,7 +108,7 @@ test('a switch-off skips the queue even if it also sets the percentage to 0', as
 })
 
 test('a 503 after a stored change does not invite a retry', async () => {
-  const bed = await createTestbed()
+  const bed = await createNewTestbed()
   const { create } = bed.catalog.flags
   using _ = vi.spyOn(bed.catalog.flags, 'create').mockImplementation(async (...request) => {
     await create(...request)

@@ -7,6 +7,7 @@ import { requests, rulesetRequests } from '../support/generators/requests.ts'
 import type { CommandLine } from '../support/generators/steps.ts'
 import { describeStep, type Generators, type Step } from '../support/generators/steps.ts'
 import { checkClients } from './checks/clients.ts'
+import { checkDormantSettings } from './checks/dormant.ts'
 import { checkEffect } from './checks/effect.ts'
 import { checkPast, checkSavedLog, checkUndo } from './checks/history.ts'
 import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/output.ts'
@@ -33,6 +34,7 @@ type Command = fc.AsyncCommand<Recorder, World>
 /** They leave the flags as they are. */
 const checks: readonly Check[] = [
   checkEffect,
+  checkDormantSettings,
   checkResult,
   checkPreviews,
   checkOtherWays,

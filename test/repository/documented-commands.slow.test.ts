@@ -14,8 +14,10 @@ import { startTestbed } from '../sdk/testbed.ts'
 import { ask, type MeshMember } from '../support/cluster/api.ts'
 import { whenReady } from '../support/cluster/launch.ts'
 import { spawnForTest, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+import { contexts } from '../support/generators/names.ts'
 import type { IdentityProvider } from '../support/identity-provider.ts'
 import { ProviderBrowser, startIdentityProvider } from '../support/identity-provider.ts'
+import { prepareMigrations } from './migration-guides.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -190,7 +192,7 @@ async function releaseAsTeam(
   return proposed
 }
 
-test('the mesh of "Go to production" lets two teams follow "Release a feature", and survives the loss of a node', async () => {
+test('the mesh of "Go to production" takes each migration, lets two teams follow "Release a feature", and survives the loss of a node', async () => {
   const page = 'docs/guides/go-to-production.md'
   const home = temporaryFolder()
   const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
@@ -237,6 +239,28 @@ test('the mesh of "Go to production" lets two teams follow "Release a feature", 
   }
   await expect.poll(states).toEqual(['alive', 'alive', 'alive'])
   expect(await faultsOf(url, steps.slice(firstRequest), home)).toBe('')
+
+  const key = await ask(
+    { url },
+    'POST',
+    '/keys',
+    { name: 'migration', role: 'write', reviewed: true },
+    secret('admin-key'),
+  )
+  for (const [country, percentage] of [
+    ['DE', 30],
+    ['FR', 60],
+  ] as const)
+    for (const { page, key: flagKey, localize, expected } of await prepareMigrations(home, country, percentage)) {
+      const imports = stepsOf(page).map((step) => ({
+        ...step,
+        command: `export FLAGS_API_KEY=${key?.body.secret}\n${localize(step.command)}`,
+      }))
+      expect(await faultsOf(url, imports, home)).toBe('')
+      const requests = contexts.map((context) => ({ flagKey, context }))
+      const served = await ask({ url }, 'POST', '/evaluate/batch', { requests }, secret('orders-api.key'))
+      expect(served?.body.results, page).toMatchObject(expected.map((value) => ({ value })))
+    }
 
   const [ada, bob] = [await sessionOf(provider, url, 'ada'), await sessionOf(provider, url, 'bob')]
   const proposed = await Promise.all([

@@ -19,7 +19,9 @@ test('a write succeeds on both sides of a new partition, and names the nodes tha
   const [larger, smaller] = await Promise.all([0, 2].map((i) => call(mesh.node(i), 'POST', '/flags', { key: `f${i}` })))
   expect([larger?.status, smaller?.status]).toEqual([201, 201])
   expect(larger?.headers['flags-warning']).toMatch(/^node-2 \S+ did not confirm the change in time/)
-  expect(smaller?.headers['flags-warning']).toMatch(/^node-[01] .* node-[01] \S+ did not confirm/)
+  // The node can already know that it is isolated, and then says so first.
+  expect(smaller?.headers['flags-warning']).toContain('may be overwritten')
+  expect(smaller?.headers['flags-warning']).toMatch(/(?:^|; )node-[01] .* node-[01] \S+ did not confirm/)
   expect((await call(mesh.node(1), 'GET', '/flags/f0')).status).toBe(200)
 })
 

@@ -32,7 +32,7 @@ export function targetsOf({ namespace, environment, flags = [] }: Effect, { serv
 function isPromised(difference: Difference, effect: Effect, states: readonly State[]): boolean {
   const { namespace, environment, key, users } = difference
   if ((effect.namespace ?? namespace) !== namespace) return false
-  if (key === effect.creates && !difference.before) return true
+  if ((effect.createsFlags || key === effect.creates) && !difference.before) return true
   if (effect.users && users.some((user) => !effect.users?.includes(user))) return false
   const named = effect.environment ?? environment
   if (named !== environment && named !== defaultEnvironment) return false

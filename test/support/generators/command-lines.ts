@@ -3,6 +3,7 @@ import { caller } from './callers.ts'
 import { unleashDocument } from './definitions.ts'
 import {
   companyIds,
+  countries,
   defined,
   environment,
   flagKey,
@@ -35,6 +36,7 @@ import {
   unprotect,
 } from './requests.ts'
 import type { CommandLine, Effect, Generators, Step } from './steps.ts'
+import { vendorFiles } from './vendor-files.ts'
 
 /** Returns an option with its value, or nothing without a value. */
 function option(name: string, value: string | undefined): readonly string[] {
@@ -266,6 +268,27 @@ const bulkCommands: Generators = {
     steps({ ...common, document: unleashDocument('wallet') }, ({ document, ...drawn }) => {
       return { ...write(drawn, ['import', file], { flags: ['wallet'] }), files: { 'flags.json': document } }
     }),
+    steps({ ...common, document, environment: otherEnvironment }, ({ document, environment, ...drawn }) => {
+      const effect = { environment, createsFlags: true, keepsFlags: true }
+      return { ...write(drawn, ['import', file, '-e', environment], effect), files: { 'flags.json': document } }
+    }),
+    steps(
+      {
+        ...inFlag,
+        environment: otherEnvironment,
+        create: fc.constantFrom(...Object.values(vendorFiles)),
+        country: fc.constantFrom(...countries),
+        percentage,
+      },
+      ({ create, country, percentage, ...drawn }) => ({
+        ...edit(drawn, ['import', file], {
+          creates: drawn.key,
+          segments: ['local', `local.${drawn.environment}`],
+          keepsFlags: true,
+        }),
+        files: { 'flags.json': create(drawn.key, country, percentage) },
+      }),
+    ),
   ),
 }
 

@@ -24,12 +24,13 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   experiment: ['--control off', '-e staging'],
   user: ['--attribute buyer'],
   'environments create': ['--inherit'],
+  apply: ['--three-way', '--three-way --prefer file', '--three-way --prefer cluster'],
   import: ['--format flags', '--skip-invalid'],
 }
 
 function withOptions(step: Step, options: string): Step {
   if (isRequest(step)) return step
-  const skips = options === '--skip-invalid' && step.effect
+  const skips = /--skip-invalid|--three-way/.test(options) && step.effect
   return { ...step, argv: [...step.argv, ...options.split(' ')], ...(skips && { effect: { ...skips, result: {} } }) }
 }
 

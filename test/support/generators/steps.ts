@@ -31,6 +31,8 @@ export interface Effect {
   readonly keepsFlags?: boolean
   /** The step may create this flag, in addition. */
   readonly creates?: string
+  /** The step may create any flag. */
+  readonly createsFlags?: boolean
 }
 
 /** What a step asks for, in the flags and the environment of its effect. */

@@ -1,0 +1,24 @@
+import { isDeepStrictEqual } from 'node:util'
+import { completeSettings } from '../../../src/authoring/edits/copy-settings.ts'
+import { declaredEnvironments } from '../../../src/catalog/writes/declared-environments.ts'
+import { renamedTo } from '../../../src/evaluation/model/former-key.ts'
+import type { FlagDefinition } from '../../../src/evaluation/model/model.ts'
+import type { Transition } from '../transition.ts'
+
+/** Checks that other environments keep even the settings that only take effect after a switch or a schedule. */
+export function* checkDormantSettings({ world, step: { effect }, before, after }: Transition): Iterable<string> {
+  const declared = declaredEnvironments(world.bed.catalog.ruleset)
+  const definitions = effect?.result?.definitions as readonly FlagDefinition[] | undefined
+  const named = effect?.environment
+    ? [effect.environment]
+    : definitions?.flatMap(({ environments = {} }) => ['default', ...Object.keys(environments)])
+  if (!named) return
+  for (const [place, { flag, environment }] of before.served) {
+    const next = after.served.get(place)?.flag
+    const mayInherit = named.includes('default') && !declared.includes(environment)
+    if (!next || renamedTo(flag) || named.includes(environment) || mayInherit) continue
+    const [earlier, later] = [flag, next].map((one) => completeSettings(one, environment))
+    if (!isDeepStrictEqual(earlier, later))
+      yield `changed dormant settings: ${place} ${JSON.stringify([earlier, later])}`
+  }
+}
