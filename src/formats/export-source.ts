@@ -1,4 +1,6 @@
+import { settingsIn } from '../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, SegmentDefinition } from '../evaluation/model/model.ts'
+import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
 
 /** Finds flags and segments that an exported flag refers to. */
 export interface ExportSource {
@@ -6,4 +8,19 @@ export interface ExportSource {
   readonly nowMs: number
   flag(key: string): FlagDefinition | undefined
   segment(key: string): SegmentDefinition | undefined
+  /** True if a flag needs the segment in the exported environment. Default: true. */
+  isSegmentUsed?(key: string): boolean
+}
+
+/** Returns the keys of the segments that these flags need in an environment. */
+export function findUsedSegments(
+  flags: readonly FlagDefinition[],
+  environment: string,
+  find: ExportSource['segment'],
+): ReadonlySet<string> {
+  const keys = flags.flatMap((flag) => [...flagReferences(settingsIn(flag, environment).targeting).segments.keys()])
+  return reachableFrom(keys, (key) => {
+    const segment = find(key)
+    return segment ? segmentReferences(segment).segments.keys() : []
+  })
 }

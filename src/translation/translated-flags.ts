@@ -9,6 +9,7 @@ import { currentKey, renamedTo } from '../evaluation/model/former-key.ts'
 import type { Flag, Segment } from '../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../evaluation/model/references.ts'
 import type { Ruleset } from '../evaluation/ruleset/ruleset.ts'
+import { findUsedSegments } from '../formats/export-source.ts'
 import { type FlagSize, hasLongLists, oversizedFlags } from './oversized-flags.ts'
 import type { SdkTranslator, TranslationSource } from './sdk-format.ts'
 import { changedKeys, findSorted } from './sorted-lists.ts'
@@ -27,6 +28,8 @@ export type Replaced<Item> = Map<string, Translated<Item> | undefined>
 
 /** The name under which flags depend on the keys of all segments. */
 const allSegmentKeys = 'segments'
+/** The name under which flags depend on which segments the other flags use. */
+const segmentUses = 'segment uses'
 const noSizes: FlagSize['segments'] = []
 
 /** Returns 128 bits of a hash. The sum of such digests identifies a set. */
@@ -50,6 +53,7 @@ export class TranslatedFlags<Item> {
   #flags: readonly Flag[] = []
   #segments: readonly Segment[] = []
   #segmentKeys: readonly string[] = []
+  #usedSegments: ReadonlySet<string> | undefined
   /** The flags that have read a definition, by `flag KEY` or `segment KEY`. Outdated entries only cost time. */
   readonly #dependents = new Map<string, Set<string>>()
   /** The next scheduled change of flags, in wall clock ms. */
@@ -118,6 +122,8 @@ export class TranslatedFlags<Item> {
       this.#segmentKeys = segments.map(({ key }) => key)
       names.push(allSegmentKeys)
     }
+    names.push(segmentUses)
+    this.#usedSegments = undefined
     this.#flags = flags
     this.#segments = segments
     const outdated = new Set([...ofFlags, ...this.#invalid])
@@ -195,6 +201,12 @@ export class TranslatedFlags<Item> {
       flag: (key) => noted(`flag ${key}`, findSorted(this.#flags, key)),
       segment: (key) => noted(`segment ${key}`, findSorted(this.#segments, key)),
       segmentKeys: () => noted(allSegmentKeys, this.#segmentKeys),
+      isSegmentUsed: (key) => {
+        this.#usedSegments ??= findUsedSegments(this.#flags, this.#scope.environment, (name) =>
+          findSorted(this.#segments, name),
+        )
+        return noted(segmentUses, this.#usedSegments.has(key))
+      },
     }
   }
 

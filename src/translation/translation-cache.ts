@@ -87,6 +87,12 @@ export class TranslationCache<Item> {
         nowMs: nodeTime.wallMs(),
         flag: (name) => definitions.flag(namespace, name),
         segment: (name) => definitions.segment(namespace, name),
+        isSegmentUsed: (name) => {
+          const flags = this.#ruleset
+            .flags(namespace)
+            .flatMap((stored) => definitions.flag(namespace, stored.key) ?? [])
+          return findUsedSegments([flag, ...flags], environment, (one) => definitions.segment(namespace, one)).has(name)
+        },
         // They only determine the ids of segments, which cause no reason.
         segmentKeys: () => [],
       },

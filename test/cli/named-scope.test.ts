@@ -110,3 +110,60 @@ test('removing a user succeeds although a store has the same id', async () => {
   })
   expect(await run('user 42 --remove --yes')).toMatchObject({ code: 0, out: expect.stringContaining('storeId') })
 })
+
+test('Unleash SDKs keep a dependent flag when its parent gets variants in another environment', async () => {
+  const { call } = await createMesh(init)
+  const on = { enabled: true, strategies: [{ name: 'default' }] }
+  const variantsIn = { production: [], staging: [{ name: 'x', weight: 1_000 }] }
+  for (const [environment, variants] of Object.entries(variantsIn))
+    await call('POST', `/import?environment=${environment}`, {
+      version: 2,
+      features: [
+        { name: 'a', ...on, variants },
+        { name: 'b', ...on, dependencies: [{ feature: 'a' }] },
+      ],
+    })
+  for (const environment in variantsIn)
+    expect((await call('GET', `/api/client/features?environment=${environment}`)).json).toMatchObject({
+      features: [{ name: 'a' }, { name: 'b' }],
+    })
+})
+
+test('LaunchDarkly SDKs get the percentage that a segment has in their environment', async () => {
+  const { call } = await createMesh(init)
+  const weights = Object.entries({ staging: 90_000, production: 50_000 })
+  const download = async (environment: string) =>
+    (await call('GET', `/ld/sdk/latest-all?environment=${environment}`)).json
+  for (const [environment, weight] of weights) {
+    const file = vendorFiles.launchdarkly('f', 'DE', 0)
+    Object.assign(file.segments.local.rules[0]!, { weight })
+    await download(environment)
+    expect(JSON.stringify((await call('POST', `/import?environment=${environment}`, file)).json)).not.toContain(
+      'SDKs of LaunchDarkly',
+    )
+  }
+  for (const [environment, weight] of weights)
+    expect(await download(environment)).toMatchObject({
+      flags: { f: { on: true } },
+      segments: { local: { rules: [{ weight }] } },
+    })
+})
+
+test("an existing flag accepts computed variants, the code's default and a switch-off from flagd", async () => {
+  const { call, value } = await createMesh(init, 'create f', 'on f -e production')
+  const flag = { variants: { on: 'yes' }, defaultVariant: null, targeting: { var: 'choice' } }
+  await call('POST', '/import?environment=staging', { flags: { f: { ...flag, state: 'ENABLED' } } })
+  expect(await Promise.all(['f -e production', 'f -e staging -c choice=on', 'f -e staging'].map(value))).toEqual([
+    true,
+    'yes',
+    null,
+  ])
+  await call('POST', '/import?environment=staging', { flags: { f: { ...flag, state: 'DISABLED' } } })
+  expect(await value('f -e staging -c choice=on')).toBe(false)
+})
+
+test('an import into default cannot give other environments an off variation', async () => {
+  const { call } = await createMesh(init)
+  await call('POST', '/import?environment=production', vendorFiles.flagd('f', 'DE', 0))
+  expect((await call('POST', '/import', vendorFiles.launchdarkly('f', 'DE', 0))).status).toBe(422)
+})

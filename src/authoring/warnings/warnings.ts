@@ -1,5 +1,5 @@
 import type { Others } from '../../evaluation/model/dependents.ts'
-import { defaultEnvironment, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, environmentsWith, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { assignedAttribute } from '../../evaluation/model/existing-users.ts'
 import type {
   Condition,
@@ -13,6 +13,7 @@ import type {
   Targeting,
 } from '../../evaluation/model/model.ts'
 import { bucketsCount } from '../../evaluation/model/names.ts'
+import { canBeOn } from '../../evaluation/model/stop.ts'
 import { toBasisPoints, toPercent } from '../../evaluation/model/values/percentage.ts'
 import { areSimilar } from '../../evaluation/model/values/similar-names.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
@@ -44,9 +45,13 @@ export function othersAfter(stored: Others, changed: ReadonlyMap<string, FlagDef
 export function warningsOf(flag: FlagDefinition, others: Others): Warning[] {
   const warnings = new Map<string, Warning>()
   for (const environment of [defaultEnvironment, ...environmentsOf(flag).sort()]) {
-    const { targeting, pathOf } = settingsIn(flag, environment)
+    const settings = settingsIn(flag, environment)
+    const { targeting, pathOf } = settings
+    // A flag that was imported into one environment has no settings in the others yet.
+    const isUnset =
+      !canBeOn(settings) && !targeting.fallthrough && environmentsWith(flag, 'fallthrough', 'rules').length > 0
     const found = [
-      ...servedWarnings(targeting, pathOf),
+      ...(isUnset ? [] : servedWarnings(targeting, pathOf)),
       ...ruleWarnings(targeting.rules ?? [], pathOf('rules')),
       ...Object.keys(targeting.overrides ?? {}).flatMap((name) => attributeWarnings(name, pathOf('overrides'))),
       ...rolloutWarnings(targeting, pathOf),

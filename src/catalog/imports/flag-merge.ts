@@ -1,12 +1,14 @@
 import { completeSettings, findReplacedTargeting } from '../../authoring/edits/copy-settings.ts'
 import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
 import { ownSettings } from '../../evaluation/model/environment-view.ts'
 import type { FlagPropertyName } from '../../evaluation/model/flag-properties.ts'
 import { definitionProperties, pickProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
-import type { EnvironmentSettings, FlagDefinition, Json, Targeting } from '../../evaluation/model/model.ts'
+import type { EnvironmentSettings, FlagDefinition, Json, Serve, Targeting } from '../../evaluation/model/model.ts'
+import { findServable } from '../../evaluation/model/served.ts'
 import { canBeOn } from '../../evaluation/model/stop.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { joinPath, withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
@@ -14,6 +16,8 @@ import { hasOwnSwitch } from '../writes/stops/check-stops.ts'
 
 /** Maps each environment that an import writes to its name in the file. */
 export type Sources = ReadonlyMap<string, string>
+
+const callersDefault: Serve = { jsonLogic: null }
 
 interface MergeOptions {
   /** The shared properties that the file removes by omitting them. */
@@ -48,7 +52,9 @@ export class FlagMerge {
     properties,
     declared,
     redirect,
-  }: MergeOptions): { readonly flag: FlagDefinition } | { readonly issue: InputIssue } {
+  }: MergeOptions):
+    | { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] }
+    | { readonly issue: InputIssue } {
     const file = this.#file
     const stored = this.#stored
     const variations = this.#variations
@@ -61,32 +67,34 @@ export class FlagMerge {
       variations,
     })
 
-    const wanted = new Map<string, EnvironmentSettings>()
-    for (const [name, source] of this.#sources) {
-      const settings = redirect(completeSettings(file, source))
-      const [clash] = this.newNames.keys()
-      if (clash !== undefined && computesVariation(settings))
-        return {
-          issue: {
-            path: joinPath('variations', clash),
-            message: 'has a different value in another environment. Rename it in the file',
-          },
-        }
-      wanted.set(name, withOwnRenamed(settings, this.newNames))
-    }
+    const warnings: Warning[] = []
     // `default` comes first, because the others inherit from it.
-    for (const name of new Set([defaultEnvironment, ...wanted.keys()])) {
-      const settings = wanted.get(name)
-      if (settings && !(sameJson(settings, completeSettings(flag, name)) && hasOwnSwitch(flag, name)))
-        flag = withSettingsIn(flag, name, withoutNeedlessLists(settings, name === defaultEnvironment ? {} : flag))
+    for (const name of new Set([defaultEnvironment, ...this.#sources.keys()])) {
+      const source = this.#sources.get(name)
+      if (source === undefined) continue
+      const inherited: Targeting = name === defaultEnvironment ? {} : flag
+      const settings = renameVariations(redirect(completeSettings(file, source)), this.newNames)
+      if (sameJson(settings, completeSettings(flag, name)) && hasOwnSwitch(flag, name)) continue
+      flag = withSettingsIn(flag, name, withoutInheritance(settings, inherited))
+      if (!canBeOn(settings) && settings.offVariation === undefined && inherited.offVariation !== undefined) {
+        const message = `is inherited from default, so users get "${inherited.offVariation}" instead of the code's default`
+        warnings.push({ code: 'PROPERTY_IGNORED', path: `${joinPath('environments', name)}.offVariation`, message })
+      }
     }
     for (const name of this.#others) {
       if (!declared.includes(name) && !ownSettings(stored.environments, name).fallthrough) continue
-      flag = withSettingsIn(flag, name, findReplacedTargeting(stored, flag, name))
-      if (canBeOn(settingsIn(stored, name))) wanted.set(name, completeSettings(stored, name))
+      const replaced = findReplacedTargeting(stored, flag, name)
+      if ('offVariation' in replaced && replaced.offVariation === undefined)
+        return {
+          issue: { path: 'offVariation', message: `would also apply in ${name}, which has none. Set one there first` },
+        }
+      flag = withSettingsIn(
+        flag,
+        name,
+        'fallthrough' in replaced ? { ...replaced, fallthrough: replaced.fallthrough ?? callersDefault } : replaced,
+      )
     }
-    const [issue] = [...wanted].flatMap(([name, settings]) => findUnwanted(flag, name, settings) ?? [])
-    return issue ? { issue } : { flag }
+    return { flag, warnings }
   }
 
   #mergeVariations(): FlagDefinition['variations'] {
@@ -98,9 +106,8 @@ export class FlagMerge {
         ? ownSettings(stored.environments, name)
         : completeSettings(stored, name),
     )
-    const text = JSON.stringify(inUse)
-    const isUsed = (name: string) => text.includes(JSON.stringify(name)) || inUse.some(computesVariation)
-    const kept = new Map(Object.entries(stored.variations).filter(([name]) => isUsed(name)))
+    const used = new Set(inUse.flatMap((settings) => findServable(Object.keys(stored.variations), settings)))
+    const kept = new Map(Object.entries(stored.variations).filter(([name]) => used.has(name)))
     const added = new Map<string, Json>()
     for (const [name, value] of Object.entries(incoming)) {
       const isTaken = (candidate: string) =>
@@ -129,22 +136,29 @@ function createDisabled({ key, namespace, type, variations, offVariation }: Flag
   return { ...flag, offVariation, fallthrough: { variation } }
 }
 
-function computesVariation({ rules = [], fallthrough }: Targeting): boolean {
-  return [fallthrough, ...rules.map(({ serve }) => serve)].some((serve) => serve && 'jsonLogic' in serve)
+function renameVariations(settings: EnvironmentSettings, newNames: ReadonlyMap<string, string>): EnvironmentSettings {
+  if (newNames.size === 0) return settings
+  function rename(serve: Serve): Serve {
+    if (!('jsonLogic' in serve)) return withOwnRenamed({ fallthrough: serve }, newNames).fallthrough
+    // An expression can compute a name, or compare an attribute with the same text, so only its result is mapped.
+    const cases = [...newNames].flatMap(([name, newName]) => [{ '==': [{ cat: [serve.jsonLogic] }, name] }, newName])
+    return serve.jsonLogic === null ? serve : { jsonLogic: { if: [...cases, serve.jsonLogic] } }
+  }
+  return {
+    ...withOwnRenamed(settings, newNames),
+    rules: settings.rules?.map((rule) => ({ ...rule, serve: rename(rule.serve) })),
+    fallthrough: settings.fallthrough && rename(settings.fallthrough),
+  }
 }
 
-/** An empty list is only needed to hide an inherited one. */
-function withoutNeedlessLists(settings: EnvironmentSettings, inherited: Targeting): EnvironmentSettings {
+/** Spells out an empty setting only where it has to hide an inherited one. */
+function withoutInheritance(settings: EnvironmentSettings, inherited: Targeting): EnvironmentSettings {
   const needless = targetingProperties.filter(
     (name) => !inherited[name] && Object.keys(settings[name] ?? {}).length === 0,
   )
-  return { ...settings, ...Object.fromEntries(needless.map((name) => [name, undefined])) }
-}
-
-/** An environment cannot serve the caller's default where `default` has a variation, because it would inherit that. */
-function findUnwanted(flag: FlagDefinition, environment: string, wanted: EnvironmentSettings): InputIssue | undefined {
-  const path = canBeOn(wanted) ? 'fallthrough' : 'offVariation'
-  if (wanted[path] !== undefined || flag[path] === undefined) return undefined
-  const message = `is not set in ${environment}, which would inherit it from default. Remove it from default first`
-  return { path, message }
+  return {
+    ...settings,
+    fallthrough: settings.fallthrough ?? callersDefault,
+    ...Object.fromEntries(needless.map((name) => [name, undefined])),
+  }
 }

@@ -1,5 +1,6 @@
 import { completeSettings, withOwnSwitches } from '../../authoring/edits/copy-settings.ts'
 import { withRenamed } from '../../authoring/warnings/renamed-variations.ts'
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
@@ -10,6 +11,7 @@ import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { digitsOf } from '../../evaluation/model/values/whole-numbers.ts'
 import type { Sections } from '../batch/document-sections.ts'
+import { placed } from '../model/broken-dependents.ts'
 import { withNamedAlgorithms } from '../model/named-algorithms.ts'
 import { declaredEnvironments } from '../writes/declared-environments.ts'
 import type { FileEntry } from './file-entries.ts'
@@ -34,6 +36,7 @@ export function* mergeEnvironments(
   const forks = yield* forkSegments(catalog, file, sources, request)
   const flags = [...file.flags]
   const excluded = new Map<unknown, InputIssue | undefined>()
+  const warnings: Warning[] = []
 
   const merges = new Map<FileEntry<FlagDefinition>, FlagMerge>()
   for (const entry of entries) {
@@ -76,11 +79,15 @@ export function* mergeEnvironments(
       redirect: (settings) => redirect(settings, definition.namespace),
     })
     if ('issue' in result) excluded.set(body, result.issue)
-    else flags[index] = withNamedAlgorithms(result.flag)
+    else {
+      flags[index] = withNamedAlgorithms(result.flag)
+      warnings.push(...placed('flags', definition.key, result.warnings))
+    }
   }
   return {
     document: { flags, segments: forks.segments },
     options: { excluded },
+    warnings,
     report: { environments: [...sources.keys()] },
   }
 }

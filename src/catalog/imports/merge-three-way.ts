@@ -7,6 +7,7 @@ import { resourceKey } from '../../base/register-keys.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
 import { currentKey, renamedTo } from '../../evaluation/model/former-key.ts'
 import type { Flag, FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { namespaceOf } from '../batch/definition-parser.ts'
 import type { Sections } from '../batch/document-sections.ts'
 import { differences, differenceText } from '../model/document-diff.ts'
@@ -178,6 +179,10 @@ class ThreeWayMerge {
 
   /** Narrows a setting down to the parts that differ, such as the weights of a rollout. */
   #note(list: Drift[], resource: Resource, { path, file, cluster }: Divergence): void {
+    if (path.endsWith('fallthrough') && !sameJson(Object.keys(file ?? {}), Object.keys(cluster ?? {}))) {
+      list.push({ ...resource, path, file, cluster })
+      return
+    }
     const isUsers = path === 'included' || path === 'excluded'
     const only = (own: unknown, other: unknown) =>
       isUsers ? [...new Set(own as string[]).difference(new Set(other as string[]))] : own

@@ -1,3 +1,4 @@
+import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { FileCoverage } from '../../evaluation/model/flag-properties.ts'
 import type { Permissions } from '../audit-log/permissions.ts'
 import type { Sections } from '../batch/document-sections.ts'
@@ -18,6 +19,7 @@ export interface PreparedImport {
   /** Complete definitions, at the positions that they had in the file. */
   readonly document: Sections
   readonly options?: Pick<ImportOptions, 'excluded' | 'sentFlags' | 'also'>
+  readonly warnings?: readonly Warning[]
   readonly report?: { readonly environments?: readonly string[]; readonly drift?: readonly Drift[] }
 }
 

@@ -64,7 +64,7 @@ export const environment = computed(() => {
 })
 
 /** Returns the environment to show unless the user has chosen one. After `init`, that is never `default`. */
-export function suggestEnvironment(last = ''): string {
+function suggestEnvironment(last = ''): string {
   const known = environments.value
   const real = known.filter((name) => declared.value.includes(name) || (name === last && name !== 'default'))
   return declared.value.length > 0 && real.length > 0

@@ -1,5 +1,5 @@
 import { settingsIn } from './effective-settings.ts'
-import type { Flag, FlagDefinition, Rollout, Serve, Weight } from './model.ts'
+import type { Flag, FlagDefinition, Rollout, Serve, Targeting, Weight } from './model.ts'
 import type { PendingStep } from './pending-steps.ts'
 import { pendingSteps } from './pending-steps.ts'
 
@@ -116,4 +116,20 @@ function runningOf(flag: Flag, environment: string, nowMs: number): Running | un
   const [next] = pendingSteps(rollout, nowMs)
   const isDivided = weights.filter(({ weight }) => weight > 0).length > 1
   return enabled && (next || isDivided) ? { flag, rollout, weights, next } : undefined
+}
+
+/** Returns the variations that some user can get with these settings. An expression can return any of them. */
+export function findServable(
+  names: readonly string[],
+  { rules = [], overrides = {}, fallthrough, offVariation }: Targeting,
+): readonly string[] {
+  const served = [fallthrough, ...rules.map(({ serve }) => serve)].flatMap((serve) => {
+    if (!serve || 'variation' in serve) return serve?.variation
+    if ('jsonLogic' in serve) return serve.jsonLogic === null ? [] : names
+    return [serve.rollout, ...(serve.rollout.schedule ?? [])].flatMap(({ weights }) =>
+      weights.map(({ variation }) => variation),
+    )
+  })
+  const used = new Set([offVariation, ...served, ...Object.values(overrides).flatMap(Object.values)])
+  return names.filter((name) => used.has(name))
 }

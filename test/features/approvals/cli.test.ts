@@ -102,3 +102,28 @@ test('who proposes a change with a command learns of likely mistakes in it', asy
   expect(code).toBe(3)
   expect(err).toMatch(/Proposed it: https:\S+\nwarning: The rollout of the flag f: "on" goes to 0\.5%/)
 })
+
+test('init extends a protection on request, and an approval stores the base of a three-way apply', async () => {
+  const { run, env, beds } = await createMeshToAsk(0, { signIn, meshKeyring: signInMeshKeyring })
+  const session = sessionsOf(beds[0]!.catalog)
+  await run('people', 'allow', 'groups=staff', '--role', 'write')
+  await run('protect', 'production')
+  expect((await run('init', 'production')).err).toContain('production is protected only in default')
+  await run('init', 'production', '--extend-protections')
+
+  const file = join(temporaryFolder(), 'flag.json')
+  const apply = () => run('apply', '--three-way', '-f', file, '-n', 'billing', '--yes')
+  writeFileSync(file, '{"key": "f"}')
+  expect((await apply()).code).toBe(0)
+  // With an outdated base, the second change would be a conflict.
+  for (const rolloutPercentage of [10, 20, 10]) {
+    writeFileSync(
+      file,
+      JSON.stringify({ key: 'f', environments: { production: { enabled: true, rolloutPercentage } } }),
+    )
+    env.FLAGS_API_KEY = session('ann')
+    const [, id = ''] = /proposals\/(\w+)/.exec((await apply()).err) ?? []
+    env.FLAGS_API_KEY = session('bob')
+    expect((await run('proposals', 'approve', id)).out).toContain('Applied.')
+  }
+})

@@ -163,3 +163,17 @@ test('a freeze rejects the undo of a rename, instead of leaving a part of it', a
     detail: expect.stringContaining('frozen'),
   })
 })
+
+test.each([
+  ['succeeds', {}, 200, 'new'],
+  ['fails instead of losing a later change', { rolloutPercentage: 0 }, 412, 'old'],
+])('undoing the return to a former key %s', async (_name, patch, status, key) => {
+  const { send, catalog } = await createTestbed()
+  await send('POST', '/flags', { key: 'old', enabled: true })
+  await send('PATCH', '/flags/old', { enabled: false })
+  await send('POST', '/flags/old/rename', { to: 'new' })
+  const { headers } = await send('POST', '/flags/new/rename', { to: 'old' })
+  await send('PATCH', '/flags/old', patch)
+  expect((await send('POST', '/undo', { version: headers['flags-write'] })).status).toBe(status)
+  expect(catalog.currentKey('default', 'old')).toBe(key)
+})

@@ -237,7 +237,7 @@ function segmentsFor({ generated, references }: ClauseWriter, source: ExportSour
     if (!definition) throw new Inexpressible(`there is no segment "${key}"`)
     const made = segmentExportOf(definition)
     for (const [name, one] of made.generated) {
-      if (source.segment(name))
+      if (source.segment(name) && (source.isSegmentUsed?.(name) ?? true))
         throw new Inexpressible(`the segment "${key}" has a percentage with the salt of the segment "${name}"`)
       segments.set(name, one)
     }

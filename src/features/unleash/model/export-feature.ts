@@ -11,6 +11,7 @@ import type {
   Targeting,
 } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { findServable } from '../../../evaluation/model/served.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
 import { Inexpressible } from '../../../formats/inexpressible.ts'
 import { type Case, overrideCases } from '../../../formats/override-cases.ts'
@@ -227,7 +228,11 @@ function dependencyOf({ flag, variations }: Prerequisite, scope: ExportScope, so
   if (results(offVariation).enabled)
     throw new Inexpressible(`it depends on "${flag}", which serves a variation other than off while it is disabled`)
   const wanted = new Set(variations)
-  const names = Object.keys(parent.variations)
+  // Another environment's variations can look like the wanted ones to Unleash, but never occur here.
+  const servable = findServable(Object.keys(parent.variations), targeting)
+  const names = Object.keys(parent.variations).filter(
+    (name) => wanted.has(name) || servable.includes(name) || !results(name).enabled,
+  )
   const enabled = names.filter((name) => results(name).enabled)
   const isWanted = (name: string) => wanted.has(name)
   if (

@@ -117,6 +117,7 @@ export function importRoute(app: App, { catalog, budgets, warningCollector }: Ro
               ...options,
               ...settings,
               ...prepared.options,
+              warnings: [...settings.warnings, ...(prepared.warnings ?? [])],
               kind,
             })
           if (lacksSegments && mode === 'replace' && (await run('preview')).value.segments.deleted > 0)
