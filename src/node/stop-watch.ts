@@ -7,6 +7,8 @@ import type { NodeServices } from './feature.ts'
 
 /** Milliseconds that each node leaves to the one before it, and the first one to the rest of a write. */
 const staggerStepMs = 1_000
+/** The first node's delay after a switch-off has raced a rename. The new key stays on until the stop moves there. */
+const urgentDelayMs = 50
 /** Interval of the search in all flags, which repeats failed writes and finds the stops of deleted flags. */
 const searchEveryMs = 600_000
 
@@ -39,7 +41,15 @@ export function watchStops({ catalog, logger, rank, nodeName }: StopWatchDeps): 
         .settle(namespace, key, actor)
         .catch((error) => logger.warn({ err: error, namespace, flag: key }, 'failed to store the effect of a stop'))
     }
-    timers.set(id, setTimeout(settle, staggerMs(rank() + 1, staggerStepMs)).unref())
+    const { ruleset } = catalog
+    const isUrgent = renamedTo(ruleset.flag(namespace, key)) !== undefined && ruleset.stops(namespace, key).length > 0
+    timers.set(
+      id,
+      setTimeout(
+        settle,
+        isUrgent ? urgentDelayMs + staggerMs(rank(), staggerStepMs) : staggerMs(rank() + 1, staggerStepMs),
+      ).unref(),
+    )
   }
 
   /** Checks a changed flag and its former keys. */

@@ -126,6 +126,8 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
       // Both start before the write is visible, because a fast peer can be first.
       const onDisks = awaitDisks(stamp, ack, wanted)
       const served = isAwaited ? servingPeers.awaitWrite(stamp) : undefined
+      // A freeze is not in force while peers are still activating an earlier write.
+      const allServed = restricts ? servingPeers.awaitAllWrites() : undefined
       if (served && changes.length > registersAtOnceMax) {
         largeWrites.add(stamp)
         void served.then(() => largeWrites.delete(stamp))
@@ -139,14 +141,13 @@ export function createDurableWrites({ collection, servingPeers, now, delay }: Du
       slot.fence?.afterStore(stamp)
       ack.onStored?.()
       const here = since(now().monotonicMs)
-      const replication = Promise.all([onDisks, served && awaitServing(served, ack, stamp)]).then(
-        ([by]): Replication => {
-          const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
-          const replicated = { nodes: 1 + there.length, of: alive }
-          if (there.length < wanted) ack.onTimeout?.(replicated)
-          return { stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
-        },
-      )
+      const serving = served && (allServed ? awaitServing(allServed, ack) : awaitServing(served, ack, stamp))
+      const replication = Promise.all([onDisks, serving]).then(([by]): Replication => {
+        const there = [...by].map(([address, atMs]) => [address, since(atMs)] as const)
+        const replicated = { nodes: 1 + there.length, of: alive }
+        if (there.length < wanted) ack.onTimeout?.(replicated)
+        return { stamp, replicated, tookMs: { here, peers: Object.fromEntries(there) } }
+      })
       return { stamp, replication: slot.waitAfterwards(replication) }
     },
 

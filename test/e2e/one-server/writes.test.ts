@@ -53,3 +53,15 @@ test('callers that leave while they wait do not keep the turn', async () => {
     expect([status, headers['flags-warning']]).toEqual([200, undefined])
   }
 })
+
+test('a freeze is confirmed only after every node serves the import before it', async () => {
+  const { mesh } = await startService()
+  const flags = Array.from({ length: 1_000 }, (_, i) => ({ key: `f${i}`, enabled: true }))
+  const evaluate = async (index: number) =>
+    (await call(mesh.node(index), 'GET', '/flags/f0/evaluate?user_id=u')).body.value
+  const imported = call(mesh.node(0), 'POST', '/import', { flags })
+  await expect.poll(() => evaluate(0), { interval: 1 }).toBe(true)
+  await call(mesh.node(0), 'PUT', '/freezes/default', { until: '2099-01-01T00:00:00Z' })
+  expect(await Promise.all([1, 2].map(evaluate))).toEqual([true, true])
+  await imported
+})
