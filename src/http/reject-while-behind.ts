@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest, onRequestHookHandler, RouteOptions } from 'fastify'
 import { FlagsError } from '../base/errors.ts'
-import type { ApiKeys } from '../catalog/access/api-keys.ts'
+import { addWarning } from './add-warning.ts'
 import type { NodeView } from './ports.ts'
 import { checkReady } from './routes/health.ts'
 import { type HttpSettings, isBehindWorkers } from './transport/limits.ts'
@@ -39,7 +39,9 @@ export function rejectWhileBehind(app: App, deps: BehindDeps): void {
     checkAdmission(request, deps)
   }
 
-  const hook: onRequestHookHandler = (request, _reply, done) => {
+  const hook: onRequestHookHandler = (request, reply, done) => {
+    if (node.behind() === 'empty')
+      addWarning(reply, 'this node is empty, and a seed that does not answer may have the flags')
     if (node.behind() === null && !node.isYielding()) done()
     else admit(request).then(() => done(), done)
   }
@@ -69,9 +71,9 @@ export function mustUseOtherNode(request: FastifyRequest, deps: BehindDeps): boo
 }
 
 /** Throws NOT_READY if an unknown API key may be valid, because SDKs give up for good after 401. */
-export function checkKnowsKeys(node: NodeView, keys: Pick<ApiKeys, 'list'>): void {
+export function checkKnowsKeys(node: NodeView): void {
   if (node.behind() === 'starting') checkReady(node)
-  if (node.isUnconfirmed() && keys.list().length === 0) throw unconfirmed('This node does not know the API key')
+  if (node.isUnconfirmed()) throw unconfirmed('This node does not know the API key')
 }
 
 function unconfirmed(problem: string): FlagsError {

@@ -59,9 +59,29 @@ export function sweepUntilClosed(
  * connections open for further requests, and the server would otherwise wait until they time out.
  */
 export function closeGracefully(app: App, stopStreams: () => void): void {
-  app.addHook('preClose', (done) => {
+  app.addHook('preClose', async () => {
     stopStreams()
-    if (app.server.listening) sweepUntilClosed(app.server)
-    done()
+    if (!app.server.listening) return
+    await waitForLull(app.server)
+    sweepUntilClosed(app.server)
   })
+}
+
+const lullMs = 5
+const lullAttemptsMax = 200
+
+/**
+ * Closing a listener resets the connections that it has not accepted or read yet, and a proxy cannot retry their
+ * writes. So wait for a moment without new ones.
+ */
+async function waitForLull(server: Pick<Server, 'on'>): Promise<void> {
+  let hasAccepted = true
+  server.on('connection', () => {
+    hasAccepted = true
+  })
+  for (let attempt = 0; hasAccepted && attempt < lullAttemptsMax; attempt++) {
+    hasAccepted = false
+    await delay(lullMs)
+    await new Promise((resolve) => setImmediate(resolve))
+  }
 }

@@ -46,6 +46,8 @@ export class Readiness {
   #yielding: { readonly fault: Fault; readonly refusesFromMs: number } | undefined
   /** The last time at which a larger group served, until this node has caught up with it. */
   #cutOffMs = Number.NEGATIVE_INFINITY
+  /** The last time at which a peer's changes reached no other node. */
+  #incompleteMs = Number.NEGATIVE_INFINITY
   #hasSynced = false
   #lacksWrites = false
   #isHostRewritten = false
@@ -110,11 +112,13 @@ export class Readiness {
     const liveIds = liveNodes(node).map(({ id }) => id)
     const fault = this.#findFault()
     const silent = fault === 'cutOff' ? this.#deps.rules.silentPeers(peerWaitMs).length : 0
+    // That peer counts as unsynced until this node has all its changes, and must not yield to it in the meantime.
+    const leastSeverity = this.#clock.since(this.#incompleteMs) < catchUpMs ? faults.unsynced.severity : 0
     const groupSize = liveIds.length + 1 - silent
     return {
       id: node.id,
       dataRank: this.#dataRank(),
-      severity: fault ? faults[fault].severity : 0,
+      severity: Math.max(fault ? faults[fault].severity : 0, leastSeverity),
       groupSize,
       highestId: liveIds.reduce((highest, id) => (id > highest ? id : highest), node.id),
       fault,
@@ -127,7 +131,9 @@ export class Readiness {
     const { rules, now, isActivating, askBalancer } = this.#deps
     this.#change(() => {
       this.#clock.tick()
-      this.#lacksWrites = ['behind', 'incomplete'].includes(rules.fault(now()) ?? '')
+      const fault = rules.fault(now())
+      this.#lacksWrites = fault === 'behind' || fault === 'incomplete'
+      if (fault === 'incomplete') this.#incompleteMs = this.#clock.nowMs
     })
     this.#nextTick.resolve()
     this.#nextTick = Promise.withResolvers()

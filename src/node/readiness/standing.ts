@@ -71,7 +71,8 @@ export function findReasonToYield(own: OwnStanding, other: Claim): Fault | undef
   if (!other.hasLostAsker) {
     // The two sides of a partition notice its start and its end at different times.
     const wasCutOff = own.fault === 'cutOff' || own.fault === 'catchingUp'
-    if (wasCutOff && other.groupSize > own.groupSize && other.severity < own.severity) return own.fault
+    if (wasCutOff && other.groupSize > own.groupSize && other.severity < own.severity)
+      return own.isMinority ? 'cutOff' : own.fault
     // An isolated node looks healthy until it notices the partition.
     return own.liveIds.includes(other.id) && other.severity < own.severity ? own.fault : undefined
   }

@@ -37,5 +37,6 @@ test('an empty node with silent seeds refuses applications, but accepts a direct
   for (const path of ['/ruleset', '/export', '/backup', '/api/client/features'])
     expect(await statusOf(path), path).toBe(503)
   expect((await send(url, 'POST', '/flags', { key: 'first' })).status).toBe(201)
+  expect((await send(url, 'POST', '/keys', { name: 'first', role: 'read' })).status).toBe(201)
   expect([await statusOf('/ruleset'), await statusOf('/ruleset', 'a-key-of-the-real-cluster')]).toEqual([200, 503])
 })

@@ -111,3 +111,20 @@ test('a slow disk fails the health check first, then refuses only writes, and re
   readiness.disk.onAppend(500)()
   expect(await after({})).toBeUndefined()
 })
+
+test('an isolated node stays out while the others are slow to declare it dead', async () => {
+  const { after } = start()
+  await after({ live: 0, dead: 2, claim: group(2) })
+  expect(await after({ claim: healthy }, 30_000)).toBe(faults.cutOff.reason)
+})
+
+test('a node that has just begun to catch up does not outrank the peer whose changes it lacked', async () => {
+  const { readiness, after } = start()
+  await after({ fault: 'incomplete', claim: healthy })
+  expect([await after({ fault: undefined }), readiness.standing().severity]).toEqual([
+    undefined,
+    faults.unsynced.severity,
+  ])
+  await after({}, 10_000)
+  expect(readiness.standing().severity).toBe(0)
+})
