@@ -167,3 +167,14 @@ test('an import into default cannot give other environments an off variation', a
   await call('POST', '/import?environment=production', vendorFiles.flagd('f', 'DE', 0))
   expect((await call('POST', '/import', vendorFiles.launchdarkly('f', 'DE', 0))).status).toBe(422)
 })
+
+test("a staging import takes no flag from production's browsers or flagd providers", async () => {
+  const { call } = await createMesh(init, 'create f', 'on f -e production')
+  const flag = { key: 'f', availableTo: ['server'], variations: { big: 9 }, fallthrough: { variation: 'big' } }
+  expect((await call('POST', '/import?environment=staging', { flags: [flag] })).status).toBe(200)
+  expect((await call('GET', '/flags/f')).json).not.toHaveProperty('availableTo')
+  expect((await call('GET', '/export?format=flagd&environment=production')).json).toHaveProperty('flags.f.variants', {
+    on: true,
+    off: false,
+  })
+})

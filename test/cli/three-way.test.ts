@@ -78,3 +78,16 @@ test('a read key can compare, but cannot write flags or the base', async () => {
   expect(await merge('--dry-run')).toMatchObject({ code: 0, out: expect.stringContaining('~ flag pay') })
   expect(await merge()).toMatchObject(failure('requires the role write'))
 })
+
+test('the first apply keeps the steps and the guard of a release', async () => {
+  const { apply, run } = await createMesh(
+    'init production',
+    'create f',
+    'release f --steps 5 100 --guard error -e production --yes',
+  )
+  const before = await run('export')
+  const applyAt = (rolloutPercentage: number) =>
+    apply({ key: 'f', environments: { production: { enabled: true, rolloutPercentage } } }, '--three-way')
+  expect([(await applyAt(50)).code, (await applyAt(5)).code]).toEqual([1, 0])
+  expect(await run('export')).toEqual(before)
+})

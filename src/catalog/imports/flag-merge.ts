@@ -3,7 +3,7 @@ import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
 import { withOwnRenamed } from '../../authoring/warnings/renamed-variations.ts'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import type { InputIssue } from '../../base/errors.ts'
-import { defaultEnvironment, listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
+import { defaultEnvironment, listFlagEnvironments, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { ownSettings } from '../../evaluation/model/environment-view.ts'
 import type { FlagPropertyName } from '../../evaluation/model/flag-properties.ts'
 import { definitionProperties, pickProperties, targetingProperties } from '../../evaluation/model/flag-properties.ts'
@@ -68,6 +68,13 @@ export class FlagMerge {
     })
 
     const warnings: Warning[] = []
+    const isForPages = ({ availableTo }: FlagDefinition) => availableTo?.includes('page') ?? true
+    const isLiveElsewhere = this.#others.some((name) => canBeOn(settingsIn(stored, name)))
+    if (isLiveElsewhere && !this.#sources.has(defaultEnvironment) && isForPages(flag) !== isForPages(stored)) {
+      flag = withoutUndefined({ ...flag, availableTo: stored.availableTo })
+      const message = 'was not changed, because it also applies to other environments. Change it with flags-mesh set'
+      warnings.push({ code: 'PROPERTY_IGNORED', path: 'availableTo', message })
+    }
     // `default` comes first, because the others inherit from it.
     for (const name of new Set([defaultEnvironment, ...this.#sources.keys()])) {
       const source = this.#sources.get(name)

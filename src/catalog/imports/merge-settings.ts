@@ -2,8 +2,9 @@ import { withoutProgress } from '../../authoring/edits/learned-weights.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
+import { isObject } from '../../base/is-object.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { withNamedAlgorithms } from '../model/named-algorithms.ts'
@@ -58,7 +59,7 @@ export function findClusterChanges(stored: Definition, base: Base, hasher: Hashe
   return new Set([...values.keys(), ...base.keys()].filter(hasChanged))
 }
 
-/** Decides each setting. Without an earlier base, the file gets everything that it sets. */
+/** Decides each setting. Without an earlier base, the file gets what it sets, as long as that removes nothing. */
 export function mergeSettings(
   { definition, stored }: { readonly definition: Definition; readonly stored: Definition },
   { before, after }: { readonly before: Base | undefined; readonly after: Base },
@@ -76,9 +77,21 @@ export function mergeSettings(
     if (!hasFileChanged(path, before ?? new Map(), after)) {
       if (clusterChanges.has(path)) drift.push(divergence)
     } else if (before && clusterChanges.has(path)) conflicts.push(divergence)
-    else changed.push(path)
+    else if (before || !dropsAutomation(divergence)) changed.push(path)
+    else if (sameJson(findRollout(divergence.file)?.weights, findRollout(divergence.cluster)?.weights))
+      drift.push(divergence)
+    else conflicts.push(divergence)
   }
   return { changed, drift, conflicts }
+}
+
+function dropsAutomation({ file, cluster }: Divergence): boolean {
+  const parts = ['schedule', 'waitingSteps', 'guards', 'bandit'] as const
+  return parts.some((name) => findRollout(cluster)?.[name] && !findRollout(file)?.[name])
+}
+
+function findRollout(setting: unknown): Rollout | undefined {
+  return isObject(setting) ? (setting.rollout as Rollout | undefined) : undefined
 }
 
 /** Returns `target` with these settings from `source`. */

@@ -4,6 +4,7 @@ import { type EffectiveSettings, settingsIn } from '../../../evaluation/model/ef
 import type { FlagDefinition, Json, Rollout, Serve, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
+import { exportedVariations } from '../../../formats/exported-variations.ts'
 import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
 import { variable } from '../../../formats/json-logic/comparison-logic.ts'
 import {
@@ -63,7 +64,7 @@ class FlagdExport {
   #copiesShares = false
 
   constructor(flag: FlagDefinition, environment: string, source: ExportSource, hasStrictIn: boolean) {
-    this.#flag = flag
+    this.#flag = { ...flag, variations: exportedVariations(flag, environment) }
     this.#settings = withoutPastSteps(settingsIn(flag, environment), source.nowMs)
     this.#dialect = this.#dialectOf(hasStrictIn)
     this.#logic = new FlagLogic(source, environment, this.#dialect)

@@ -5,6 +5,7 @@ import type { Condition, FlagDefinition, Json, Rollout, Rule, Serve } from '../.
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import type { ExportSource } from '../../../formats/export-source.ts'
+import { exportedVariations } from '../../../formats/exported-variations.ts'
 import { Inexpressible, oneAttribute } from '../../../formats/inexpressible.ts'
 import { some } from '../../../formats/json-logic/comparison-logic.ts'
 import {
@@ -30,7 +31,8 @@ export function exportGoff(
   source: ExportSource,
 ): GoffFlag | string {
   try {
-    const { variations, metadata, tags = [] } = flag
+    const { metadata, tags = [] } = flag
+    const variations = exportedVariations(flag, environment)
     const types = new Set(Object.values(variations).map((value) => (Array.isArray(value) ? 'list' : typeof value)))
     if (types.size > 1 || Object.values(variations).includes(null))
       throw new Inexpressible('its values have several types, or one is null')
@@ -38,7 +40,7 @@ export function exportGoff(
     const version = tags.find((tag) => tag.startsWith('version:'))?.slice('version:'.length)
     return {
       variations,
-      ...targetingOf(flag, settings, new FlagLogic(source, environment, dialect)),
+      ...targetingOf({ ...flag, variations }, settings, new FlagLogic(source, environment, dialect)),
       ...(version !== undefined && { version }),
       ...(metadata && { metadata }),
     }

@@ -13,7 +13,8 @@ interface Preview {
 export const previewChange = readingTool({
   name: 'preview_change',
   title: 'Preview a change',
-  description: 'Validates a change and returns its warnings and the contexts that would get another value.',
+  description:
+    'Validates a change and returns its warnings and the contexts that would get another value in one environment.',
   input: z.strictObject({ key, patch, contexts: z.array(z.looseObject({})).optional(), namespace, environment }),
   list: 'results',
   async read({ key, patch, contexts = [], ...query }, api) {
