@@ -12,6 +12,11 @@ interface Correction {
 
 const corrections: readonly Correction[] = [
   {
+    step: /(flags-mesh \["import",|POST \/import).*"features":/,
+    change: /^evaluations differ for (?!.* in default )/,
+    reason: "Another server's file erased the settings of the environments that it did not name.",
+  },
+  {
     step: /flags-mesh \["user",/,
     change: /^output: body\.places had|^status was 0 and is 1 .*is not completely removed/s,
     reason: 'The search for a user omitted proposals, and a removal succeeded although places still named the user.',
