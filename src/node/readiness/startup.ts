@@ -72,18 +72,22 @@ export class Startup {
   #agreedSinceMs: number | undefined
   #url = ''
   #isUnconfirmed = false
+  #awaitsLateSeed = false
 
   constructor(deps: StartupDeps) {
     this.#deps = deps
   }
 
   isStarting(): boolean {
-    return !this.#ready || this.#lacksFlags()
+    return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags()
   }
 
   /** True if the node found no flags anywhere, but a silent seed may have them. It does not know that the mesh is new. */
   isUnconfirmed(): boolean {
-    this.#isUnconfirmed &&= this.#deps.hasSilentSeed()
+    if (this.#isUnconfirmed && !this.#deps.hasSilentSeed()) {
+      this.#isUnconfirmed = false
+      this.#awaitsLateSeed = !this.#hasData
+    }
     return this.#isUnconfirmed
   }
 
@@ -123,6 +127,7 @@ export class Startup {
     // A session between two empty nodes proves nothing: others may have flags.
     if (event.type === 'synced' && !this.#deps.isEmpty()) this.#isSynced = true
     const isFirstWrite = event.type === 'written' && this.#isUnconfirmed
+    this.#hasData ||= isFirstWrite
     if (this.#isSynced || isFirstWrite) this.#becomeWhenActive()
   }
 
@@ -149,6 +154,7 @@ export class Startup {
   }
 
   #isReadyWithoutData(): boolean {
+    if (this.#isJoiningLateSeed()) return false
     const { memberCount, peerRoots, root, url, awaitsNetwork, awaitsSeeds, hasSilentSeed, isEmpty, newMesh, logger } =
       this.#deps
     const { nowMs } = this.#clock
@@ -169,6 +175,17 @@ export class Startup {
     if (waitedMs <= seedTimeoutMs) return false
     logger.warn({ waitedMs }, 'no peer found, ready without flags')
     return true
+  }
+
+  /** A silent seed has answered, and this node does not serve its flags yet. Agreeing with empty peers proves nothing. */
+  #isJoiningLateSeed(): boolean {
+    if (this.isUnconfirmed() || !this.#awaitsLateSeed) return false
+    const { peerRoots, root, activation, joining, hasSilentSeed } = this.#deps
+    const hasAll = this.#isSynced ? joining() === null : peerRoots().every((one) => one === root())
+    if (!hasAll || activation()) return true
+    this.#awaitsLateSeed = false
+    this.#isUnconfirmed = !this.#isSynced && hasSilentSeed()
+    return false
   }
 
   /** On a busy machine, discovery can take longer than `discoveryGraceMs`. Then only the peers have flags. */

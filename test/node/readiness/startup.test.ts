@@ -178,3 +178,23 @@ test('the first node of a mesh is not ready again if it then finds peers that ha
   isEmpty = false
   expect(startup.reason()).toBeNull()
 })
+
+test.each([2_000, 70_000])('an empty node whose seed answers after %i ms waits for all of its flags', (silentMs) => {
+  const world = { roots: ['ours'], isEmpty: true }
+  const startup = new Startup({
+    ...empty,
+    memberCount: () => 1,
+    peerRoots: () => world.roots,
+    hasSilentSeed: () => world.roots.length < 2,
+    isEmpty: () => world.isEmpty,
+  })
+  startup.whenReady(() => undefined)
+  vi.advanceTimersByTime(silentMs)
+  const changes = [{ roots: ['ours', ''] }, { roots: ['ours', 'theirs'], isEmpty: false }, { roots: ['ours', 'ours'] }]
+  const states = changes.map((change) => {
+    Object.assign(world, change)
+    vi.advanceTimersByTime(500)
+    return startup.isStarting()
+  })
+  expect(states).toEqual([true, true, false])
+})
