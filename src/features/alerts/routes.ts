@@ -52,7 +52,7 @@ export function alertRoute(
         },
       },
       schema: { params: z.object({ secret: z.string() }) },
-      async handler(request) {
+      async handler(request, reply) {
         const nowMs = nodeTime.wallMs()
         const key = keyOf(request)
         if (!key) throw new FlagsError('NOT_FOUND', 'This URL for alerts is unknown, expired or revoked.')
@@ -63,7 +63,7 @@ export function alertRoute(
           logger.warn({ key: key.id, confirmUrl }, 'open the URL to receive the alerts of Amazon SNS')
         if (calm !== undefined) return { changed: false, because: `the message reports the state "${calm}"` }
         noteFeature(request, 'stops')
-        return applyAlert(catalog, {
+        const result = await applyAlert(catalog, {
           key,
           title,
           from: request.ip,
@@ -71,6 +71,8 @@ export function alertRoute(
           ack: noteWrite(request),
           nowMs,
         })
+        await reply.checkSwitchOffIsServed()
+        return result
       },
     })
   })

@@ -9,6 +9,11 @@ export function noteStored(request: FastifyRequest): void {
   requestsWithEffect.add(request)
 }
 
+/** For a request whose effect is the same if another node repeats it. */
+export function allowRetry(request: FastifyRequest): void {
+  requestsWithEffect.delete(request)
+}
+
 /** Callers retry every 503 except WRITE_UNCONFIRMED, so a request that has stored anything must not get another one. */
 export function unconfirmedIfStored(error: FlagsError, request: FastifyRequest): FlagsError {
   if (error.status !== 503 || !requestsWithEffect.has(request)) return error

@@ -7,14 +7,14 @@ import type { WriteWork } from '../../catalog/writes/write-queue.ts'
 import { actorOf, requireRole } from '../access/guard.ts'
 import { addWarning } from '../add-warning.ts'
 import { noteFeature } from '../earlier-members.ts'
-import { checkAdmission } from '../reject-while-behind.ts'
+import { checkAdmission, mustUseOtherNode } from '../reject-while-behind.ts'
 import type { WriteQuery } from '../schemas.ts'
 import { versionIn } from '../server/etag.ts'
-import { noteStored } from '../server/safe-retries.ts'
+import { allowRetry, noteStored } from '../server/safe-retries.ts'
 import type { AppDeps } from '../shared-deps.ts'
 import type { App } from '../types.ts'
 import { noteChanges } from './changed-environments.ts'
-import { noteWrite } from './replication-warnings.ts'
+import { hasMissedPeers, noteWrite } from './replication-warnings.ts'
 
 /** What a route reads from its body instead of the query. */
 interface BodyDetails extends Pick<WriteRequest, 'reason' | 'environment'> {
@@ -29,6 +29,11 @@ declare module 'fastify' {
   interface FastifyReply {
     /** Runs `catalog.write` for the caller. Read everything that the write depends on inside `work`. */
     runWrite<Result>(work: WriteWork<Result>, details?: BodyDetails): Promise<Result>
+    /**
+     * A switch-off takes no turn, so it finds a partition only after it is stored. If this node then leaves the load
+     * balancer, applications would never see it. Throws NOT_READY in that case, so that another node gets it too.
+     */
+    checkSwitchOffIsServed(): Promise<void>
   }
 }
 
@@ -54,20 +59,33 @@ export function queueWrites(app: App, deps: Pick<AppDeps, 'catalog' | 'node' | '
     route.preHandler = [...[route.preHandler ?? []].flat(), arrive]
   })
 
-  app.decorateReply('runWrite', function runWrite<
+  app.decorateReply('checkSwitchOffIsServed', async function checkSwitchOffIsServed(this: FastifyReply) {
+    if (!hasMissedPeers(this.request)) return
+    await node.checkPartition()
+    if (!node.isolated() || !mustUseOtherNode(this.request, deps)) return
+    allowRetry(this.request)
+    checkAdmission(this.request, deps)
+  })
+
+  app.decorateReply('runWrite', async function runWrite<
     Result,
   >(this: FastifyReply, work: WriteWork<Result>, details: BodyDetails = {}) {
     const { request } = this
-    return catalog.write({ ...describeWrite(this, details), arrival: arrivals.get(request.raw) }, async (options) => {
-      if (options.slot.fence?.isUnanimous === false) await node.checkPartition()
-      // While the write was waiting, the node can have degraded, or the key can have lost its rights.
-      checkAdmission(request, deps)
-      request.checkAccessAgain?.()
-      const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
-      const result = await work({ ...options, view: request.view, approval })
-      noteChanges(request, options.slot.changes)
-      return result
-    })
+    const written = await catalog.write(
+      { ...describeWrite(this, details), arrival: arrivals.get(request.raw) },
+      async (options) => {
+        if (options.slot.fence?.isUnanimous === false) await node.checkPartition()
+        // While the write was waiting, the node can have degraded, or the key can have lost its rights.
+        checkAdmission(request, deps)
+        request.checkAccessAgain?.()
+        const approval = approvalOf(request, (request.query as Query).emergency, options.reason)
+        const result = await work({ ...options, view: request.view, approval })
+        noteChanges(request, options.slot.changes)
+        return result
+      },
+    )
+    if (details.kind === 'switch-off') await this.checkSwitchOffIsServed()
+    return written
   })
 }
 

@@ -30,6 +30,10 @@ export function noteWrite(request: FastifyRequest): Pick<AckRequest, 'onTimeout'
   }
 }
 
+export function hasMissedPeers(request: FastifyRequest): boolean {
+  return writes.get(request)?.lacking !== undefined
+}
+
 /**
  * Warns after a write that known nodes may not have, because their programs still receive the former state. Covers all
  * routes that are registered later.

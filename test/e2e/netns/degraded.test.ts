@@ -40,3 +40,15 @@ test('an empty node with silent seeds refuses applications, but accepts a direct
   expect((await send(url, 'POST', '/keys', { name: 'first', role: 'read' })).status).toBe(201)
   expect([await statusOf('/ruleset'), await statusOf('/ruleset', 'a-key-of-the-real-cluster')]).toEqual([200, 503])
 })
+
+test('switch-offs at the start of a partition reach the nodes that keep serving', async () => {
+  await using service = new Service()
+  await service.start('nginx')
+  // With round robin, the isolated node gets one of them.
+  const paths = ['/flags/a', '/flags/b', '/flags/c']
+  for (const path of paths) await send(service.url, 'PUT', path, { enabled: true })
+  service.network.partition([service.host(0), service.host(1)], [service.host(2)])
+  const responses = await Promise.all(paths.map((path) => send(service.url, 'PATCH', path, { enabled: false })))
+  expect(responses.map(({ status }) => status)).toEqual([200, 200, 200])
+  for (const path of paths) expect((await send(service.node(0).url, 'GET', path)).body.enabled).toBe(false)
+})
