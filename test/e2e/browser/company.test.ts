@@ -23,7 +23,11 @@ test('the first visit declares the environments, and the person on call finds th
   await page.keyboard.type('express')
   await page.getByRole('option', { name: /express-pay.*billing/ }).click()
   await page.getByRole('heading', { name: 'express-pay' }).waitFor()
-  await page.getByLabel('Environment', { exact: true }).selectOption('default')
+  const picker = page.getByLabel('Environment', { exact: true })
+  expect(await picker.locator('option').allTextContents()).not.toContain('default')
+  await mesh.call(0, 'PUT', '/environments/pr-1?namespace=billing&inherit=true')
+  await page.reload()
+  await picker.selectOption('default')
   await page.getByRole('switch').click()
   await expect.poll(() => mesh.call(0, 'GET', '/flags/express-pay?namespace=billing')).toMatchObject({ enabled: true })
 
