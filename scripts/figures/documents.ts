@@ -1,6 +1,7 @@
 import { artifactsTable } from './artifacts.ts'
 import { clientSizesTable } from './client-sizes.ts'
 import { clientCostsTable, clientTimesTable, inProcessTable } from './clients.ts'
+import { degradedTable } from './degraded.ts'
 import { faultsTable } from './faults.ts'
 import { growthTables, sizingTable } from './growth.ts'
 import { languagesTable } from './languages.ts'
@@ -39,6 +40,7 @@ export const documents: readonly { readonly path: string; readonly name: string;
   { path: 'docs/reference/performance.md', name: 'regions', text: regionsTable },
   { path: 'docs/reference/performance.md', name: 'client sizes', text: clientSizesTable },
   { path: 'docs/reference/performance.md', name: 'faults', text: faultsTable },
+  { path: 'docs/reference/performance.md', name: 'degraded', text: degradedTable },
   { path: 'docs/reference/performance.md', name: 'languages', text: languagesTable },
   { path: 'docs/reference/other-sdks.md', name: 'tested clients', text: testedClientsTable },
   { path: 'docs/guides/raspberry-pi.md', name: 'wear', text: wearTable },
