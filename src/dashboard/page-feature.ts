@@ -65,6 +65,8 @@ export interface PanelProps {
   readonly targeting: FlagProps
   /** At the end of the line about a stopped rollout. */
   readonly stop: FlagProps & { readonly environment: string }
+  /** Below the results on the Experiment tab. */
+  readonly experiment: FlagProps
   /** Above the tabs of a flag. */
   readonly 'flag header': FlagProps
   /** Below the schedule of a running rollout. */

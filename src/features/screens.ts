@@ -1,6 +1,7 @@
 import type { PageFeature } from '../dashboard/page-feature.ts'
 import { approvalsPage } from './approvals/page/index.ts'
 import { experimentsPage } from './experiments/page/index.ts'
+import { releasesPage } from './releases/page/index.ts'
 import { signInPage } from './sign-in/page/index.ts'
 import { usagePage } from './usage/page/index.ts'
 import { webhooksPage } from './webhooks/page/index.ts'
@@ -10,6 +11,7 @@ export const pageFeatures: readonly PageFeature[] = [
   approvalsPage,
   usagePage,
   experimentsPage,
+  releasesPage,
   signInPage,
   webhooksPage,
 ]

@@ -10,6 +10,7 @@ import { goff } from './goff/index.ts'
 import { keyPatterns } from './key-patterns/index.ts'
 import { launchDarkly } from './launchdarkly/index.ts'
 import { mcp } from './mcp/index.ts'
+import { releasesFeature } from './releases/index.ts'
 import { signInFeature } from './sign-in/index.ts'
 import { unleash } from './unleash/index.ts'
 import { usageFeature } from './usage/index.ts'
@@ -22,6 +23,7 @@ export function createFeatures(node: NodeServices) {
   const approvals = approvalsFeature(node, signIn.grants)
   const usage = usageFeature(node)
   const outcomes = experiments(node, usage.counts)
+  const releases = releasesFeature(node, outcomes)
   return {
     signIn,
     approvals,
@@ -30,10 +32,11 @@ export function createFeatures(node: NodeServices) {
     defaultAlgorithms: defaultAlgorithms(node),
     usage,
     experiments: outcomes,
+    releases,
     webhooks: webhooks(node, {
       expiredProposals: approvals.proposals.expired,
       staleFlags: usage.staleFlags,
-      waitingReleases: (nowMs) => outcomes.releases.list(nowMs),
+      waitingReleases: (nowMs) => releases.waiting.list(nowMs),
     }),
     alerts: alerts(node),
     userRemoval: userRemoval(async (view) =>

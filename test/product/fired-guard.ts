@@ -4,7 +4,7 @@ import { flagReferences } from '../../src/evaluation/model/references.ts'
 import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Outcome } from '../support/generators/driver.ts'
 import type { Effect, Request } from '../support/generators/steps.ts'
-import { experimentsOf } from '../support/in-memory/features.ts'
+import { releasesOf } from '../support/in-memory/features.ts'
 import { placeOf, type Served, type State } from './state.ts'
 import type { Transition } from './transition.ts'
 import type { World } from './world.ts'
@@ -55,7 +55,7 @@ export function firedGuard(world: World, pick: Transition['pick']) {
   async function run(): Promise<Outcome> {
     for (const context of users) await world.send('POST /evaluate', { query: scope, body: { flagKey: key, context } })
     const outcome = await world.send('POST /track', { query: scope, body: { events } })
-    await experimentsOf(world.bed.catalog).look()
+    await releasesOf(world.bed.catalog).look()
     return { ...outcome, isDone: outcome.status === 202 }
   }
 

@@ -10,7 +10,8 @@ import { pausePatch } from '../../src/evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Experiments } from '../../src/features/experiments/index.ts'
 import { experiments } from '../../src/features/experiments/index.ts'
-import { percentageOf } from '../../src/features/experiments/model/release/release-pace.ts'
+import { releasesFeature } from '../../src/features/releases/index.ts'
+import { percentageOf } from '../../src/features/releases/model/release-pace.ts'
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { NodeServices } from '../../src/node/feature.ts'
@@ -44,7 +45,7 @@ class Releases {
   readonly counters = { steps: 0, interventions: 0 }
   readonly #simulation: Simulation
   readonly #catalogs: SimCatalogs
-  readonly #features = new Map<SimNode, Experiments>()
+  readonly #features = new Map<SimNode, Pick<Experiments, 'observer'> & { look(): Promise<void> }>()
   /** The counters of all nodes, and the listeners of each. */
   readonly #counts = new Map<string, RegisterRecord>()
   readonly #listeners = new Map<SimNode, ((register: RegisterRecord) => void)[]>()
@@ -173,7 +174,8 @@ class Releases {
       outOfReach: () => this.#simulation.nodes.length - 1 - rules.peers().length,
       rules,
     }
-    this.#features.set(node, experiments(services as unknown as NodeServices, {} as Usage))
+    const measured = experiments(services as unknown as NodeServices, {} as Usage)
+    this.#features.set(node, { ...measured, ...releasesFeature(services as unknown as NodeServices, measured) })
     for (const register of this.#counts.values()) for (const listener of listeners) listener(register)
   }
 

@@ -1,9 +1,5 @@
 import { expect, test } from 'vitest'
-import {
-  describeRates,
-  guardState,
-  unreportedEventText,
-} from '../../../src/features/experiments/model/guard-findings.ts'
+import { describeRates, guardState, unreportedEventText } from '../../../src/features/releases/model/guard-findings.ts'
 
 const finding = {
   event: 'error',

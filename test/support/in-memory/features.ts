@@ -3,7 +3,7 @@ import { nodeTime } from '../../../src/base/node-time.ts'
 import type { Catalog } from '../../../src/catalog/ports.ts'
 import { readConfig } from '../../../src/config/config.ts'
 import { KeyUses } from '../../../src/counters/key-uses.ts'
-import type { Experiments } from '../../../src/features/experiments/index.ts'
+import type { Releases } from '../../../src/features/releases/index.ts'
 import { createFeatures } from '../../../src/features/server.ts'
 import type { HttpSettings } from '../../../src/http/transport/limits.ts'
 import type { Feature, NodeServices } from '../../../src/node/feature.ts'
@@ -13,10 +13,10 @@ import { createMemoryUsage } from './usage.ts'
 
 const defaults = readConfig([], {})
 
-const experiments = new WeakMap<object, Experiments>()
+const releases = new WeakMap<object, Releases>()
 
 /** The features of a testbed have no timers, so tests call `look`. */
-export const experimentsOf = (catalog: object) => experiments.get(catalog) as Experiments
+export const releasesOf = (catalog: object) => releases.get(catalog) as Releases
 
 /** Creates the features of a node without a mesh, and the services that its API shares with them. */
 export function createMemoryFeatures(
@@ -45,7 +45,7 @@ export function createMemoryFeatures(
     rules: { peers: () => [], root: catalog.root },
     onEvent: () => undefined,
   })
-  experiments.set(catalog, all.experiments)
+  releases.set(catalog, all.releases)
   rememberApprovals(catalog, { ...all.signIn, ...all.approvals })
   // Tests create webhooks with any URL, so these must send nothing.
   all.webhooks.stop?.()

@@ -6,13 +6,13 @@ import { count, now } from '../../../dashboard/components/format.ts'
 import { ErrorMessage } from '../../../dashboard/components/states.tsx'
 import { Ago } from '../../../dashboard/components/time.tsx'
 import { Variation } from '../../../dashboard/flags/variation.tsx'
+import { Panels } from '../../../dashboard/frame/panels.tsx'
 import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
 import { DifferenceBar } from './difference-bar.tsx'
 import { ExperimentForm } from './experiment-form.tsx'
-import { Guards } from './guards.tsx'
 import {
   certainty,
   differenceText,
@@ -56,7 +56,7 @@ export function Experiment({ flag, isPart }: { readonly flag: Flag; readonly isP
         <ExperimentForm flag={flag} onEdit={() => setEditing(true)} onClose={() => setEditing(false)} />
       )}
       {body && !hasNone && <Findings flag={flag} report={body} onEdit={isPart ? undefined : () => setEditing(true)} />}
-      <Guards flag={flag} canAdd />
+      <Panels place="experiment" flag={flag} />
     </div>
   )
 }

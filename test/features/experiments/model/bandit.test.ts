@@ -2,13 +2,13 @@ import { pino } from 'pino'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { seededRandom, unit } from '../../../../src/base/random.ts'
 import { rolloutIn } from '../../../../src/evaluation/model/served.ts'
-import { type GuardDeps, guardRollouts } from '../../../../src/features/experiments/guards.ts'
-import { BanditUpdater } from '../../../../src/features/experiments/model/bandit-updater.ts'
 import { firstServed } from '../../../../src/features/experiments/model/compare.ts'
 import { ComparisonSample } from '../../../../src/features/experiments/model/comparison-sample.ts'
 import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
 import { pooled } from '../../../../src/features/experiments/model/stratum.ts'
 import { keyOf } from '../../../../src/features/experiments/model/subject-hash.ts'
+import { type AutomationDeps, automateRollouts } from '../../../../src/features/releases/automation.ts'
+import { BanditUpdater } from '../../../../src/features/releases/model/bandit-updater.ts'
 import { createTestbed } from '../../../http/testbed.ts'
 import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
 
@@ -117,7 +117,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     ['c', { n: 1_000, x: 500 }],
   ])
   const inForce = () => new ComparisonsInForce(catalog.ruleset, sha256).at('root', Date.now())
-  await guardRollouts({
+  await automateRollouts({
     catalog,
     outcomes: { tracker: { bandit: () => arms }, publish() {}, inForce },
     releases: { judge: () => [] },
@@ -125,7 +125,7 @@ test('the bandits of two environments both learn, even after an unrelated change
     outOfReach: () => 0,
     now: () => ({ wallMs: Date.now() }),
     logger: pino({ enabled: false }),
-  } as unknown as GuardDeps).look()
+  } as unknown as AutomationDeps).look()
   const bestIn = (name: string) => rolloutIn(catalog.flags.get('default', 'headline')!, name)?.weights[2]?.weight
   await expect.poll(() => ['default', 'production'].map(bestIn)).toEqual([9_000, 9_000])
 })

@@ -1,12 +1,12 @@
-import type { Warning } from '../../../../authoring/warnings/warning.ts'
-import { defaultEnvironment } from '../../../../evaluation/model/effective-settings.ts'
-import { renamedTo } from '../../../../evaluation/model/former-key.ts'
-import type { Flag, FlagDefinition } from '../../../../evaluation/model/model.ts'
-import { pendingSteps } from '../../../../evaluation/model/pending-steps.ts'
-import { rolloutIn, runningIn } from '../../../../evaluation/model/served.ts'
-import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
-import { joinPath } from '../../../../evaluation/model/values/well-formed.ts'
-import { mayCompare } from '../comparisons-in-force.ts'
+import type { Warning } from '../../../authoring/warnings/warning.ts'
+import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import type { Flag, FlagDefinition } from '../../../evaluation/model/model.ts'
+import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, runningIn } from '../../../evaluation/model/served.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import { joinPath } from '../../../evaluation/model/values/well-formed.ts'
+import { mayCompare } from '../../experiments/model/comparisons-in-force.ts'
 
 /** Warns of each environment in which a change takes the steps or the guards from a running release. */
 export function endedWarnings(before: FlagDefinition, after: FlagDefinition, nowMs: number): readonly Warning[] {

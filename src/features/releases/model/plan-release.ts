@@ -1,10 +1,10 @@
-import { withSettingsIn } from '../../../../authoring/edits/with-settings.ts'
-import { patchIn, settingsIn } from '../../../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Guard, Rollout, Weight } from '../../../../evaluation/model/model.ts'
-import { bucketsCount } from '../../../../evaluation/model/names.ts'
-import { rolloutIn, servedIn, weightsOf } from '../../../../evaluation/model/served.ts'
-import { mainVariation, toBasisPoints } from '../../../../evaluation/model/values/percentage.ts'
-import { defaultControl } from '../default-control.ts'
+import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, Guard, Rollout, Weight } from '../../../evaluation/model/model.ts'
+import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { rolloutIn, servedIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { mainVariation, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
+import { defaultControl } from '../../experiments/model/default-control.ts'
 import { areGrowing, formerPace, type LoggedFlag, type Pace, percentageOf, usualPace } from './release-pace.ts'
 
 /** The settings of a guard. It compares with the variation of the other users by default. */

@@ -1,9 +1,9 @@
-import type { TimeText } from '../../../../authoring/description/definition-text.ts'
-import { scheduleLines } from '../../../../authoring/description/schedule-lines.ts'
-import type { FlagDefinition } from '../../../../evaluation/model/model.ts'
-import { bucketsCount } from '../../../../evaluation/model/names.ts'
-import { pendingSteps } from '../../../../evaluation/model/pending-steps.ts'
-import { rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import type { TimeText } from '../../../authoring/description/definition-text.ts'
+import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
+import type { FlagDefinition } from '../../../evaluation/model/model.ts'
+import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 
 /** Describes the plan of a release, and says if no guard can stop it. */
 export function planLines(flag: FlagDefinition, environment: string, nowMs: number, time: TimeText) {

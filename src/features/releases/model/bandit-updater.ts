@@ -5,11 +5,11 @@ import { patchIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Bandit, Weight } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
-import type { Compared } from './comparisons-in-force.ts'
+import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
+import type { Outcomes } from '../../experiments/model/statistics/difference.ts'
+import { thompsonWeights } from '../../experiments/model/statistics/thompson.ts'
 import type { FlagChange } from './guard-stop.ts'
-import type { OutcomeTracker } from './outcome-tracker.ts'
-import type { Outcomes } from './statistics/difference.ts'
-import { thompsonWeights } from './statistics/thompson.ts'
 
 /** Milliseconds after the end of a slice during which nodes still exchange its results. */
 const graceMs = 120_000

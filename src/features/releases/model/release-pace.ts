@@ -1,6 +1,6 @@
-import type { FlagDefinition, Rollout, Weight } from '../../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../../evaluation/model/served.ts'
-import { toPercent } from '../../../../evaluation/model/values/percentage.ts'
+import type { FlagDefinition, Rollout, Weight } from '../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { toPercent } from '../../../evaluation/model/values/percentage.ts'
 
 /** The percentages of a release, and the time between them. */
 export interface Pace {

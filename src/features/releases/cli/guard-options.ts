@@ -7,7 +7,7 @@ import { defaultEnvironment } from '../../../evaluation/model/effective-settings
 import type { Guard } from '../../../evaluation/model/model.ts'
 import { parsePercentage, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
 import { unreportedEventText } from '../model/guard-findings.ts'
-import type { GuardRequest } from '../model/release/plan-release.ts'
+import type { GuardRequest } from '../model/plan-release.ts'
 import type { EventsResponse } from '../schemas.ts'
 
 export interface GuardOptions {

@@ -6,7 +6,7 @@ import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { sessionsOf, signIn, signInMeshKeyring } from '../../http/signed-in.ts'
 import { heavy } from '../../support/heavy.ts'
-import { experimentsOf } from '../../support/in-memory/features.ts'
+import { releasesOf } from '../../support/in-memory/features.ts'
 
 afterEach(() => void vi.useRealTimers())
 
@@ -41,7 +41,7 @@ async function company(first = 'init staging production') {
     /** Returns what users get after the node has checked its releases at a later time. */
     async after(minutes: number, environment = 'production') {
       vi.setSystemTime(Date.now() + minutes * 60_000)
-      await experimentsOf(catalog).look()
+      await releasesOf(catalog).look()
       // This write ends after those of the check.
       await run(`set pay description=${users++}`)
       const flag = catalog.flags.get('default', catalog.currentKey('default', 'pay'))
@@ -59,7 +59,7 @@ test('a step needs its interval and its own users, and says what it waits for', 
   await visit(9)
   expect(await after(600)).toBe('On for 50%')
   expect((await run('rollouts')).out).toContain('100% waits for users (9 of 10)')
-  const news = () => waitingNews(experimentsOf(catalog).releases.list(Date.now()), Date.now())
+  const news = () => waitingNews(releasesOf(catalog).waiting.list(Date.now()), Date.now())
   const [{ id = '', body = '' } = {}] = news()
   expect(bodyFor('slack', body, null)).toContain('In production, the release of pay waits for:\\n• users (9 of 10)')
   await visit(1)

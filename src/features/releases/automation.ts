@@ -13,12 +13,12 @@ import type { WriteSlot } from '../../catalog/writes/write-slot.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Collection } from '../../replica/ports.ts'
+import type { Compared } from '../experiments/model/comparisons-in-force.ts'
+import type { KeptOutcomes } from '../experiments/outcomes.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
-import type { Compared } from './model/comparisons-in-force.ts'
 import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
-import type { WaitingReleases } from './model/release/waiting-releases.ts'
-import type { KeptOutcomes } from './outcomes.ts'
+import type { WaitingReleases } from './model/waiting-releases.ts'
 
 const lookEveryMs = 3_000
 /** Pause between checks, as a multiple of the duration of the last one. Limits guards to a twentieth of a core. */
@@ -28,7 +28,7 @@ const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND
 
 const releaseActor = 'release'
 
-export interface GuardDeps {
+export interface AutomationDeps {
   readonly catalog: Pick<Catalog, 'flags' | 'ruleset' | 'write'>
   readonly outcomes: KeptOutcomes
   readonly releases: WaitingReleases
@@ -43,7 +43,7 @@ export interface GuardDeps {
 }
 
 /** Checks the guards, bandits and waiting steps of rollouts continuously and applies their changes. */
-export function guardRollouts(deps: GuardDeps) {
+export function automateRollouts(deps: AutomationDeps) {
   const { outcomes, releases, rank, now, logger } = deps
   const checker = new GuardChecker(outcomes.tracker)
   const bandits = new BanditUpdater(outcomes.tracker, deps.catalog.ruleset)
@@ -93,7 +93,7 @@ export function guardRollouts(deps: GuardDeps) {
  * Writes an automatic change. If another node or a user changed the flag meanwhile, the result no longer
  * applies to this version. If this node cannot store the change, the next node makes it.
  */
-async function writeChange(change: FlagChange, by: string, deps: GuardDeps): Promise<void> {
+async function writeChange(change: FlagChange, by: string, deps: AutomationDeps): Promise<void> {
   const { namespace, key, version, basis, patch, reason, stop } = change
   const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }
@@ -126,7 +126,7 @@ async function writeChange(change: FlagChange, by: string, deps: GuardDeps): Pro
 }
 
 /** True if this node knows all changes and the time. The grants of a turn have just updated its view of the peers. */
-function knowsMesh({ rules, releases }: GuardDeps, { fence }: WriteSlot): boolean {
+function knowsMesh({ rules, releases }: AutomationDeps, { fence }: WriteSlot): boolean {
   const hasAllFlags = rules.peers().every(({ root }) => root === rules.root())
   return fence?.isUnanimous === true && hasAllFlags && releases.meshObstacles().length === 0
 }

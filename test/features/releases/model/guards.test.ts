@@ -7,7 +7,7 @@ import { parseFlag } from '../../../../src/evaluation/compile/check/parse.ts'
 import type { Guard } from '../../../../src/evaluation/model/model.ts'
 import { splitFlag } from '../../../../src/evaluation/ruleset/registers.ts'
 import { ComparisonsInForce } from '../../../../src/features/experiments/model/comparisons-in-force.ts'
-import { GuardChecker } from '../../../../src/features/experiments/model/guard-checker.ts'
+import { GuardChecker } from '../../../../src/features/releases/model/guard-checker.ts'
 import { meshOf, sha256, startMs } from '../../../support/outcome-mesh.ts'
 
 const weights = (on: number) => [

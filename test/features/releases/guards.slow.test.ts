@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type ErrorCode, FlagsError } from '../../../src/base/errors.ts'
 import type { CatalogCore } from '../../../src/catalog/catalog.ts'
-import { type GuardDeps, guardRollouts } from '../../../src/features/experiments/guards.ts'
+import { type AutomationDeps, automateRollouts } from '../../../src/features/releases/automation.ts'
 import { createMemoryCatalog } from '../../support/in-memory/catalog.ts'
 import { writeAs } from '../../support/write-as.ts'
 
@@ -11,7 +11,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
   const report = { event: 'error', against: 'off', variation: 'on', served: outcomes, control: outcomes }
   const fired = { ...report, evidence: 100, needed: 20, fires: true, ...{ ['then' as string]: 'off' } }
   const logger = { warn: vi.fn(), info: vi.fn(), error: vi.fn() }
-  const guards = guardRollouts({
+  const guards = automateRollouts({
     catalog,
     outcomes: {
       tracker: { guards: () => [fired] },
@@ -29,7 +29,7 @@ function startFired(catalog: Pick<CatalogCore, 'flags'>, flag: object) {
     now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }),
     nodeName: 'a',
     logger,
-  } as unknown as GuardDeps)
+  } as unknown as AutomationDeps)
   onTestFinished(() => guards.stop())
   guards.start()
   return logger

@@ -12,10 +12,10 @@ import type { PendingStep } from '../../../evaluation/model/pending-steps.ts'
 import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, runningIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { ListedStop } from '../../../schemas/stops.ts'
+import { describeWarnings } from '../../experiments/cli/describe-warnings.ts'
 import { findingName, guardState } from '../model/guard-findings.ts'
-import { waitingText } from '../model/release/release-text.ts'
+import { waitingText } from '../model/release-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
-import { describeWarnings } from './describe-warnings.ts'
 
 /** A release in one environment, as `--json` prints it. */
 interface ListedRollout extends Partial<GuardedRollout> {

@@ -4,8 +4,8 @@ import type { Flag, Rollout } from '../../../evaluation/model/model.ts'
 import { pausePatch, pendingSteps } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
 import type { StopAction } from '../../../evaluation/model/stop.ts'
+import type { GuardReport } from '../../experiments/model/guard-report.ts'
 import { describeRates } from './guard-findings.ts'
-import type { GuardReport } from './guard-report.ts'
 
 /** A change to a flag by a guard, a bandit or a release. */
 export interface FlagChange {

@@ -17,12 +17,13 @@ import { showWritten } from '../../../dashboard/state/undo.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import { patchFlag } from '../../../dashboard/state/writes.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
+import { experimentTexts } from '../../experiments/page/texts.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import { describeRates } from '../model/guard-findings.ts'
-import { guardControl, guardsPatch, withGuards } from '../model/release/plan-release.ts'
+import { guardControl, guardsPatch, withGuards } from '../model/plan-release.ts'
 import type { GuardsResponse } from '../schemas.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
-import { experimentTexts, guardTexts as t } from './texts.ts'
+import { guardTexts as t } from './texts.ts'
 import { badgeOf } from './use-guards.ts'
 
 /** Opens the dialog for a new guard. Shown if the flag has a percentage in the selected environment. */
@@ -78,8 +79,12 @@ export function ExistingGuards({ flag }: FlagProps) {
   return rolloutIn(flag, environment.value)?.guards?.length ? <Guards flag={flag} /> : null
 }
 
+export function ExperimentGuards({ flag }: FlagProps) {
+  return <Guards flag={flag} canAdd />
+}
+
 /** Shows the guards of the rollout, and what they have seen. Users can remove them, and with `canAdd` add one. */
-export function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
+function Guards({ flag, canAdd }: FlagProps & { readonly canAdd?: boolean }) {
   const name = environment.value
   const rollout = rolloutIn(flag, name)
   const { body, problem } = useResponse<GuardsResponse>(

@@ -5,10 +5,10 @@ import { namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import type { Guard } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
+import { EventField } from '../../experiments/page/events.tsx'
 import { unreportedEventText } from '../model/guard-findings.ts'
-import type { GuardRequest } from '../model/release/plan-release.ts'
+import type { GuardRequest } from '../model/plan-release.ts'
 import type { EventsResponse } from '../schemas.ts'
-import { EventField } from './events.tsx'
 import { guardTexts as t } from './texts.ts'
 
 // A constant, because the linter rejects object literals with a property `then`.

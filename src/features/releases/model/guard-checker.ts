@@ -1,8 +1,8 @@
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import type { Compared } from './comparisons-in-force.ts'
-import type { GuardReport } from './guard-report.ts'
+import type { Compared } from '../../experiments/model/comparisons-in-force.ts'
+import type { GuardReport } from '../../experiments/model/guard-report.ts'
+import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import { type FlagChange, stopFor } from './guard-stop.ts'
-import type { OutcomeTracker } from './outcome-tracker.ts'
 
 /**
  * Milliseconds that each node waits for the nodes before it to stop the rollout. The write reaches all nodes within a

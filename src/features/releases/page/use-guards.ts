@@ -5,7 +5,7 @@ import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { useResponse } from '../../../dashboard/state/use-response.ts'
 import type { GuardFinding } from '../model/guard-findings.ts'
 import { findingName, guardState } from '../model/guard-findings.ts'
-import { waitingText } from '../model/release/release-text.ts'
+import { waitingText } from '../model/release-text.ts'
 import type { GuardedRollout } from '../schemas.ts'
 
 /** Updates with the clock of the page, and after changes of flags. */

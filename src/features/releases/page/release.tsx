@@ -29,9 +29,9 @@ import {
   ReleaseError,
   type ReleasePlan,
   type ReleaseRequest,
-} from '../model/release/plan-release.ts'
-import { paceEntries } from '../model/release/release-pace.ts'
-import { planLines } from '../model/release/release-text.ts'
+} from '../model/plan-release.ts'
+import { paceEntries } from '../model/release-pace.ts'
+import { planLines } from '../model/release-text.ts'
 import { GuardFields, usualGuard } from './guard-fields.tsx'
 import { releaseTexts as t } from './texts.ts'
 

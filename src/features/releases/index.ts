@@ -1,0 +1,30 @@
+import type { Feature, NodeServices } from '../../node/feature.ts'
+import type { Experiments } from '../experiments/index.ts'
+import { automateRollouts } from './automation.ts'
+import { addGuardMetric } from './metrics.ts'
+import { endedWarnings } from './model/ended-warnings.ts'
+import { WaitingReleases } from './model/waiting-releases.ts'
+import { allGuardsRoute, eventsRoute, guardsRoute } from './routes.ts'
+
+export interface Releases extends Feature {
+  readonly waiting: Pick<WaitingReleases, 'list'>
+  /** Checks all rollouts once. `start` repeats this. */
+  look(): Promise<void>
+}
+
+/** Acts on measured outcomes: releases take their steps, guards stop them, and bandits move weights. */
+export function releasesFeature(node: NodeServices, { outcomes, comparisons }: Experiments): Releases {
+  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset: node.catalog.ruleset })
+  const { known, ...automation } = automateRollouts({ ...node, outcomes, releases, nodeName: node.config.name })
+  return {
+    ...automation,
+    waiting: releases,
+    routes(app, services) {
+      for (const addRoute of [guardsRoute, allGuardsRoute, eventsRoute])
+        addRoute(app, { ...services, tracker: outcomes.tracker, comparisons, releases })
+    },
+    warnings: (after, view, before) =>
+      before ? endedWarnings(view.flag(before), view.flag(after), node.now().wallMs) : [],
+    metrics: (registry) => addGuardMetric(registry, known),
+  }
+}

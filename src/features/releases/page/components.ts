@@ -1,0 +1,2 @@
+export { AddGuard, ExistingGuards, ExperimentGuards } from './guards.tsx'
+export { Release, Resume } from './release.tsx'

@@ -1,0 +1,46 @@
+import { z } from 'zod'
+
+import { warnings } from '../experiments/schemas.ts'
+
+const counted = z.object({ n: z.int(), x: z.int() }).describe('n: number of subjects; x: subjects with the event')
+export const guardsResponse = () =>
+  z.object({
+    guards: z.array(
+      z.looseObject({
+        event: z.string(),
+        against: z.string(),
+        variation: z.string(),
+        served: counted,
+        control: counted,
+        affected: z.int().describe('Subjects with the event that the evidence is based on'),
+        evidence: z
+          .number()
+          .describe('The highest evidence so far that the variation is worse than allowed. 100 means odds of 100 to 1'),
+        needed: z.number().describe('The evidence that triggers the guard'),
+        enough: z.boolean().describe('True if there are enough subjects and events'),
+        fires: z.boolean(),
+      }),
+    ),
+    warnings,
+  })
+
+const guardedRollout = () =>
+  guardsResponse().extend({
+    key: z.string(),
+    waiting: z
+      .object({
+        until: z.string().describe('The end of the interval of the present step'),
+        users: z.int().describe('Users who have had the variation in the present step'),
+        lacks: z.array(z.string()).describe('What else the next step waits for'),
+      })
+      .optional()
+      .describe('Only while the rollout is on and has waiting steps'),
+  })
+export const allGuardsResponse = () => z.object({ rollouts: z.array(guardedRollout()) })
+
+export const eventsResponse = () =>
+  z.object({ events: z.array(z.string()).describe('The names that have arrived at any node, up to 500 of each') })
+
+export type GuardedRollout = z.infer<ReturnType<typeof guardedRollout>>
+export type EventsResponse = z.infer<ReturnType<typeof eventsResponse>>
+export type GuardsResponse = z.infer<ReturnType<typeof guardsResponse>>
