@@ -59,6 +59,8 @@ export interface FlagTab extends Lazy<FlagProps> {
 export interface PanelProps {
   /** Next to the kill switch of a flag, and next to a rollout without a schedule. */
   readonly 'flag actions': FlagProps
+  /** Below the default rule. While a release is running, this replaces the slider. */
+  readonly release: FlagProps
   /** Among the buttons that add settings to the targeting. */
   readonly offers: FlagProps
   /** Below the schedules on the tab Targeting. */

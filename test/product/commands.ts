@@ -12,6 +12,7 @@ import { checkEffect } from './checks/effect.ts'
 import { checkPast, checkSavedLog, checkUndo } from './checks/history.ts'
 import { checkChats, checkNamedEnvironments, checkPrintable } from './checks/output.ts'
 import { checkOtherWays, checkPreviews, previewsOf } from './checks/previews.ts'
+import { checkReleaseShares } from './checks/releases.ts'
 import { checkRestrictions, seesEnvironment } from './checks/restrictions.ts'
 import { checkResult } from './checks/result.ts'
 import { checkAlertsStay, checkGuardsStay, checkSdksKeepFlags } from './checks/safeguards.ts'
@@ -41,6 +42,7 @@ const checks: readonly Check[] = [
   checkNamedEnvironments,
   checkStops,
   checkGuardsStay,
+  checkReleaseShares,
   checkAlertsStay,
   checkSdksKeepFlags,
   checkClients,

@@ -1,4 +1,5 @@
 import { pino } from 'pino'
+import { percentageOf } from '../../src/authoring/releases/plan.ts'
 import { FlagsError } from '../../src/base/errors.ts'
 import { below, sample } from '../../src/base/random.ts'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
@@ -11,7 +12,6 @@ import { rolloutIn } from '../../src/evaluation/model/served.ts'
 import type { Experiments } from '../../src/features/experiments/index.ts'
 import { experiments } from '../../src/features/experiments/index.ts'
 import { releasesFeature } from '../../src/features/releases/index.ts'
-import { percentageOf } from '../../src/features/releases/model/release-pace.ts'
 import type { Usage } from '../../src/features/usage/model/usage.ts'
 import { compression } from '../../src/node/compression.ts'
 import type { NodeServices } from '../../src/node/feature.ts'
@@ -41,7 +41,7 @@ const actor = { id: 'ada', name: 'ada', from: 'test' }
 const percentageIn = (flag: Flag) => percentageOf(rolloutIn(flag, 'default')?.weights ?? [], 'on')
 
 /** Releases with users and people at all nodes. Throws if a node takes a step that it may not take. */
-class Releases {
+export class Releases {
   readonly counters = { steps: 0, interventions: 0 }
   readonly #simulation: Simulation
   readonly #catalogs: SimCatalogs
@@ -53,9 +53,11 @@ class Releases {
   readonly #steps = new Map<string, { readonly startMs: number; users: number }>()
   /** The flags that a person has begun to pause or stop, with the percentage of the confirmed write. */
   readonly #ended = new Map<string, number | undefined>()
+  readonly #areReplacements: boolean
   #users = 0
 
-  constructor(simulation: Simulation) {
+  constructor(simulation: Simulation, areReplacements = false) {
+    this.#areReplacements = areReplacements
     this.#simulation = simulation
     this.#catalogs = new SimCatalogs(simulation, { onLoaded: (node, catalog) => this.#equip(node, catalog) })
     simulation.onEvent((node, event) => this.#catalogs.loaded(node)?.onReplicaEvent(event))
@@ -83,7 +85,7 @@ class Releases {
           if (below(random, 5 + 10 * keys.indexOf(flag.key)) === 0 && this.#visit(node, flag)) step.users++
         }
         if (atMs % 1_000 === 0) await this.#features.get(node)?.look()
-        if (hasPeople && below(random, 600) === 0) void this.#intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
+        if (hasPeople && below(random, 600) === 0) void this.intervene(node, sample(random, keys.slice(1), 1)[0] ?? '')
       }
       await advance(this.#simulation, tickMs)
     }
@@ -101,6 +103,18 @@ class Releases {
         if (expected !== undefined && actual !== expected) this.#fail(`${key} has ${actual}% instead of ${expected}%.`)
       }
     }
+  }
+
+  percentages(key: string): readonly number[] {
+    return this.#simulation.running.map((node) =>
+      percentageIn(this.#catalogs.of(node).flags.get('default', key) as Flag),
+    )
+  }
+
+  /** Returns the authors of the changes that the history marks as overwritten. */
+  overwritten(key: string): ReadonlySet<string> {
+    const entries = this.#catalogs.of(this.#simulation.node(0)).flags.history('default', key)
+    return new Set(entries.filter(({ conflict }) => conflict).map((entry) => entry.actor.id))
   }
 
   #checkStep(flag: Flag) {
@@ -128,7 +142,7 @@ class Releases {
   }
 
   /** Pauses or stops a release, in the turn of the node. */
-  async #intervene(node: SimNode, key: string): Promise<void> {
+  async intervene(node: SimNode, key: string): Promise<void> {
     if (this.#ended.has(key)) return
     this.#ended.set(key, undefined)
     const { flags, write } = this.#catalogs.of(node)
@@ -171,7 +185,8 @@ class Releases {
         listen: listeners.push.bind(listeners),
       },
       rank: () => rules.peers().filter(({ address }) => address < node.address).length,
-      outOfReach: () => this.#simulation.nodes.length - 1 - rules.peers().length,
+      // A replacement node has never heard of the nodes that it cannot reach.
+      outOfReach: () => (this.#areReplacements ? 0 : this.#simulation.nodes.length - 1 - rules.peers().length),
       rules,
     }
     const measured = experiments(services as unknown as NodeServices, {} as Usage)

@@ -1,8 +1,18 @@
-import type { Bandit, Experiment, Guard, Rollout, Serve, WaitingSteps, Weight } from '../../evaluation/model/model.ts'
+import type {
+  Bandit,
+  Experiment,
+  Guard,
+  Release,
+  Rollout,
+  Serve,
+  WaitingSteps,
+  Weight,
+} from '../../evaluation/model/model.ts'
 import { toPercent } from '../../evaluation/model/values/percentage.ts'
 import { describeGuard } from './guard-text.ts'
 import { nameText, valueText } from './value-text.ts'
 import { waitText } from './wait-text.ts'
+import { counted } from './words.ts'
 
 /** Returns the text of a stored time. The page uses the time zone of the reader. */
 export type TimeText = (at: string) => string
@@ -20,13 +30,14 @@ export function serveLines(serve: Serve, time: TimeText): readonly string[] {
 }
 
 function rolloutLines({ weights, schedule, curve, coverage, guards, bandit, ...others }: Rollout, time: TimeText) {
-  const { algorithm, bucketBy, salt, buckets, waitingSteps, ...rest } = others
+  const { algorithm, bucketBy, salt, buckets, waitingSteps, release, ...rest } = others
   const bucketing = bucketingText({ algorithm, bucketBy, salt, buckets })
   return [
     weightsText(weights),
     ...(schedule ?? []).map((step) => `from ${time(step.at)}: ${weightsText(step.weights)}`),
     ...(schedule?.length === 0 ? ['no scheduled steps'] : []),
     ...(waitingSteps ? [waitingStepsText(waitingSteps)] : []),
+    ...(release ? [releaseText(release, time)] : []),
     ...(curve === undefined ? [] : [curve === 'linear' ? 'gradually between the steps' : 'in steps']),
     ...(coverage === undefined ? [] : [`for ${toPercent(coverage)}% of users`]),
     ...(bucketing === '' ? [] : [bucketing.trimStart()]),
@@ -38,7 +49,14 @@ function rolloutLines({ weights, schedule, curve, coverage, guards, bandit, ...o
 
 /** `steps to 25%, 100% on, each after 1 hour and 200 users` */
 export function waitingStepsText(steps: WaitingSteps): string {
-  return `steps to ${steps.percentages.join('%, ')}% ${nameText(steps.variation)}, each ${waitText(steps)}`
+  const events = steps.minEvents ? `, once each guard has counted ${counted(steps.minEvents, 'event')}` : ''
+  return `steps to ${steps.percentages.join('%, ')}% ${nameText(steps.variation)}, each ${waitText(steps)}${events}`
+}
+
+function releaseText({ variation, percentages, suspendedAt }: Release, time: TimeText): string {
+  if (percentages.length === 0) return 'on fixed dates'
+  const plan = `released in steps of ${percentages.join('%, ')}% ${nameText(variation)}`
+  return suspendedAt ? `${plan}, on hold from ${time(suspendedAt)}` : plan
 }
 
 export function weightsText(weights: readonly Weight[]): string {

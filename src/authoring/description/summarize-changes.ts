@@ -143,7 +143,9 @@ function serveSentences(
     without(own, others).map((guard) => `${verb} a guard: ${isolate(describeGuard(guard))}`)
   return [
     ...(was === is ? [] : [`${label}: ${goesOn ? '' : `${was} → `}${is}`]),
-    ...(canceled.length > 0 ? [`Canceled ${steps(canceled)}`] : []),
+    ...(canceled.length > 0
+      ? [next?.release?.suspendedAt ? 'Put the release on hold while the flag is off' : `Canceled ${steps(canceled)}`]
+      : []),
     ...(scheduled.length > 0 ? [`Scheduled ${steps(scheduled)}`] : []),
     ...waitingSentences(former, next, options),
     ...guards('Removed', former?.guards, next?.guards),
@@ -165,7 +167,14 @@ function waitingSentences(
 /** Describes a serve at a time, without its schedule and its guards: `25% on and 75% off, split by company`. */
 function currentText(serve: Serve, atMs: number, time: TimeText): string {
   if (!('rollout' in serve)) return serveLines(serve, time).join(', ')
-  const { schedule: _schedule, guards: _guards, waitingSteps: _steps, bandit, ...rollout } = serve.rollout
+  const {
+    schedule: _schedule,
+    guards: _guards,
+    waitingSteps: _steps,
+    release: _release,
+    bandit,
+    ...rollout
+  } = serve.rollout
   const weights = weightsOf(serve, atMs)
   const whole = weights.find(({ weight }) => weight === bucketsCount)
   const [, ...settings] = serveLines({ rollout }, time)

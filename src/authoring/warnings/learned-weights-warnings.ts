@@ -1,12 +1,22 @@
+import { listFlagEnvironments } from '../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
+import { rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
-import { withLearnedWeights } from '../edits/learned-weights.ts'
+import { keepProgress } from '../releases/progress.ts'
 import type { Warning } from './warning.ts'
 
-/** Returns a warning if `withLearnedWeights` replaces weights of a file. */
+/** Returns a warning if `keepProgress` replaces weights that someone may have edited in a file. */
 export function learnedWeightsWarnings(flag: FlagDefinition, stored: FlagDefinition): readonly Warning[] {
-  const kept = withLearnedWeights(flag, stored)
-  if (kept === flag || sameJson(kept, flag)) return []
-  const message = 'keeps the weights of its bandit, because those in a file are only the first ones'
-  return [{ code: 'WEIGHTS_LEARNED', path: '', message }]
+  const kept = keepProgress(flag, stored)
+  if (kept === flag) return []
+  const replaced = listFlagEnvironments(flag).flatMap((name) => {
+    const sent = rolloutIn(flag, name)
+    return sent && !sameJson(sent.weights, rolloutIn(kept, name)?.weights) ? sent : []
+  })
+  const warn = (message: string): readonly Warning[] => [{ code: 'WEIGHTS_LEARNED', path: '', message }]
+  if (replaced.some(({ bandit }) => bandit))
+    return warn('keeps the weights of its bandit, because those in a file are only the first ones')
+  return replaced.some(({ waitingSteps }) => waitingSteps)
+    ? warn('keeps the progress of its release. To set a percentage in the file, remove waitingSteps')
+    : []
 }

@@ -169,7 +169,7 @@ export function decodeEntry(
 
 /** Marks each entry that lost against a concurrent one. Takes the newest entries first. */
 export function markConflicts(entries: readonly LogEntry[]): LogEntry[] {
-  const late = ofEndedLives(entries)
+  const late = ofEndedLives(entries).union(findOverruledSteps(entries.toReversed()))
   /** Maps each register to the lowest version that a later author had seen. */
   const leastSeen = new Map<string, string>()
   /** Maps each register to the next later entry that wrote it. */
@@ -206,6 +206,19 @@ function ofEndedLives(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
   return late
 }
 
+/** Returns the steps of releases and bandits that lost to a person's concurrent write. Takes the oldest entries first. */
+export function findOverruledSteps(entries: readonly LogEntry[]): ReadonlySet<LogEntry> {
+  const overruled = new Map<string, LogEntry>()
+  const lastByPerson = new Map<string, string>()
+  for (const entry of entries)
+    for (const name of entry.registers) {
+      const seen = seenOf(entry, name)
+      if (entry.actor.id !== releaseActor && entry.actor.id !== banditActor) lastByPerson.set(name, entry.version)
+      else if (seen < (lastByPerson.get(name) ?? '') || overruled.has(seen)) overruled.set(entry.version, entry)
+    }
+  return new Set(overruled.values())
+}
+
 /** Returns the newest write to a register that the author of an entry had seen, as text that sorts like its stamp. */
 function seenOf({ version, saw, life }: LogEntry, name: string): string {
   if (!life?.parts) return saw
@@ -213,5 +226,7 @@ function seenOf({ version, saw, life }: LogEntry, name: string): string {
   return life.parts[name] ?? life.gone?.[name] ?? forgottenMs.toString(16).padStart(12, '0')
 }
 
-/** Id of the actor of changes that guards make. */
+/** The actor ids of automatic changes. */
+export const releaseActor = 'release'
+export const banditActor = 'bandit'
 export const guardActor = 'guard'

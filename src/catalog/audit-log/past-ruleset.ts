@@ -14,6 +14,7 @@ import type { Collection } from '../../replica/ports.ts'
 import type { ResourceModel, Stored } from '../model/resource-model.ts'
 import type { ChangeLog } from './change-log.ts'
 import type { LogEntry } from './log-entry.ts'
+import { findOverruledSteps } from './log-entry.ts'
 import { overridingStops } from './past-stops.ts'
 
 export interface PastDeps<F extends FlagDefinition & Stored, S extends SegmentDefinition & Stored> {
@@ -106,7 +107,8 @@ export function* registersAt<D, T extends D & Stored>(
     yield
   }
   const isLater = ({ at }: LogEntry) => Date.parse(at) > atMs
-  const then = history.filter((entry) => !isLater(entry))
+  const overruled = findOverruledSteps(history)
+  const then = history.filter((entry) => !isLater(entry) && !overruled.has(entry))
   const since = history.filter(isLater)
   const isComplete = log.completeSinceMs() <= atMs
   const isUnchanged = since.length === 0 && (isComplete || (held && Date.parse(held.updatedAt) <= atMs))

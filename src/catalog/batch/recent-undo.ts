@@ -1,3 +1,4 @@
+import { withoutStepTimes } from '../../authoring/releases/progress.ts'
 import type { Now } from '../../base/clock.ts'
 import { undoWithoutApprovalMs } from '../../base/limits.ts'
 import { wallMsOf } from '../../base/register.ts'
@@ -42,7 +43,10 @@ export function isRecentUndo(
   const names = restrictions.map(({ environment }) => environment)
   const isSame = (one: unknown, other: unknown) =>
     names.every((name) =>
-      sameJson(allSettingsIn(one as FlagDefinition, name), allSettingsIn(other as FlagDefinition, name)),
+      sameJson(
+        allSettingsIn(withoutStepTimes(one as FlagDefinition), name),
+        allSettingsIn(withoutStepTimes(other as FlagDefinition), name),
+      ),
     )
   // While no active flag uses a segment, it can change without approval.
   const segments = segmentsBehind([change], ruleset).map((segment) => segment.slice(segment.lastIndexOf('|') + 1))

@@ -47,7 +47,7 @@ export class StopSettler {
   /** Stores the switches that stops override, and deletes stops without effect. Does nothing if another node has. */
   settle(namespace: string, key: string, actor: Actor): Promise<void> {
     // Every node would make the same repair, so it needs no turn.
-    const request = { kind: 'automation', actor, view: unrestricted, ack: { ack: 'none' } } as const
+    const request = { kind: 'repair', actor, view: unrestricted, ack: { ack: 'none' } } as const
     return this.#deps.write(request, (options) => this.#settle(namespace, key, options))
   }
 

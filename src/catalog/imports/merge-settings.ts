@@ -1,10 +1,10 @@
-import { withoutProgress } from '../../authoring/edits/learned-weights.ts'
 import { withPart } from '../../authoring/edits/merge-edits.ts'
 import { partsOf, pathIn, placeOf } from '../../authoring/edits/parts.ts'
 import { withSalt } from '../../authoring/edits/renamed.ts'
+import { describeFinishedPlan, keepProgress, withoutProgress } from '../../authoring/releases/progress.ts'
 import { isObject } from '../../base/is-object.ts'
 import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts'
-import type { FlagDefinition, Rollout, SegmentDefinition, Serve } from '../../evaluation/model/model.ts'
+import type { FlagDefinition, Rollout, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
 import { withNamedAlgorithms } from '../model/named-algorithms.ts'
@@ -52,6 +52,8 @@ export function findClusterChanges(stored: Definition, base: Base, hasher: Hashe
   const hasChanged = (path: string) => {
     const [, applied] = base.get(path) ?? []
     const value = values.get(path)
+    const finished = describeFinishedPlan(findRollout(value))
+    if (finished && applied === hasher.hash({ rollout: finished })) return false
     return applied
       ? applied !== hasher.hash(value)
       : value !== undefined && !sameJson(value, defaults[placeOf(path).name])
@@ -65,7 +67,8 @@ export function mergeSettings(
   { before, after }: { readonly before: Base | undefined; readonly after: Base },
   hasher: Hasher,
 ): MergedSettings {
-  const [inFile, inCluster] = [listComparable(definition), listComparable(stored)]
+  const current = 'variations' in definition ? keepProgress(definition, stored as FlagDefinition) : definition
+  const [inFile, inCluster] = [listComparable(current), listComparable(stored)]
   const [file, cluster] = [listSettings(definition), listSettings(stored)]
   const clusterChanges = findClusterChanges(stored, before ?? new Map(), hasher)
   const changed: string[] = []
@@ -126,7 +129,8 @@ function listComparable(definition: Definition): ReadonlyMap<string, unknown> {
     const { environment, name } = placeOf(path)
     const hidesInherited = environment !== undefined && name in definition
     if (typeof value === 'object' && Object.keys(value ?? {}).length === 0 && !hidesInherited) settings.delete(path)
-    else if (name === 'fallthrough') settings.set(path, withoutProgress(value as Serve))
+    else if (name === 'fallthrough' && findRollout(value))
+      settings.set(path, { rollout: withoutProgress(findRollout(value) as Rollout) })
     else if (name === 'included' || name === 'excluded') settings.set(path, (value as string[]).toSorted())
   }
   return settings

@@ -1,4 +1,6 @@
+import { rolloutOf } from '../../authoring/edits/keep-hashes.ts'
 import { isObject } from '../../base/is-object.ts'
+import type { Targeting } from '../../evaluation/model/model.ts'
 
 /** Properties of which a fallthrough has exactly one. */
 const serveKinds = ['variation', 'rollout', 'jsonLogic']
@@ -8,14 +10,27 @@ const conditionKinds = ['attribute', 'all', 'any', 'not', 'some', 'every', 'segm
 /** Extends a merge patch of a flag: another kind of fallthrough replaces the stored one. */
 export function replaceFallthroughs(patch: object, held: object): object {
   const { environments } = patch as { readonly environments?: unknown }
-  const replaced = replaceKind(patch, held, 'fallthrough', serveKinds)
+  const replaced = replaceFallthrough(patch, held)
   if (!isObject(environments)) return replaced
   const heldIn = (held as { readonly environments?: Readonly<Record<string, object>> }).environments ?? {}
   const named = Object.entries(environments).map(([name, settings]) => {
     const own = Object.hasOwn(heldIn, name) ? heldIn[name] : undefined
-    return [name, isObject(settings) && own ? replaceKind(settings, own, 'fallthrough', serveKinds) : settings]
+    return [name, isObject(settings) && own ? replaceFallthrough(settings, own) : settings]
   })
   return { ...replaced, environments: Object.fromEntries(named) }
+}
+
+/** A release is replaced as a whole. Canceling the schedule also cancels the steps of a suspended one. */
+function replaceFallthrough(settings: object, stored: Targeting): object {
+  const patch: { readonly fallthrough?: unknown } = replaceKind(settings, stored, 'fallthrough', serveKinds)
+  const { fallthrough } = patch
+  const former = rolloutOf(stored.fallthrough)?.release
+  if (!former || !isObject(fallthrough) || !isObject(fallthrough.rollout)) return patch
+  const { schedule, release: sent } = fallthrough.rollout
+  if (schedule !== null && !isObject(sent)) return patch
+  const removed = Object.fromEntries(Object.keys(former).map((name) => [name, null]))
+  const release = schedule === null ? null : { ...removed, ...(sent as object) }
+  return { ...patch, fallthrough: { ...fallthrough, rollout: { ...fallthrough.rollout, release } } }
 }
 
 /** Extends a merge patch of a segment: another kind of condition replaces the stored one. */

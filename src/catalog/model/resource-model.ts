@@ -23,6 +23,7 @@ import { createRuleset, type Ruleset } from '../../evaluation/ruleset/ruleset.ts
 import { brokenBy } from './broken-dependents.ts'
 import { replaceCondition, replaceFallthroughs } from './replace-choices.ts'
 import { withoutProvenance } from './resource-change.ts'
+import { traceLineage } from './trace-lineage.ts'
 
 /** Properties of a stored resource in addition to its definition. */
 export interface Stored {
@@ -110,7 +111,11 @@ export function flagModelOf(
     definition: withoutProvenance,
     generation: (namespace, key) => ruleset.generation('flag', namespace, key),
     split: splitFlag,
-    changed: changedRegisters,
+    changed: (before, after, authorship) =>
+      changedRegisters(before, after, {
+        ...authorship,
+        traceLineage: (part) => traceLineage(ruleset, { before, after, part, authorship }, wallMs()),
+      }),
     asStored: (flag, authorship, stamp) =>
       rulesetOf(splitFlag(flag, authorship), stamp).flag(flag.namespace, flag.key) as Flag,
     registerKeys: flagRegisterKeys,

@@ -15,6 +15,7 @@ import { withoutProvenance } from '../model/resource-change.ts'
 import { checkNamedEnvironments } from './check-named-environments.ts'
 import { checkPageDependents } from './page-dependents.ts'
 import { type Check, type Finding, type PendingWrite, resultOf } from './pending-write.ts'
+import { checkReleases } from './releases/check-releases.ts'
 import { checkStops } from './stops/check-stops.ts'
 
 /**
@@ -28,6 +29,7 @@ export const checks: readonly Check[] = [
   checkFormerKeys,
   checkNamedEnvironments,
   checkStops,
+  checkReleases,
   checkPolicies,
 ]
 

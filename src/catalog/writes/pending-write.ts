@@ -6,6 +6,7 @@ import type { DefinitionSource } from '../../evaluation/model/dependents.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { joinPath } from '../../evaluation/model/values/well-formed.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
+import type { ChangeLog } from '../audit-log/change-log.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
 import type { WritePolicies } from './policies.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -27,6 +28,7 @@ export interface PendingWrite {
   readonly environments: Pick<Ruleset, 'environment' | 'others' | 'startingOff'>
   readonly stops: Ruleset['stops']
   /** Wall clock. */
+  readonly log: Pick<ChangeLog, 'history' | 'definitionBefore'>
   readonly nowMs: number
 }
 

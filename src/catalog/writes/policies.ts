@@ -3,7 +3,7 @@ import { FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
-import { affects, type Definitions, segmentsUsedIn } from './protected-effects.ts'
+import { affects, type Definitions, onlyPauses, segmentsUsedIn } from './protected-effects.ts'
 import type { Origin } from './register-table.ts'
 import type { SwitchIntent } from './stops/intent.ts'
 import type { WriteOptions } from './write-options.ts'
@@ -73,8 +73,10 @@ export class WritePolicies {
   readonly #ofEnvironments: EnvironmentPolicy[] = []
   readonly #ofRejections: RejectionPolicy[] = []
   readonly #definitions: Definitions
+  readonly #wallMs: () => number
 
-  constructor(definitions: Definitions) {
+  constructor(definitions: Definitions, wallMs: () => number) {
+    this.#wallMs = wallMs
     this.#definitions = definitions
   }
 
@@ -163,6 +165,7 @@ export class WritePolicies {
       policy
         .restrictions(change.namespace)
         .filter((one) => affects(change, one.environment, isUsedIn(one), change.turnsOff))
+        .filter((one) => !onlyPauses(change, one.environment, this.#wallMs()))
   }
 
   /** Returns the restrictions that `find` returns for any of the changes. */

@@ -1,7 +1,11 @@
+import { withSettingsIn } from '../../authoring/edits/with-settings.ts'
+import { findRelease } from '../../authoring/releases/plan.ts'
+import { isPause } from '../../authoring/releases/states.ts'
 import { defaultEnvironment, pickTargeting, settingsIn } from '../../evaluation/model/effective-settings.ts'
 import { pickProperties, servedProperties } from '../../evaluation/model/flag-properties.ts'
 import type { FlagDefinition, SegmentDefinition } from '../../evaluation/model/model.ts'
 import { flagReferences, reachableFrom, segmentReferences } from '../../evaluation/model/references.ts'
+import { onOf, rolloutIn } from '../../evaluation/model/served.ts'
 import { sameJson } from '../../evaluation/model/values/same-json.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ResourceChange } from '../model/resource-change.ts'
@@ -70,6 +74,16 @@ export function affects(
   if (kind === 'segment') return !sameJson(subjectsOf(before), subjectsOf(after)) && isUsed(key)
   const mayGoOff = turnsOff.includes(environment) || turnsOff.includes(defaultEnvironment)
   return affectsFlagIn(before as FlagDefinition | null, after as FlagDefinition | null, environment, mayGoOff)
+}
+
+/** True if a change only pauses the rollout of an environment. Caution needs no permission. */
+export function onlyPauses(change: ResourceChange, environment: string, nowMs: number): boolean {
+  if (change.kind !== 'flag' || !change.before || !change.after) return false
+  const [before, after] = [change.before as FlagDefinition, change.after as FlagDefinition]
+  const [running, rollout] = [rolloutIn(before, environment), rolloutIn(after, environment)]
+  if (!running || !rollout || !isPause(running, rollout, findRelease(running)?.variation ?? onOf(before), nowMs))
+    return false
+  return !affectsFlagIn(withSettingsIn(before, environment, { fallthrough: { rollout } }), after, environment, false)
 }
 
 function subjectsOf(segment: object | null): object | null {

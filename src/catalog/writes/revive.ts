@@ -7,14 +7,14 @@ import type { Origin } from '../../replica/incomplete-writes.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
-/** Longer than everything before `by`. */
-const startBytes = 110
+/** Longer than everything up to the name `follows`. */
+const startBytes = 120
 
 /**
  * Decides whether the later of two writes may replace the earlier one. A change of a deleted flag or segment must not
- * replace a setting after it was created again. Returns undefined if it may, otherwise the earlier value with a
- * stamp directly after the later one. All nodes compute the same record, so this needs no coordination, and nodes of
- * earlier releases merge it like any other write.
+ * replace a setting after it was created again, and an automatic write must not replace a person's that it has not
+ * seen. Returns undefined if it may, otherwise the earlier value with a stamp directly after the later one. All nodes
+ * compute the same record, so this needs no coordination, and nodes of earlier releases merge it like any other write.
  *
  * A tombstone does not name its life. `birthOfDeletion` returns it if the log entry of the deletion arrived together
  * with one of them.
@@ -24,8 +24,27 @@ export function revive(
   loser: RegisterRecord,
   birthOfDeletion: () => string | undefined,
 ): RegisterRecord | undefined {
+  return reviveLaterLife(winner, loser, birthOfDeletion) ?? reviveUnseenWrite(winner, loser)
+}
+
+/** Ranks each value by the last write of a person behind it. That is a total order, so all nodes converge. */
+function reviveUnseenWrite(winner: RegisterRecord, loser: RegisterRecord): RegisterRecord | undefined {
+  if (!winner.key.includes('|targeting|') || !readStart(winner).includes('"follows":')) return undefined
+  const [automatic, kept] = [open(winner), open(loser)]
+  const follows = kept?.follows ?? kept?.written ?? loser.stamp
+  if (!automatic?.follows || follows <= automatic.follows) return undefined
+  const revived = { key: loser.key, stamp: after(winner.stamp, loser.stamp) }
+  if (!kept) return loser.value || loser.seen < automatic.birth ? undefined : { ...loser, ...revived }
+  // Given `written`, earlier releases would restore the automatic write in turn.
+  const { schema, birth, ended, written: _, ...others } = kept
+  if ((birth || loser.stamp) <= automatic.ended) return undefined
+  const envelope = { schema, birth: birth || loser.stamp, ended, follows, ...others }
+  return { ...revived, seen: winner.stamp, value: encoder.encode(JSON.stringify(envelope)) }
+}
+
+function reviveLaterLife(...[winner, loser, birthOfDeletion]: Parameters<typeof revive>): RegisterRecord | undefined {
   // Most values belong to the first life, so their envelope need not be parsed.
-  if (!loser.value || decoder.decode(loser.value.subarray(0, startBytes)).includes('"ended":""')) return undefined
+  if (!loser.value || readStart(loser).includes('"ended":""')) return undefined
   if (!parseRegisterKey(loser.key)) return undefined
   const kept = open(loser)
   if (!kept) return undefined
@@ -61,6 +80,10 @@ function after(stamp: Stamp, written: string): Stamp {
   const counter = counterOf(stamp)
   const writer = written.slice(0, 16)
   return counter < counterMax ? makeStamp(wallMs, counter + 1, writer) : makeStamp(wallMs + 1, 0, writer)
+}
+
+function readStart({ value }: RegisterRecord): string {
+  return value ? decoder.decode(value.subarray(0, startBytes)) : ''
 }
 
 function open({ value }: RegisterRecord): Envelope | undefined {

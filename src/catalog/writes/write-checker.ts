@@ -16,6 +16,7 @@ import type { WriteOptions } from './write-options.ts'
 export interface WriteCheckerDeps {
   readonly ruleset: Definitions & PendingWrite['environments']
   readonly stops: PendingWrite['stops']
+  readonly log: PendingWrite['log']
   readonly now: () => Now
   readonly policies: WritePolicies
   /** Returns the error with which the quota rejects these registers, if it does. */
@@ -144,7 +145,7 @@ export class WriteChecker {
   }
 
   #findingsOfOne(change: ResourceChange, options: WriteOptions, stored: Definitions): readonly Finding[] {
-    const { policies, stops, now } = this.#deps
+    const { policies, stops, log, now } = this.#deps
     const write: PendingWrite = {
       changes: [change],
       options,
@@ -154,6 +155,7 @@ export class WriteChecker {
       policies,
       environments: this.#deps.ruleset,
       stops,
+      log,
       nowMs: now().wallMs,
     }
     const findings: Finding[] = []
@@ -166,7 +168,7 @@ export class WriteChecker {
     options: WriteOptions,
     staying: Definitions = this.#deps.ruleset,
   ) {
-    const { ruleset: stored, policies, stops, now } = this.#deps
+    const { ruleset: stored, policies, stops, log, now } = this.#deps
     const others = untouched(staying, new Set(changes.map(idOf)))
     const write: PendingWrite = {
       changes,
@@ -177,6 +179,7 @@ export class WriteChecker {
       policies,
       environments: this.#deps.ruleset,
       stops,
+      log,
       nowMs: now().wallMs,
     }
     const findings: Finding[] = []

@@ -17,7 +17,9 @@ export type WriteKind =
   | 'preview' // A dry run. It gets every check, but cannot store anything.
   | 'alert' // A monitoring system stops a flag.
   | 'guard' // A guard stops a harmful rollout.
-  | 'automation' // A release step, a bandit's new weights, or a repair after a merge.
+  | 'step' // A release takes a step that has waited for evidence. Unlike other automation, it waits out a freeze.
+  | 'automation' // A bandit sets new weights, or a release continues after a scheduled switch-on.
+  | 'repair' // A node brings a flag into line with its stops or its new key after a merge.
 
 export const writeKinds: Readonly<Record<WriteKind, KindRules>> = {
   change: { isQueued: true },
@@ -26,5 +28,18 @@ export const writeKinds: Readonly<Record<WriteKind, KindRules>> = {
   preview: { isQueued: false },
   alert: { isQueued: false, exemption: { because: 'emergency' } },
   guard: { isQueued: false, exemption: { because: 'automatic' } },
+  step: { isQueued: true, exemption: { because: 'automatic' } },
+  repair: { isQueued: true, exemption: { because: 'automatic' } },
   automation: { isQueued: true, exemption: { because: 'automatic' } },
+}
+
+/** True if no person chose the targeting that a write stores. A plain switch-off changes it only to suspend a release. */
+export function isAutomatic({
+  kind,
+  hold,
+}: {
+  readonly kind: WriteKind
+  readonly hold?: boolean | undefined
+}): boolean {
+  return kind === 'step' || kind === 'automation' || (kind === 'switch-off' && !hold)
 }

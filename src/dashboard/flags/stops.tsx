@@ -26,11 +26,13 @@ interface StopsProps {
   readonly environment?: string
   /** True to offer how to continue. */
   readonly hasActions?: boolean
+  /** True to include plain switch-offs. */
+  readonly hasPlain?: boolean
 }
 
 /** Shows the emergencies that keep flags off or hold their rollouts, the newest first. */
-export function Stops({ flag, environment, hasActions }: StopsProps) {
-  const query = { namespace: namespace.value, key: flag?.key, environment, held: 'true' }
+export function Stops({ flag, environment, hasActions, hasPlain }: StopsProps) {
+  const query = { namespace: namespace.value, key: flag?.key, environment, held: hasPlain ? undefined : 'true' }
   const { body, problem } = useResponse<{ readonly stops: readonly ListedStop[] }>(
     '/stops',
     query,

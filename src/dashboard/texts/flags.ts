@@ -110,7 +110,7 @@ export const flagsTexts = {
       `Automatic: ${better === 'down' ? 'minimizes' : 'maximizes'} ${event}`,
     pause: 'Pause',
     paused: 'paused',
-    goOnNow: 'Run next step',
+    goOnNow: 'Next step',
     goOn: (share: string) => `Change to ${share} now?`,
     goOnText: 'The next step runs immediately. Later steps keep their dates.',
     held: (key: string, share: string) => `${key} is at ${share}`,

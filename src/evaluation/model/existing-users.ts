@@ -69,7 +69,7 @@ export function rulesForExisting(former: FormerRollout, attribute: string, now: 
 /** Returns a rollout with constant weights. Only the fallthrough can have guards and bandits. */
 function constant(serve: Serve, weights: readonly Weight[]): Serve {
   if (!('rollout' in serve)) return serve
-  const { schedule: _s, curve: _c, guards: _g, bandit: _b, waitingSteps: _w, ...rollout } = serve.rollout
+  const { schedule: _s, curve: _c, guards: _g, bandit: _b, waitingSteps: _w, release: _r, ...rollout } = serve.rollout
   return { rollout: { ...rollout, weights } }
 }
 

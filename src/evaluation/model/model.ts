@@ -182,6 +182,23 @@ export interface WaitingSteps {
   readonly everyMs: number
   /** Subjects that must have had the variation in a step. */
   readonly minUsers: number
+  /** Subjects, with or without the variation, for whom each guard must have counted its event. */
+  readonly minEvents?: number
+}
+
+/** The plan of a release, and the state of its clock. Evaluation ignores it. See `authoring/releases/states.ts`. */
+export interface Release extends Partial<WaitingSteps> {
+  readonly variation: string
+  /** Ascending, including the steps already taken. */
+  readonly percentages: readonly number[]
+  /** For a release that follows the clock: the planned time of each step after the first. */
+  readonly dates?: readonly string[]
+  /** How far the remaining steps have moved from their planned times. */
+  readonly delayMs?: number
+  /** When the flag goes or went off. Later steps stay out of the schedule until it is on again. */
+  readonly suspendedAt?: string
+  /** Asks a write to return to the progress of this time. Set by `export --at`, and never stored. */
+  readonly asOf?: string
 }
 
 /** Splits subjects by bucket. Weights claim consecutive ranges from 0, in order. */
@@ -205,6 +222,8 @@ export interface Rollout extends Bucketing {
   readonly bandit?: Bandit
   /** Only in the fallthrough, and without schedule and bandit. */
   readonly waitingSteps?: WaitingSteps
+  /** Only in the fallthrough. */
+  readonly release?: Release
 }
 
 /**

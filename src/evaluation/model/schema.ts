@@ -192,8 +192,21 @@ const waitingStepsSchema = z
     percentages: z.array(z.number().gt(0).max(100).multipleOf(0.01)).min(1).max(100),
     everyMs: z.int().min(1_000),
     minUsers: z.int().min(1),
+    minEvents: z.int().min(1).optional(),
   })
   .meta({ id: 'WaitingSteps' })
+
+const releaseSchema = z
+  .strictObject({
+    ...waitingStepsSchema.partial().shape,
+    variation: nameSchema,
+    percentages: z.array(z.number().min(0).max(100)),
+    dates: z.array(instantSchema).optional(),
+    delayMs: z.int().min(0).optional(),
+    suspendedAt: instantSchema.optional(),
+    asOf: instantSchema.optional(),
+  })
+  .meta({ id: 'Release' })
 
 const experimentSchema = z
   .strictObject({
@@ -223,6 +236,7 @@ const rolloutSchema = z
     guards: z.array(guardSchema).min(1).max(measuredEventsMax).optional(),
     bandit: banditSchema.optional(),
     waitingSteps: waitingStepsSchema.optional(),
+    release: releaseSchema.optional(),
   })
   .superRefine(({ algorithm, weights, schedule = [] }, context) => {
     const check = (shares: typeof weights, path: PropertyKey[]) => {

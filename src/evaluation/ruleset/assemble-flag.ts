@@ -6,6 +6,7 @@ import { formatInstant } from '../compile/time/instant.ts'
 import { defaultEnvironment, pickTargeting } from '../model/effective-settings.ts'
 import type { EnvironmentSettings, Flag, Targeting } from '../model/model.ts'
 import type { definitionRegisterSchema, switchRegisterSchema } from '../model/schema.ts'
+import type { Lineage } from './envelope.ts'
 import { isDefaultPart, type PartStamps, settingsPart, versionOf } from './flag-version.ts'
 import type { Generation } from './registers.ts'
 import { type FlagStop, noStops, overridden, type StoredStop, withEffect } from './stops.ts'
@@ -15,7 +16,7 @@ export type DefinitionData = z.infer<typeof definitionRegisterSchema>
 export type SwitchData = z.infer<typeof switchRegisterSchema>
 
 /** The stamps of the last writes to a switch and to a targeting. */
-export interface LastWrites {
+export interface LastWrites extends Lineage {
   readonly switch: string
   readonly targeting: string
 }
@@ -115,9 +116,14 @@ export class AssembledFlag implements FlagSource {
 
   /** Returns when the effective settings of an environment were written, including inherited ones. */
   lastWritesIn(environment: string): LastWrites {
-    const stampOf = (registers: ReadonlyMap<string, StoredRegister<unknown>>) =>
-      (this.#held(registers.get(environment)) ?? this.#held(registers.get(defaultEnvironment)))?.stamp ?? ''
-    return { switch: stampOf(this.#registers.switches), targeting: stampOf(this.#registers.targetings) }
+    const find = (registers: ReadonlyMap<string, StoredRegister<unknown>>) =>
+      this.#held(registers.get(environment)) ?? this.#held(registers.get(defaultEnvironment))
+    const targeting = find(this.#registers.targetings)
+    return {
+      switch: find(this.#registers.switches)?.stamp ?? '',
+      targeting: targeting?.stamp ?? '',
+      ...targeting?.lineage,
+    }
   }
 
   /**

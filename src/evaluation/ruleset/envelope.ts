@@ -4,8 +4,16 @@ import { jsonDepthMax } from '../../base/limits.ts'
 import type { Targeting } from '../model/model.ts'
 import { holdsNegativeZero, nestsDeeperThan } from '../model/values/well-formed.ts'
 
+/** Links a targeting to the earlier writes that it continues. */
+export interface Lineage {
+  /** Set by automatic writes: the stamp of the last write by a person. Merges rank the value there, see `revive.ts`. */
+  readonly follows?: string | undefined
+  /** The stamp of the write that began the running release. Guards keep their evidence while it stays the same. */
+  readonly began?: string | undefined
+}
+
 /** The envelope of every register value. All schemas use this format, so that older nodes recognize newer values. */
-export interface Envelope {
+export interface Envelope extends Lineage {
   readonly schema: number
   readonly birth: string
   readonly ended: string
@@ -21,22 +29,28 @@ export interface Envelope {
    * the present step.
    */
   readonly waitingSteps?: unknown
+  /** Likewise, the properties of that rollout that 0.5.0 would reject. */
+  readonly rollout?: object
   readonly data?: unknown
 }
 
 /** Returns the fields of an envelope that hold the data of a register. */
-export function packData(data: Pick<Targeting, 'fallthrough'>): Pick<Envelope, 'data' | 'waitingSteps'> {
+export function packData(data: Pick<Targeting, 'fallthrough'>): Pick<Envelope, 'data' | 'waitingSteps' | 'rollout'> {
   const { fallthrough } = data
-  if (!fallthrough || !('rollout' in fallthrough) || !fallthrough.rollout.waitingSteps) return { data }
-  const { waitingSteps, ...rollout } = fallthrough.rollout
-  return { waitingSteps, data: { ...data, fallthrough: { rollout } } }
+  if (!fallthrough || !('rollout' in fallthrough)) return { data }
+  const { waitingSteps, release, ...rollout } = fallthrough.rollout
+  if (!waitingSteps && !release) return { data }
+  const packed = { ...data, fallthrough: { rollout } }
+  // A node that cannot check `minEvents` must not take the steps.
+  if (waitingSteps?.minEvents) return { rollout: { waitingSteps, ...(release && { release }) }, data: packed }
+  return { waitingSteps, rollout: release && { release }, data: packed }
 }
 
 /** Reverses `packData`. The result is not validated. */
-export function unpackData({ data, waitingSteps }: Envelope): unknown {
-  if (!waitingSteps || !isObject(data) || !isObject(data.fallthrough) || !isObject(data.fallthrough.rollout))
-    return data
-  return { ...data, fallthrough: { rollout: { ...data.fallthrough.rollout, waitingSteps } } }
+export function unpackData({ data, waitingSteps, rollout }: Envelope): unknown {
+  const added = waitingSteps ? { waitingSteps, ...rollout } : rollout
+  if (!added || !isObject(data) || !isObject(data.fallthrough) || !isObject(data.fallthrough.rollout)) return data
+  return { ...data, fallthrough: { rollout: { ...data.fallthrough.rollout, ...added } } }
 }
 
 const encoder = new TextEncoder()
@@ -71,8 +85,10 @@ export function openEnvelope(value: Uint8Array): Envelope | string {
 
 function isEnvelope(json: unknown): json is Envelope {
   if (typeof json !== 'object' || json === null) return false
-  const { schema, birth, ended, by = '', others = '' } = json as Record<string, unknown>
-  return Number.isInteger(schema) && [birth, ended, by, others].every((text) => typeof text === 'string')
+  const { schema, birth, ended, by = '', others = '', follows = '', began = '' } = json as Record<string, unknown>
+  return (
+    Number.isInteger(schema) && [birth, ended, by, others, follows, began].every((text) => typeof text === 'string')
+  )
 }
 
 function contentOf(value: Uint8Array): unknown {

@@ -6,6 +6,7 @@ import type { FlagDefinition, SegmentDefinition } from '../model/model.ts'
 import { canBeOn } from '../model/stop.ts'
 import { sameJson } from '../model/values/same-json.ts'
 import { withoutUndefined } from '../model/values/well-formed.ts'
+import type { Lineage } from './envelope.ts'
 import { packData, sealEnvelope } from './envelope.ts'
 import { digestOf, type PartStamps, settingsPart } from './flag-version.ts'
 import { schemaOf } from './schema-of.ts'
@@ -52,6 +53,10 @@ export interface Authorship extends Generation {
   readonly ends?: readonly Pick<StopName, 'environment' | 'id'>[]
   /** Parts that are written even if they do not change, such as `switch|default`. */
   readonly rewritten?: readonly string[]
+  /** True if no person has chosen the new targeting, which then loses to every concurrent write. */
+  readonly isAutomatic?: boolean
+  /** Returns the lineage of a changed part. */
+  readonly traceLineage?: (part: string) => Lineage | undefined
 }
 
 /** Returns all registers of a flag. The same write must delete all others. */
@@ -152,7 +157,15 @@ function encode(
     const key = registerKeyOf(resource, part)
     if (data === null) return { key, value: null }
     const overruled = part.startsWith('switch|') ? { ends: canBeOn(data) ? idsFor(part, ends) : [] } : undefined
-    const envelope = { schema: schemaOf(data), birth, ended, by, others, ...overruled }
+    const envelope = {
+      schema: schemaOf(data),
+      birth,
+      ended,
+      ...authorship.traceLineage?.(part),
+      by,
+      others,
+      ...overruled,
+    }
     return { key, value: sealEnvelope({ ...envelope, ...packData(withoutUndefined(data)) }) }
   })
 }

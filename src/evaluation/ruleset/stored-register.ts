@@ -3,6 +3,7 @@ import { memoize } from '../../base/cache/memoize.ts'
 import { isObject } from '../../base/is-object.ts'
 import { registerSchemaOf } from '../../base/register-schema.ts'
 import { shapeIssues } from '../model/values/shape-issues.ts'
+import type { Lineage } from './envelope.ts'
 import { openEnvelope, takeSealed, unpackData } from './envelope.ts'
 import { schemaVersion } from './schema-version.ts'
 import type { RegisterValue } from './versions.ts'
@@ -44,6 +45,7 @@ export class StoredRegister<Data> {
   readonly seen: string
   /** The ids of the stops that a switch overrules. */
   readonly ends: readonly string[] | undefined
+  readonly lineage: Lineage | undefined
   /** Set if the data is the last readable one, not the current one. */
   readonly notice: string
   #data: unknown
@@ -72,6 +74,7 @@ export class StoredRegister<Data> {
     this.others = opened?.others && sharedText(opened.others)
     this.seen = opened?.written === undefined ? seen : ''
     this.ends = Array.isArray(opened?.ends) ? (opened.ends.length === 0 ? none : opened.ends) : undefined
+    this.lineage = opened?.follows || opened?.began ? { follows: opened.follows, began: opened.began } : undefined
     this.notice = kept === undefined ? '' : newer
     this.#data = newer === '' ? sharedIfCommon(opened && unpackData(opened)) : kept
     if (typeof envelope === 'string') this.#broken = envelope

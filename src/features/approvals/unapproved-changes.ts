@@ -4,7 +4,7 @@ import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import type { ResourceChange } from '../../catalog/model/resource-change.ts'
 import { wholeKeyOf } from '../../catalog/model/segment-parts.ts'
 import type { Catalog } from '../../catalog/ports.ts'
-import { affects, segmentsUsedBy } from '../../catalog/writes/protected-effects.ts'
+import { affects, onlyPauses, segmentsUsedBy } from '../../catalog/writes/protected-effects.ts'
 import type { FlagDefinition } from '../../evaluation/model/model.ts'
 import { stampIn } from '../../evaluation/model/version-order.ts'
 import type { AppliedChange } from '../../evaluation/ruleset/ruleset.ts'
@@ -102,7 +102,10 @@ function unapprovedIn(
     const change = { kind, namespace, key, ...log.definitionsOf(entry) } as ResourceChange
     // The log does not say whether a switch-off was requested, so any counts as permitted.
     for (const { environment } of open)
-      if (affects(change, environment, () => true, [environment]))
+      if (
+        affects(change, environment, () => true, [environment]) &&
+        !onlyPauses(change, environment, Date.parse(entry.at))
+      )
         found.set(environment, { version: entry.version, isNewest: entry.id === newest.id })
   }
   return found

@@ -6,6 +6,7 @@ import { defaultEnvironment } from '../../evaluation/model/effective-settings.ts
 import type { Flag } from '../../evaluation/model/model.ts'
 import { formerKeyIn } from '../../evaluation/model/rename-reason.ts'
 import type { LastWrites } from '../../evaluation/ruleset/assemble-flag.ts'
+import type { Lineage } from '../../evaluation/ruleset/envelope.ts'
 import type { PartStamps } from '../../evaluation/ruleset/flag-version.ts'
 import { settingsPart } from '../../evaluation/ruleset/flag-version.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
@@ -23,11 +24,16 @@ export function originBeforeRenames(ruleset: Pick<Ruleset, 'lastWrites'>, log: L
   return (flag, environment) => {
     let origin = storedOrigin(ruleset)(flag, environment)
     for (const { stamp, parts, ...former } of renames.getOrInsertComputed(flag, () => renamesOf(flag, log))) {
-      const before = (part: keyof LastWrites) =>
-        origin[part] === stamp
+      const before = (part: keyof Omit<LastWrites, keyof Lineage>, written = origin[part]) =>
+        written === stamp
           ? (parts[settingsPart(part, environment)] ?? parts[settingsPart(part, defaultEnvironment)])
-          : origin[part]
-      origin = { ...former, switch: before('switch'), targeting: before('targeting') }
+          : written
+      origin = {
+        ...former,
+        switch: before('switch'),
+        targeting: before('targeting'),
+        began: before('targeting', origin.began ?? origin.targeting),
+      }
     }
     return origin
   }

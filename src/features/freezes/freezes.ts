@@ -55,8 +55,9 @@ function readFreeze(id: string, { data }: { readonly data?: Partial<Period> }, w
     : { namespace, environment, from, until, ...written }
 }
 
-/** Guards and bandits continue, and administrators can override a freeze. */
-function exceptionOf({ approval }: WriteOptions) {
+/** Guards and bandits continue, but release steps wait. Administrators can override a freeze. */
+function exceptionOf({ approval, kind }: WriteOptions) {
+  if (kind === 'step') return undefined
   return approval && 'because' in approval && approval.because !== 'reviewed' ? approval.because : undefined
 }
 

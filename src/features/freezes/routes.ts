@@ -5,8 +5,9 @@ import { allNamespaces } from '../../base/register-keys.ts'
 import { firstNames } from '../../base/text/list-text.ts'
 import { namespaceOfSetting, requireEnvironment } from '../../catalog/writes/declared-environments.ts'
 import { isOnIn } from '../../catalog/writes/protected-effects.ts'
-import { settingsIn } from '../../evaluation/model/effective-settings.ts'
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
+import { stepsMs } from '../../evaluation/model/served.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import { administeringAll, readingOverview } from '../../http/access/access.ts'
 import { addWarning } from '../../http/add-warning.ts'
@@ -132,8 +133,8 @@ function replacedPeriod(before: Freeze | undefined, { from, until }: Freeze, now
   return isIncluded ? [] : [`this replaces the period from ${before.from} until ${before.until}`]
 }
 
-/** Flags that a warning names. */
-const flagsNamed = 3
+/** Steps that a warning lists. */
+const stepsListedMax = 50
 
 /** Returns a warning if schedules change what the environment serves during a freeze, which does not stop them. */
 function plannedSteps(flags: readonly Flag[], { environment, from, until }: Freeze): readonly string[] {
@@ -141,15 +142,10 @@ function plannedSteps(flags: readonly Flag[], { environment, from, until }: Free
   const untilMs = Date.parse(until)
   const found = flags.flatMap((flag) => {
     if (!isOnIn(flag, environment)) return []
-    const { switchSchedule, targeting } = settingsIn(flag, environment)
-    const serves = [...(targeting.rules ?? []).map(({ serve }) => serve), targeting.fallthrough]
-    const steps = serves.flatMap((serve) => (serve && 'rollout' in serve ? (serve.rollout.schedule ?? []) : []))
-    const next = [...switchSchedule, ...steps]
-      .map(({ at }) => Date.parse(at))
+    return stepsMs(flag, environment)
       .filter((atMs) => fromMs <= atMs && atMs < untilMs)
-      .sort((a, b) => a - b)[0]
-    return next === undefined ? [] : `${encodeURI(flag.key)} at ${new Date(next).toISOString()}`
+      .map((atMs) => `${encodeURI(flag.key)} at ${formatInstant(atMs)}`)
   })
   if (found.length === 0) return []
-  return [`schedules still change flags in this period: ${firstNames(found, flagsNamed)}`]
+  return [`schedules still change flags in this period: ${firstNames(found, stepsListedMax)}`]
 }

@@ -4,10 +4,11 @@ import type { Now } from '../../base/clock.ts'
 import { type ErrorCode, FlagsError } from '../../base/errors.ts'
 import type { Steps } from '../../base/pauses/steps.ts'
 import { yieldEvery } from '../../base/pauses/yield-every.ts'
-import { guardActor } from '../../catalog/audit-log/log-entry.ts'
+import { banditActor, guardActor, releaseActor } from '../../catalog/audit-log/log-entry.ts'
 import { unrestricted } from '../../catalog/audit-log/permissions.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { emergency } from '../../catalog/writes/stops/intent.ts'
+import type { WriteKind } from '../../catalog/writes/write-kinds.ts'
 import type { WriteRequest } from '../../catalog/writes/write-options.ts'
 import type { WriteSlot } from '../../catalog/writes/write-slot.ts'
 import { rolloutIn } from '../../evaluation/model/served.ts'
@@ -16,17 +17,15 @@ import type { Collection } from '../../replica/ports.ts'
 import type { Compared } from '../experiments/model/comparisons-in-force.ts'
 import type { KeptOutcomes } from '../experiments/outcomes.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
+import { findResumable } from './model/find-resumable.ts'
 import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
+import { RateHistory } from './model/rate-history.ts'
 import type { WaitingReleases } from './model/waiting-releases.ts'
 
 const lookEveryMs = 3_000
-/** Pause between checks, as a multiple of the duration of the last one. Limits guards to a twentieth of a core. */
-const restFactor = 20
 /** Errors of a change to a flag that was changed or deleted meanwhile. */
 const outdatedCodes: readonly ErrorCode[] = ['VERSION_MISMATCH', 'FLAG_NOT_FOUND']
-
-const releaseActor = 'release'
 
 export interface AutomationDeps {
   readonly catalog: Pick<Catalog, 'flags' | 'ruleset' | 'write'>
@@ -47,6 +46,7 @@ export function automateRollouts(deps: AutomationDeps) {
   const { outcomes, releases, rank, now, logger } = deps
   const checker = new GuardChecker(outcomes.tracker)
   const bandits = new BanditUpdater(outcomes.tracker, deps.catalog.ruleset)
+  const rates = new RateHistory(outcomes.tracker)
   const stopped = new AbortController()
 
   async function look(): Promise<void> {
@@ -54,15 +54,21 @@ export function automateRollouts(deps: AutomationDeps) {
     for (const rollout of moved) {
       const change = bandits.judge(rollout, now().wallMs, rank())
       // The guards must not wait for the turn of this write.
-      if (change) void writeChange(change, 'bandit', deps)
+      if (change) void writeChange(change, banditActor, 'automation', deps)
     }
     checker.retain(ids)
+    rates.watch(guarded, now().wallMs)
     outcomes.publish(new Set([...guarded, ...waiting].map(({ id }) => id)))
+    // A slow disk must not keep the other guards waiting.
+    const stops: Promise<void>[] = []
     for (const rollout of guarded) {
       const stop = await yieldEvery(judgeGuards(rollout))
-      if (stop) await writeChange(stop, guardActor, deps)
+      if (stop) stops.push(writeChange(stop, guardActor, 'guard', deps))
     }
-    for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, deps)
+    await Promise.all(stops)
+    for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
+    for (const change of findResumable(deps.catalog.ruleset, now().wallMs))
+      void writeChange(change, releaseActor, 'automation', deps)
   }
 
   function* judgeGuards(rollout: Compared): Steps<FlagChange | undefined> {
@@ -75,43 +81,41 @@ export function automateRollouts(deps: AutomationDeps) {
   }
 
   async function runChecks(): Promise<void> {
-    let restMs = lookEveryMs
     for (;;) {
       // Also waits before the first check, because the node is still starting.
-      await delay(restMs, undefined, { ref: false, signal: stopped.signal }).catch(() => undefined)
+      await delay(lookEveryMs, undefined, { ref: false, signal: stopped.signal }).catch(() => undefined)
       if (stopped.signal.aborted) return
-      const startMs = performance.now()
       await look().catch((error) => logger.error({ err: error }, 'failed to check guards'))
-      restMs = Math.max(lookEveryMs, restFactor * (performance.now() - startMs))
     }
   }
 
-  return { look, start: () => void runChecks(), stop: () => stopped.abort(), known: () => checker.known() }
+  return { look, rates, start: () => void runChecks(), stop: () => stopped.abort(), known: () => checker.known() }
 }
 
 /**
  * Writes an automatic change. If another node or a user changed the flag meanwhile, the result no longer
  * applies to this version. If this node cannot store the change, the next node makes it.
  */
-async function writeChange(change: FlagChange, by: string, deps: AutomationDeps): Promise<void> {
+async function writeChange(change: FlagChange, by: string, kind: WriteKind, deps: AutomationDeps): Promise<void> {
   const { namespace, key, version, basis, patch, reason, stop } = change
   const { catalog, logger, nodeName, outOfReach } = deps
   const actor = { id: by, name: by, from: nodeName }
   const lost = outOfReach()
   const alone = lost > 0 ? ` Nodes out of reach, which judge by what they see themselves: ${lost}.` : ''
   const request: WriteRequest = {
+    kind,
     actor,
     view: unrestricted,
     reason: reason + alone,
     ifMatch: basis ? undefined : version,
     // A guard waits for no other node, because the next flag can need it too.
-    ...(by === guardActor ? { kind: 'guard', ack: { ack: 'none' } } : { kind: 'automation' }),
+    ...(kind === 'guard' && { ack: { ack: 'none' } }),
   }
   const intentOf = () => stop && emergency(stop.action, stop.environment)
   try {
     await catalog.write(request, async (options) => {
-      // A step must not replace a change that this node does not know. The next check repeats it.
-      if (by === releaseActor && !knowsMesh(deps, options.slot)) return
+      // A step would lose to an unseen pause in the merge, but reach more users until then. The next check repeats it.
+      if (kind === 'step' && !knowsMesh(deps, options.slot)) return
       const flag = catalog.flags.get(namespace, key)
       if (basis && !sameJson(flag && rolloutIn(flag, basis.environment), basis.rollout)) return
       await catalog.flags.patch(namespace, key, patch, { ...options, intentOf })

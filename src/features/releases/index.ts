@@ -14,14 +14,20 @@ export interface Releases extends Feature {
 
 /** Acts on measured outcomes: releases take their steps, guards stop them, and bandits move weights. */
 export function releasesFeature(node: NodeServices, { outcomes, comparisons }: Experiments): Releases {
-  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset: node.catalog.ruleset })
-  const { known, ...automation } = automateRollouts({ ...node, outcomes, releases, nodeName: node.config.name })
+  const { ruleset, policies } = node.catalog
+  // No approval lifts a freeze.
+  const isFrozen = (namespace: string, name: string) =>
+    policies
+      .restrictions(namespace)
+      .some(({ environment, approvals }) => environment === name && approvals === undefined)
+  const releases = new WaitingReleases({ ...node, ...outcomes, ruleset, isFrozen })
+  const { known, rates, ...automation } = automateRollouts({ ...node, outcomes, releases, nodeName: node.config.name })
   return {
     ...automation,
     waiting: releases,
     routes(app, services) {
       for (const addRoute of [guardsRoute, allGuardsRoute, eventsRoute])
-        addRoute(app, { ...services, tracker: outcomes.tracker, comparisons, releases })
+        addRoute(app, { ...services, tracker: outcomes.tracker, comparisons, releases, rates })
     },
     warnings: (after, view, before) =>
       before ? endedWarnings(view.flag(before), view.flag(after), node.now().wallMs) : [],

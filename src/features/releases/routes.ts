@@ -10,16 +10,23 @@ import { keyParams, scopeQuery } from '../../http/schemas.ts'
 import type { App } from '../../http/types.ts'
 import { guardsIn } from '../experiments/model/comparison.ts'
 import type { ExperimentDeps } from '../experiments/routes.ts'
-import type { WaitingReleases } from './model/waiting-releases.ts'
+import type { RateHistory } from './model/rate-history.ts'
+import type { WaitingRelease, WaitingReleases } from './model/waiting-releases.ts'
 import type { GuardedRollout } from './schemas.ts'
 import { allGuardsResponse, eventsResponse, guardsResponse } from './schemas.ts'
 
-export type ReleaseDeps = ExperimentDeps & { readonly releases: Pick<WaitingReleases, 'find'> }
+export type ReleaseDeps = ExperimentDeps & {
+  readonly releases: Pick<WaitingReleases, 'find'>
+  readonly rates: RateHistory
+}
 
 const guardsEnded = 'The rollout serves one variation and has no further step, so its guards have ended.'
 
 /** Adds `GET /flags/:key/guards`, which returns how close the guards of a rollout are to stopping it. */
-export function guardsRoute(app: App, { catalog: { ruleset }, tracker, comparisons, meter }: ReleaseDeps): void {
+export function guardsRoute(
+  app: App,
+  { catalog: { ruleset }, tracker, comparisons, meter, releases, rates }: ReleaseDeps,
+): void {
   app.route({
     method: 'GET',
     url: '/flags/:key/guards',
@@ -46,7 +53,14 @@ export function guardsRoute(app: App, { catalog: { ruleset }, tracker, compariso
       const warnings = tracker.haveGuardsEnded(flag, measured, nowMs)
         ? [guardsEnded]
         : own.map(({ message }) => message)
-      return { guards: tracker.guards(flag, measured, nowMs), warnings }
+      const curves = rates.curves(flag, measured, nowMs)
+      const waiting = describeWaiting(releases.find(flag, measured, nowMs))
+      return {
+        guards: tracker.guards(flag, measured, nowMs),
+        warnings,
+        waiting,
+        rates: curves.length > 0 ? curves : undefined,
+      }
     },
   })
 }
@@ -77,12 +91,16 @@ export function allGuardsRoute(app: App, { catalog: { ruleset }, tracker, compar
           key: flag.key,
           guards: tracker.guards(flag, measured, nodeTime.wallMs()).map((one) => ({ ...one })),
           warnings,
-          waiting: release && { until: formatInstant(release.dueMs), users: release.users, lacks: [...release.lacks] },
+          waiting: describeWaiting(release),
         })
       })
       return { rollouts }
     },
   })
+}
+
+function describeWaiting(release: WaitingRelease | undefined): GuardedRollout['waiting'] {
+  return release && { until: formatInstant(release.dueMs), users: release.users, lacks: [...release.lacks] }
 }
 
 /** Adds `GET /guards/events`, which returns the events that a guard can watch. */

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { warnings } from '../experiments/schemas.ts'
 
 const counted = z.object({ n: z.int(), x: z.int() }).describe('n: number of subjects; x: subjects with the event')
-export const guardsResponse = () =>
+const evidence = () =>
   z.object({
     guards: z.array(
       z.looseObject({
@@ -22,11 +22,6 @@ export const guardsResponse = () =>
       }),
     ),
     warnings,
-  })
-
-const guardedRollout = () =>
-  guardsResponse().extend({
-    key: z.string(),
     waiting: z
       .object({
         until: z.string().describe('The end of the interval of the present step'),
@@ -36,6 +31,21 @@ const guardedRollout = () =>
       .optional()
       .describe('Only while the rollout is on and has waiting steps'),
   })
+export const guardsResponse = () =>
+  evidence().extend({
+    rates: z
+      .array(
+        z.object({
+          event: z.string(),
+          points: z.array(z.object({ at: z.string(), served: counted, control: counted })),
+        }),
+      )
+      .optional()
+      .describe('For each guard of a release, the cumulative counts over time'),
+  })
+
+const guardedRollout = () => evidence().extend({ key: z.string() })
+
 export const allGuardsResponse = () => z.object({ rollouts: z.array(guardedRollout()) })
 
 export const eventsResponse = () =>

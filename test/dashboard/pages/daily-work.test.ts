@@ -171,6 +171,6 @@ test('the next step of a rollout names production if it inherits the percentages
   const node = await createTestbed()
   await node.send('POST', '/flags', { ...running, environments: { production: { enabled: true } } })
   const page = await openPage(node, '/ui/rollouts/checkout')
-  await page.click('Run next step')
+  await page.click('Next step')
   await page.text('The settings of default also apply to production.')
 })

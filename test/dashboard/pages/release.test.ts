@@ -110,3 +110,20 @@ test('the list of keys marks browser keys, and has the roles of the command line
   expect(textOf('[data-label=Role]').sort()).toEqual(['evaluate browser key', 'write'])
   expect(textOf('[data-label=Scope]').sort()).toEqual(['All', 'Environment: production Namespace: default'])
 })
+
+test('a running release replaces the slider with its steps, its error rates and its controls', async () => {
+  const { node, rollout } = await company()
+  const page = await openPage(node, '/ui/flags/pay?env=production')
+  await page.click('Release…')
+  await page.click('Start release')
+  await page.text(/The step to 25% waits for users \(0 of 100\), and for error events \(0 of 1\)/)
+  expect(document.querySelector('.slider')).toBeNull()
+  await node.send('GET', '/flags/pay/evaluate?environment=production&user_id=ann')
+  await node.send('POST', '/track?environment=production', {
+    events: [{ event: 'error', context: { targetingKey: 'ann' } }],
+  })
+  await page.click('Pause')
+  await page.text(/Paused.*5% of users keep the feature.*Error rate.*100% without \(1 of 1\)/)
+  expect(textOf('.release-steps b')).toEqual(['5%', '25%', '50%', '100%'])
+  expect(await rollout()).not.toHaveProperty('waitingSteps')
+})

@@ -81,19 +81,38 @@ test.each(['1b8a737', '8042f97'])(
   },
 )
 
-test.each(['8042f97', 'a274a80'])('a node of %s serves the present step of a release that waits', async (release) => {
-  const { old, current, run } = await startMixedMesh(release)
-  const atOld = async (...words: string[]) => {
+test.each(['8042f97', 'a274a80', '508efdd'])(
+  'a node of %s serves the present step of a release that waits',
+  async (release) => {
+    const { old, current, run } = await startMixedMesh(release)
+    const atOld = async (...words: string[]) => {
+      await convergence([old, current])
+      return (await run(...words, '--url', old.url)).out
+    }
+    await run('create', 'pay')
+    await run('release', 'pay', '--min-events', '1', '--guard', 'error')
+    expect(await atOld('list')).toMatch(/^pay .* On for 5% /m)
+    await run('release', 'pay', '--next')
+    expect(await atOld('list')).toMatch(/^pay .* On for 25% /m)
+    expect(await atOld('history', 'pay')).toContain('25%')
+    await atOld('rollout', 'pay', '10')
     await convergence([old, current])
-    return (await run(...words, '--url', old.url)).out
-  }
-  await run('create', 'pay')
-  await run('release', 'pay', '--min-users', '10', '--guard', 'error')
-  expect(await atOld('list')).toMatch(/^pay .* On for 5% /m)
-  await run('release', 'pay', '--next')
-  expect(await atOld('list')).toMatch(/^pay .* On for 25% /m)
-  expect(await atOld('history', 'pay')).toContain('25%')
-  await atOld('rollout', 'pay', '10')
-  await convergence([old, current])
-  expect((await run('rollouts')).out).toMatch(/^pay +default +On for 10% +none /m)
-})
+    expect((await run('rollouts')).out).toMatch(/^pay +default +On for 10% +none /m)
+  },
+)
+
+test.each(['a274a80', '508efdd'])(
+  'a release that a node of %s has stored continues after off and on',
+  async (release) => {
+    const { old, current, run } = await startMixedMesh(release)
+    await run('create', 'pay', '--url', old.url)
+    await run('release', 'pay', '--guard', 'error', '--url', old.url)
+    await convergence([old, current])
+    await run('off', 'pay')
+    await convergence([old, current])
+    await run('on', 'pay', '--url', old.url)
+    await expect
+      .poll(async () => (await run('rollouts', '--url', old.url)).out, { timeout: 30_000 })
+      .toMatch(/^pay +default +On for 5% +25% /m)
+  },
+)

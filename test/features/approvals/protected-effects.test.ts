@@ -62,7 +62,7 @@ test('a change that needs no approval turns a flag off, or changes nothing that 
       const flags = withProperty(name, held.flags, others.flags)
       const after = rulesetOf(flags, withProperty(name, held.segments, others.segments))
       const protections = { of: () => [production] }
-      const find = createWriteCheck(new WritePolicies(before), protections).finder()
+      const find = createWriteCheck(new WritePolicies(before, () => 0), protections).finder()
       if (changesBetween(before, after).some((change) => find(change).length > 0)) return
       const [then, now] = [responsesOf(before, asked), responsesOf(after, asked)]
       // Other flags can depend on a flag that is turned off. Nodes reject changes that break references.

@@ -9,7 +9,7 @@ const production = { namespace: 'default', environment: 'production', approvals:
 const after = { key: 'f', namespace: 'default', type: 'boolean', variations: { on: true }, enabled: true } as const
 
 test('a write whose approvals were counted before the environment required more is rejected', () => {
-  const check = new WritePolicies({ flags: () => [], segment: () => undefined })
+  const check = new WritePolicies({ flags: () => [], segment: () => undefined }, () => 0)
   createWriteCheck(check, { of: () => [production] })
   const change = {
     kind: 'flag',

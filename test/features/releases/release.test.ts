@@ -120,7 +120,7 @@ test('a stopped release is listed first, and starts again only with --resume', a
 test('a release resumes with its own steps and interval, from the start if it was off', async () => {
   const { live, steps, rollout, as } = await company()
   await live('release pay --steps 1 10 30 100 --every 2d --guard error')
-  // As the button Run next step does.
+  // As the button Next step does.
   const [next, ...schedule] = (await rollout())?.schedule ?? []
   const change = (rollout: object) =>
     as(adminKey, 'PATCH', '/flags/pay?environment=production', { fallthrough: { rollout } })

@@ -26,16 +26,20 @@ async function company(first = 'init staging production') {
   return {
     run,
     post,
+    get: async (url: string) => (await app.inject({ url, headers: { 'x-api-key': adminKey } })).json(),
     catalog,
     signIn: (name: string) => Object.assign(env, { FLAGS_API_KEY: sessionsOf(catalog)(name) }),
     /** Evaluates the flag for new users until `count` of them have the feature. Each can report an event. */
-    async visit(count: number, { event = '', flagKey = 'pay', environment = 'production' } = {}) {
+    async visit(count: number, { event = '', flagKey = 'pay', environment = 'production', idSuffix = '' } = {}) {
       for (let served = 0; served < count; ) {
         const context = { targetingKey: `user-${users++}` }
         expect(users).toBeLessThan(2_000)
         if (!(await post(`/evaluate?environment=${environment}`, { flagKey, context })).value) continue
         served++
-        if (event) await post(`/track?environment=${environment}`, { events: [{ event, context }] })
+        if (event)
+          await post(`/track?environment=${environment}`, {
+            events: [{ event, context: { targetingKey: context.targetingKey + idSuffix } }],
+          })
       }
     },
     /** Returns what users get after the node has checked its releases at a later time. */
@@ -152,4 +156,142 @@ test('a release in default names the environments that serve it, and takes the f
   expect(err).toMatch(/^Plan for pay in default and eu:/)
   await visit(3, { environment: 'eu' })
   expect([await after(61, 'default'), await after(0)]).toEqual(['On for 50%', 'On for everyone'])
+})
+
+test('an unguarded release also begins at its approval', heavy, async () => {
+  const { run, signIn, after } = await company()
+  for (const line of ['people allow groups=staff --role write', 'protect production']) await run(line)
+  signIn('ada')
+  const [, id] = /proposals\/(\w+)/.exec((await run(release.replace(' --guard error', ''))).err) ?? []
+  await after(200)
+  signIn('bob')
+  await run(`proposals approve ${id}`)
+  expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+})
+
+test.each([
+  [release.replace(' 100', ''), 'rollout pay 80 --at +1h'],
+  ['on pay', 'rollout pay 25', 'guards add pay --event error', 'rollout pay 80 --at +1h'],
+  ['on pay', 'rollout pay 25', 'rollout pay 80 --at +1h', 'guards add pay --event error'],
+])('a date from --at stays fixed while the flag is off: %#', heavy, async (...lines) => {
+  const { run, after } = await company()
+  for (const line of [...lines, 'off pay'])
+    expect((await run(`${line.replace(' -e production', '')} -e production`)).code).toBe(0)
+  await after(55)
+  await run('on pay -e production')
+  expect([await after(4), await after(2), await after(60)]).toEqual(['On for 25%', 'On for 80%', 'On for 80%'])
+})
+
+test('a release stands still during a scheduled switch-off', heavy, async () => {
+  const { run, after } = await company()
+  for (const line of [release, 'off pay --at +15m -e production', 'on pay --at +2h -e production']) await run(line)
+  const served = []
+  for (const minutes of [11, 10, 100, 4, 2]) served.push(await after(minutes))
+  expect(served).toEqual(['On for 50%', 'Off', 'On for 50%', 'On for 50%', 'On for everyone'])
+})
+
+test('a release in the form of 0.4.0 continues after its file has turned it off and on', async () => {
+  const { post, after } = await company()
+  const weights = (on: number) => [
+    { variation: 'on', weight: on * 100 },
+    { variation: 'off', weight: 10_000 - on * 100 },
+  ]
+  const schedule = [50, 100].map((on, index) => ({
+    at: new Date(Date.now() + (index + 1) * 600_000).toISOString(),
+    weights: weights(on),
+  }))
+  const guards = JSON.parse('[{"event": "error", "against": "off", "then": "off"}]')
+  const fallthrough = { rollout: { weights: weights(25), schedule, guards } }
+  const served = []
+  for (const [enabled, minutes] of [
+    [true, 15],
+    [false, 600],
+    [true, 4],
+    [true, 2],
+  ] as const) {
+    const flags = [{ key: 'pay', environments: { production: { enabled, fallthrough } } }]
+    await post('/import', { flags })
+    expect((await post('/import?dryRun=true', { flags })).changes).toEqual([])
+    served.push(await after(minutes))
+  }
+  expect(served).toEqual(['On for 50%', 'Off', 'On for 50%', 'On for everyone'])
+})
+
+test('a file with the same plan leaves a waiting release where it is, unlike an export of an earlier time', async () => {
+  const { run, get, post, after } = await company()
+  await run(`${release} --min-users 5`)
+  const [file, then] = [await get('/export'), new Date().toISOString()]
+  await after(1)
+  for (const expected of ['On for 50%', 'On for everyone']) {
+    await run('release pay --next -e production')
+    await post('/import', file)
+    expect((await post('/import?dryRun=true', file)).changes).toEqual([])
+    expect(await after(1)).toBe(expected)
+  }
+  await post('/import', await get(`/export?at=${then}`))
+  expect(await after(1)).toBe('On for 25%')
+})
+
+test.each(['', ' --min-users 1'])(
+  'only a pause of "release%s" passes a protection and a freeze',
+  heavy,
+  async (option) => {
+    const { run, visit, after } = await company()
+    for (const line of [release + option, 'protect production']) await run(line)
+    const { out, err } = await run('freeze production --until +1h')
+    expect((out + err).match(/pay at/g) ?? []).toHaveLength(option ? 0 : 2)
+    for (const line of ['rollout pay 26', 'rollout pay 25 --by company', 'release pay --next'])
+      expect((await run(`${line} -e production`)).err).toContain('is frozen')
+    expect((await run('rollout pay 25 -e production')).code).toBe(0)
+    await visit(1)
+    expect(await after(120)).toBe('On for 25%')
+  },
+)
+
+test('a step waits out a freeze', heavy, async () => {
+  const { run, visit, after } = await company()
+  for (const line of [`${release} --min-users 1`, 'freeze production --until +1h']) await run(line)
+  await visit(1)
+  expect(await after(30)).toBe('On for 25%')
+  expect((await run('rollouts')).out).toContain('50% waits for the end of the freeze')
+  expect(await after(31)).toBe('On for 50%')
+})
+
+test.each([
+  ['--min-users 1', { event: 'error', idSuffix: '@example.com' }, "error events from the flag's users"],
+  ['--min-events 1', { event: 'checkout_failed' }, 'error events (0 of 1)'],
+])('with %s, a blind guard holds the release until it counts an event', heavy, async (option, blind, reason) => {
+  const { run, visit, after } = await company()
+  await run(`${release} ${option}`)
+  await visit(5, blind)
+  expect(await after(600)).toBe('On for 25%')
+  expect((await run('rollouts')).out).toContain(`waits for ${reason}`)
+  await visit(1, { event: 'error' })
+  expect(await after(1)).toBe('On for 50%')
+})
+
+test('a pausing guard keeps its evidence across steps, until the release is resumed', heavy, async () => {
+  const { run, get, visit, after } = await company()
+  const { out, err } = await run(
+    'release pay --steps 10 11 12 100 --min-users 1 --guard error --then pause -e production',
+  )
+  expect(out + err).not.toContain('no effect')
+  const report = () => get('/flags/pay/guards?environment=production')
+  await visit(1, { event: 'error' })
+  expect(await after(61)).toBe('On for 11%')
+  await run('release pay --next -e production')
+  await visit(11, { event: 'error' })
+  expect((await report()).guards[0].served).toEqual({ n: 12, x: 12 })
+  expect([await after(61), await after(61)]).toEqual(['On for 12%', 'On for 12%'])
+  const [{ points }] = (await report()).rates
+  expect([points[0].served.x, points.at(-1).served.x], 'the chart outlasts the guard').toEqual([1, 12])
+  await run('release pay --resume -e production')
+  expect((await report()).guards[0].served).toEqual({ n: 0, x: 0 })
+})
+
+test('the plan and the result of a release name the switch-off that it ends', heavy, async () => {
+  const { run } = await company()
+  for (const line of [release, 'off pay -e production --reason incident']) await run(line)
+  expect((await run(`${release} --dry-run`)).err).toMatch(/although .* turned it off .*incident/)
+  expect((await run(release)).out).toMatch(/although .* turned it off .*incident/)
 })

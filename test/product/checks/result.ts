@@ -1,7 +1,7 @@
+import { percentageOf } from '../../../src/authoring/releases/plan.ts'
 import { defaultEnvironment, settingsIn } from '../../../src/evaluation/model/effective-settings.ts'
 import type { EnvironmentSettings, Flag, FlagDefinition } from '../../../src/evaluation/model/model.ts'
 import { servedIn, weightsOf } from '../../../src/evaluation/model/served.ts'
-import { percentageOf } from '../../../src/features/releases/model/release-pace.ts'
 import type { Effect } from '../../support/generators/steps.ts'
 import type { Transition } from '../transition.ts'
 

@@ -15,6 +15,7 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
   rollout: ['--variation on', '--algorithm launchdarkly'],
   release: [
     ...['--every 30m', '--min-users 5', '--next', '--variation on', '--by company', '--algorithm unleash'],
+    '--guard crash --min-events 1',
     ...guarding.map((option) => `--guard crash ${option}`),
   ],
   'guards add': [...guarding, '--against off'],

@@ -10,7 +10,7 @@ import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import { isInitialized } from '../declared-environments.ts'
 import type { Finding, PendingWrite } from '../pending-write.ts'
 import { findIntent, verdictOf } from './intent.ts'
-import { withFormerPercentages, withoutPendingSteps, withoutUnguardedSteps } from './percentages.ts'
+import { withFormerPercentages, withoutPendingSteps } from './percentages.ts'
 import { stopsOf } from './stops-of.ts'
 
 const advice = 'To end this, turn the flag on, or use apply --turn-on'
@@ -23,11 +23,6 @@ export function* checkStops(write: PendingWrite): Iterable<Finding | undefined> 
     if (index % checkedAtOnce === checkedAtOnce - 1) yield
     if (change.kind !== 'flag' || !change.after) continue
     const before = change.before as FlagDefinition | null
-    const pause = (after: object) =>
-      before
-        ? withoutUnguardedSteps(before, after as FlagDefinition, write.nowMs, listIndependent(write, change.namespace))
-        : after
-    if (pause(change.after) !== change.after) yield { change, faults: [], adjust: pause }
     const intent = findIntent(write.options, change)
     const stopsFor = (after: object) => stopsOf(write.stops, before, after as FlagDefinition, intent)
     if (stopsFor(change.after).length === 0 && !intent.stop?.held) continue

@@ -96,7 +96,14 @@ export function intentOfDefinition(body: unknown): SwitchIntent {
 /** Returns the intent of a merge patch of one flag. */
 export function intentOfPatch(patch: unknown, { hold = false }: { readonly hold?: boolean | undefined } = {}) {
   const stop = { action: 'off', held: hold, environments: environmentsSetting(patch, false) } as const
-  return { ...intentOfDefinition(patch), stop } satisfies SwitchIntent
+  const intent = intentOfDefinition(patch)
+  // Pipelines repeat `release` without knowing that someone has turned the flag off.
+  const released = environmentsWhere(patch, ({ fallthrough }) => isObject(fallthrough) && isObject(fallthrough.rollout))
+  const decide: SwitchIntent['decide'] = (found, environment) => {
+    const verdict = intent.decide?.(found, environment)
+    return verdict === 'end' && !found.held && released.includes(environment) ? 'warn' : verdict
+  }
+  return { ...intent, stop, decide } satisfies SwitchIntent
 }
 
 /** Returns the environments for which an unvalidated definition or patch sets `enabled` to this value. */

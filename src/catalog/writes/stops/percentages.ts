@@ -1,10 +1,9 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
 import { parseInstant } from '../../../evaluation/compile/time/instant.ts'
-import { isOnAt, weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
+import { weightsInForce } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { isForExisting } from '../../../evaluation/model/existing-users.ts'
 import type { FlagDefinition, Rollout, Rule, Serve } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
 import { canBeOn } from '../../../evaluation/model/stop.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 
@@ -37,30 +36,10 @@ export function withoutPendingSteps(
   return result
 }
 
-/**
- * Returns `after` without the scheduled steps of the guarded rollouts that it turns off. They would pass without
- * evidence. Returns the same object if there are none.
- */
-export function withoutUnguardedSteps(
-  before: FlagDefinition,
-  after: FlagDefinition,
-  nowMs: number,
-  declared: readonly string[],
-): FlagDefinition {
-  let result = after
-  for (const name of [defaultEnvironment, ...Object.keys(after.environments ?? {})]) {
-    const { guards, schedule } = rolloutIn(result, name) ?? {}
-    if (!guards || !schedule || !sameJson(schedule, rolloutIn(before, name)?.schedule)) continue
-    if (isOnAt(settingsIn(before, name), nowMs) && !canBeOn(settingsIn(result, name)))
-      result = withoutPendingSteps(result, name, nowMs, declared)
-  }
-  return result
-}
-
 function constant(serve: Serve, nowMs: number): Serve {
   if (!('rollout' in serve)) return serve
-  const { schedule, curve: _, waitingSteps, ...rollout } = serve.rollout
-  if (!waitingSteps && (parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
+  const { schedule, curve: _, waitingSteps, release, ...rollout } = serve.rollout
+  if (!waitingSteps && !release?.suspendedAt && (parseInstant(schedule?.at(-1)?.at ?? '') ?? 0) <= nowMs) return serve
   try {
     return { rollout: { ...rollout, weights: weightsInForce(serve.rollout, nowMs) } }
   } catch {
@@ -124,6 +103,14 @@ function isSameRule(one: Rule, other: Rule): boolean {
 /** Returns what decides how many users get each variation, now and later. */
 function sharesOf(serve: Serve | undefined): unknown {
   if (!serve || !('rollout' in serve)) return serve
-  const { weights, coverage, schedule, curve, bandit, waitingSteps } = serve.rollout
-  return { weights, coverage, schedule, curve, waitingSteps, hasBandit: bandit !== undefined }
+  const { weights, coverage, schedule, curve, bandit, waitingSteps, release } = serve.rollout
+  return {
+    weights,
+    coverage,
+    schedule,
+    curve,
+    waitingSteps,
+    suspendedAt: release?.suspendedAt,
+    hasBandit: bandit !== undefined,
+  }
 }

@@ -35,7 +35,7 @@ function experimentIssues({ experiment, variations }: FlagDefinition): InputIssu
 
 function misplacedIssues({ rules = [] }: Targeting, prefix: string): InputIssue[] {
   return rules.flatMap(({ serve }, index) =>
-    (['guards', 'bandit', 'waitingSteps'] as const)
+    (['guards', 'bandit', 'waitingSteps', 'release'] as const)
       .filter((name) => rolloutOf(serve)?.[name])
       .map((name) => ({
         path: `${prefix}rules[${index}].serve.rollout.${name}`,

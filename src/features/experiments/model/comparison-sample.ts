@@ -163,6 +163,17 @@ export class ComparisonSample {
     return (this.converted[place]?.size ?? 0) > 0 || this.#totals.has(place)
   }
 
+  /** True if a subject with the event is known to have been served. A full sample also counts others, on trust. */
+  hasMatchedEvent(place: number): boolean {
+    return this.converted[place]?.all().some(({ key }) => this.servedAt(key) !== undefined) ?? false
+  }
+
+  /** True if the sample would have this subject, had it been served. */
+  isUnserved({ hash }: SampledSubject): boolean {
+    const key = keyOf(hash)
+    return levelOf(key) >= (this.served[0] as Observations).level && this.servedAt(key) === undefined
+  }
+
   /** Returns whether any program reported the event with this index with an amount. */
   hasAmount(place: number): boolean {
     return this.#totals.hasAmount(place)

@@ -70,7 +70,7 @@ export function guardedIn(
   const all = [...events.values()]
   // A user who enables a rollout again after a guard has stopped it starts without evidence. All other changes keep it.
   const { key, createdAt, ...written } = originOf(flag, environment)
-  const since = guards.map((guard) => (guard.then === 'off' ? written.switch : written.targeting))
+  const since = guards.map((guard) => (guard.then === 'off' ? written.switch : (written.began ?? written.targeting)))
   const endsMs = endMsOf(rolloutIn(flag, environment) as Rollout)
   const epoch = [environment, createdAt, 'guards', all, since]
   return { ...comparison('guards', { ...flag, key }, epoch, all, sha256), endsMs }

@@ -7,10 +7,13 @@ import { readJson, writeJson } from '../../../counters/json-value.ts'
 export type LeftOutCause =
   | 'address' // The subject came with a browser key, from an address that has reached its limit.
   | 'attributes' // The client omitted attributes of its context, without which the node cannot tell its rollout.
+  | `unmatched ${string}` // The subject had a guard's event, but has not evaluated the flag.
 
 const kind = 'left-out'
 /** Time after the last subject at which a count ends, so that a warning disappears with its cause. */
-const keptMs = 3_600_000
+const keptMs = (name: string) => (name.includes('|unmatched ') ? unmatchedKeptMs : 3_600_000)
+/** Events can be rare, and a blind guard must still hold a step that is due weeks later. */
+const unmatchedKeptMs = 30 * 86_400_000
 /** Maximum subjects per node, comparison and cause: about 50 KB. Later ones only prolong the count. */
 const subjectsMax = 1_000
 const minuteMs = 60_000
@@ -48,7 +51,10 @@ export class LeftOutSubjects implements CounterSource {
     const own = this.#own.get(name)
     const counts = [...this.#others.values()].map((counts) => counts.get(name))
     if (own) counts.push([own.subjects.size, own.lastMs])
-    return counts.reduce((most, count) => (count && nowMs - count[1] < keptMs ? Math.max(most, count[0]) : most), 0)
+    return counts.reduce(
+      (most, count) => (count && nowMs - count[1] < keptMs(name) ? Math.max(most, count[0]) : most),
+      0,
+    )
   }
 
   /** Takes a register from a peer or from the disk. Ignores other kinds. */
@@ -62,7 +68,7 @@ export class LeftOutSubjects implements CounterSource {
   }
 
   flush({ wallMs }: Pick<Now, 'wallMs'>): readonly RegisterChange[] {
-    for (const [name, { lastMs }] of this.#own) if (wallMs - lastMs >= keptMs) this.#own.delete(name)
+    for (const [name, { lastMs }] of this.#own) if (wallMs - lastMs >= keptMs(name)) this.#own.delete(name)
     if (!this.#isChanged) return []
     this.#isChanged = false
     const rows = [...this.#own].map(([name, { subjects, lastMs }]) => [name, subjects.size, lastMs])

@@ -70,7 +70,7 @@ function hasPercentage(flag: Flag, environment: string): boolean {
 }
 
 /** Returns why a comparison leaves out many users. A few are normal, because some addresses have many visitors. */
-function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefined {
+export function leftOutOf({ subjects = 0, leftOut }: Received): Cause | undefined {
   const byAddress = leftOut('address')
   const byAttributes = leftOut('attributes')
   if (byAddress >= Math.max(evaluationsMin, subjects)) {

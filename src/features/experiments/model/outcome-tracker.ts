@@ -83,9 +83,14 @@ export class OutcomeTracker implements OutcomeObserver {
     if (flags.length === 0 && !isExposed) return exposure ? 'notSplit' : 'unknownEvent'
     let isSplit = isExposed
     for (const flag of flags) {
-      const assignment = assignmentOf(this.#evaluationOf(flag, outcome, undefined, nowMs), context, nowMs)
+      const result = this.#evaluationOf(flag, outcome, undefined, nowMs)
+      const assignment = assignmentOf(result, context, nowMs)
       const served = assignment ? this.#servedBy(flag, assignment, nowMs, trust) : []
       for (const one of served) this.#trackServed(one, event, value, nowMs)
+      const guards = this.#comparisonsOf(flag).find(({ kind }) => kind === 'guards')
+      const isUnmatched = (one: ServedSubject) => one.comparison === guards && this.#samples.of(guards)?.isUnserved(one)
+      if (guards && trust.decides !== false && (result.subjectMissing || served.some(isUnmatched)))
+        this.#leftOut.note(guards.id, `unmatched ${event}`, '', nowMs)
       isSplit ||= served.length > 0
     }
     return isSplit ? 'taken' : 'notSplit'
@@ -125,6 +130,25 @@ export class OutcomeTracker implements OutcomeObserver {
     if (!step) return undefined
     const variation = step.variations.indexOf(step.steps.variation)
     return { ...step, users: this.#samples.of(step)?.subjectsUntil(variation, untilMs / 1_000) ?? 0 }
+  }
+
+  /** Returns what the guards of a rollout have counted, even shortly after they have ended. */
+  guardSample(flag: Flag, environment: string, nowMs: number): ComparisonSample | undefined {
+    const comparison = guardedIn(flag, environment, this.#deps)
+    return comparison && nowMs < judgedUntilMs(comparison) ? this.#samples.of(comparison) : undefined
+  }
+
+  /** Returns the guarded events that have arrived during a release, but for none of the flag's users. */
+  unmatchedEvents(flag: Flag, environment: string, nowMs: number): readonly string[] {
+    const comparison = guardedIn(flag, environment, this.#deps)
+    const sample = comparison && this.#samples.of(comparison)
+    if (!sample) return []
+    return comparison.events
+      .map(({ name }) => name)
+      .filter(
+        (name, place) =>
+          this.#leftOut.of(comparison.id, `unmatched ${name}`, nowMs) > 0 && !sample.hasMatchedEvent(place),
+      )
   }
 
   /** True if the rollout has guards, and their comparison has ended. */

@@ -160,7 +160,16 @@ function resultOf(serve: Serve, { key }: FlagDefinition): GoffRule {
   if ('variation' in serve) return { variation: serve.variation }
   if ('jsonLogic' in serve) throw new Inexpressible('it serves by JsonLogic')
   const { rollout } = serve
-  const { algorithm = 'flags', salt = key, bucketBy, guards: _, bandit: __, waitingSteps: _steps, ...shares } = rollout
+  const {
+    algorithm = 'flags',
+    salt = key,
+    bucketBy,
+    guards: _,
+    bandit: __,
+    waitingSteps: _steps,
+    release: _release,
+    ...shares
+  } = rollout
   if (algorithm !== 'goff')
     throw new Inexpressible(`its percentages use the algorithm "${algorithm}", and GO Feature Flag has only "goff"`)
   if (salt !== key) throw new Inexpressible('its percentages have a salt')

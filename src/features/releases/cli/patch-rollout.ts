@@ -1,3 +1,4 @@
+import { RejectedError } from '../../../cli/command-error.ts'
 import { pathOf } from '../../../cli/connection/api-client.ts'
 import { readAvailable } from '../../../cli/connection/read-optional.ts'
 import type { Session } from '../../../cli/connection/session.ts'
@@ -29,7 +30,19 @@ export async function patchRollout(
   reason?: string,
 ): Promise<Flag> {
   const query = { ...(await scopeOfPatch(session, environment)), reason }
-  const body = JSON.stringify(patch)
   const path = pathOf('flags', flag.key)
-  return (await session.api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body })) as Flag
+  return (await sendPatch(patch, (body) =>
+    session.api.request({ method: 'PATCH', path, query, ifMatch: flag.version, body }),
+  )) as Flag
+}
+
+/** Nodes up to 0.5.0 reject the plan of a release, but run its schedule without it. */
+export async function sendPatch(patch: object, send: (body: string) => Promise<unknown>): Promise<unknown> {
+  try {
+    return await send(JSON.stringify(patch))
+  } catch (error) {
+    if (!(error instanceof RejectedError && error.faults.some(({ path }) => path.endsWith('rollout.release'))))
+      throw error
+    return send(JSON.stringify(patch, (name, value) => (name === 'release' && value?.percentages ? undefined : value)))
+  }
 }

@@ -2,6 +2,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { describeNextStep } from '../../../authoring/description/settings-text.ts'
 import { listed } from '../../../authoring/description/words.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { parseList } from '../../../base/text/list-text.ts'
 import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
 import { CommandError, RejectedError } from '../../../cli/command-error.ts'
@@ -29,12 +30,13 @@ import { formerPace, type LoggedFlag, paceEntries } from '../model/release-pace.
 import { planLines } from '../model/release-text.ts'
 import { chosenEnvironment, type GuardOptions, guardOf, warnOfEvents, withGuardOptions } from './guard-options.ts'
 import type { RolloutPlace } from './patch-rollout.ts'
-import { patchRollout, scopeOfPatch } from './patch-rollout.ts'
+import { patchRollout, scopeOfPatch, sendPatch } from './patch-rollout.ts'
 
 interface ReleaseOptions extends GuardOptions {
   readonly steps?: readonly string[]
   readonly every?: number
   readonly minUsers?: number
+  readonly minEvents?: number
   readonly next?: boolean
   readonly guard?: readonly string[]
   readonly variation?: string
@@ -46,11 +48,11 @@ interface ReleaseOptions extends GuardOptions {
   readonly reason?: string
 }
 
-const planOptions = ['steps', 'every', 'minUsers', 'guard', 'variation', 'by', 'algorithm', 'resume']
+const planOptions = ['steps', 'every', 'minUsers', 'minEvents', 'guard', 'variation', 'by', 'algorithm', 'resume']
 
 const example = `
 Example:
-  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --guard error -e production
+  $ flags-mesh release checkout --steps 5 25 50 100 --every 1h --min-users 100 --min-events 1 --guard error -e production
 
 A guard needs events: your service calls track('error', user) for each user who has an error, with or without the feature.
 If there are several environments, -e is required. flags-mesh rollouts follows the release.`
@@ -69,7 +71,12 @@ export function addReleaseCommand(program: Command, start: Start): void {
     .option(
       '--min-users <number>',
       'each step also waits until this number of users has had the feature in it (default: 0)',
-      parseUsers,
+      parseCount,
+    )
+    .option(
+      '--min-events <number>',
+      'steps wait until each guard has counted its event for this many users, with or without the feature (default: 0)',
+      parseCount,
     )
     .option('--guard <events...>', 'stop if users with the new variation have one of these events more often')
   withGuardOptions(release)
@@ -99,13 +106,16 @@ async function runRelease(session: Session, named: string, options: ReleaseOptio
 
   if (options.next) return takeNextStep(session, { flag, environment }, options)
   const guards = [...new Set(events.flatMap(parseList))].map((event) => guardOf(event, options))
-  const log = options.resume ? await readLog(session, key) : []
+  const log = options.resume
+    ? [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(await readLog(session, key))]
+    : []
   const split = { bucketBy, algorithm }
   const request = {
     environment,
     steps,
     everyMs: options.every,
     minUsers: options.minUsers,
+    minEvents: options.minEvents,
     log,
     variation,
     guards,
@@ -163,11 +173,16 @@ async function takeNextStep(session: Session, place: RolloutPlace, { dryRun, rea
 /** Describes each environment that changes in the dry run of the node. Keys that may not write see `expected`. */
 async function describePlan(session: Session, place: RolloutPlace, patch: object, expected?: FlagDefinition) {
   const { flag, environment } = place
-  const body = JSON.stringify({ [flag.key]: patch })
   const query = { ...(await scopeOfPatch(session, environment)), dryRun: 'true' }
-  const report = (await session.api.request({ method: 'PATCH', path: '/flags', query, body }).catch((error) => {
+  const report = (await sendPatch({ [flag.key]: patch }, (body) =>
+    session.api.request({ method: 'PATCH', path: '/flags', query, body }),
+  ).catch((error) => {
     if (!(expected && error instanceof RejectedError && error.status !== 422)) throw error
-  })) as { readonly changes?: readonly { readonly after: FlagDefinition }[] } | undefined
+  })) as
+    | { readonly changes?: readonly { readonly after: FlagDefinition }[]; readonly warnings?: readonly Warning[] }
+    | undefined
+  for (const { code, message } of report?.warnings ?? [])
+    if (code === 'SWITCH_OFF_ENDED') session.warn(`this plan ${message}`)
   const after = report?.changes?.[0]?.after ?? expected ?? flag
   const others = environmentsAffected(flag, after, await environmentNames(session))
   const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])
@@ -197,7 +212,7 @@ function parseInterval(text: string): number {
   return ms
 }
 
-function parseUsers(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number, such as 100.')
   return Number(text)
 }

@@ -1,3 +1,4 @@
+import { hasStepsLeft } from '../../../authoring/releases/states.ts'
 import type { Warning } from '../../../authoring/warnings/warning.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 import { renamedTo } from '../../../evaluation/model/former-key.ts'
@@ -32,7 +33,7 @@ function lostParts(
   const next = rolloutIn(after, environment)
   const [first, second] = pendingSteps(running.rollout, nowMs)
   const takesLastStep = !second && sameJson(first?.weights, next?.weights)
-  const losesSteps = first && !takesLastStep && pendingSteps(next, nowMs).length === 0
+  const losesSteps = first && !takesLastStep && !(next && hasStepsLeft(next, nowMs))
   const losesGuards = running.rollout.guards && !next?.guards
   return [...(losesSteps ? ['its remaining steps'] : []), ...(losesGuards ? ['its guards'] : [])]
 }

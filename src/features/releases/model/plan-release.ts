@@ -1,11 +1,12 @@
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { areGrowing, percentageOf } from '../../../authoring/releases/plan.ts'
 import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Guard, Rollout, Weight } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { rolloutIn, servedIn, weightsOf } from '../../../evaluation/model/served.ts'
 import { mainVariation, toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
 import { defaultControl } from '../../experiments/model/default-control.ts'
-import { areGrowing, formerPace, type LoggedFlag, type Pace, percentageOf, usualPace } from './release-pace.ts'
+import { formerPace, type LoggedFlag, type Pace, usualPace } from './release-pace.ts'
 
 /** The settings of a guard. It compares with the variation of the other users by default. */
 export type GuardRequest = Omit<Guard, 'against'> & { readonly against?: string | undefined }
@@ -18,6 +19,8 @@ export interface ReleaseRequest {
   readonly everyMs?: number | undefined
   /** The number of users that each step waits for. With 0, the steps follow the clock. Default: `defaultPace`. */
   readonly minUsers?: number | undefined
+  /** The number of events that each guard must count before any step. Default: `defaultPace`. */
+  readonly minEvents?: number | undefined
   /** The newest entries of the audit log of the flag, to continue its last release. */
   readonly log?: readonly LoggedFlag[] | undefined
   /** Default: `defaultVariation`. */
@@ -42,9 +45,9 @@ export interface ReleasePlan {
 /** A release cannot start as requested. The message has the reason and the next step. */
 export class ReleaseError extends Error {
   /** The setting of the request that the user has to add or correct. */
-  readonly setting: 'variation' | undefined
+  readonly setting: 'variation' | 'guard' | undefined
 
-  constructor(message: string, setting?: 'variation') {
+  constructor(message: string, setting?: ReleaseError['setting']) {
     super(message)
     this.setting = setting
   }
@@ -64,12 +67,17 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
   if (current === 100)
     throw new ReleaseError(`All users of ${flag.key} in ${environment} already have the variation ${variation}.`)
   const pace = defaultPace(log, environment, variation, current)
-  const { steps = pace.steps, everyMs = pace.everyMs, minUsers = pace.minUsers } = request
+  const {
+    steps = pace.steps,
+    everyMs = pace.everyMs,
+    minEvents = request.minUsers === 0 ? 0 : pace.minEvents,
+  } = request
+  const minUsers = (request.minUsers ?? pace.minUsers) || (minEvents ? 1 : 0)
   checkSteps(steps, current)
   if (minUsers && steps[0] === 0) throw new ReleaseError('The first step must be above 0%, because it waits for users.')
 
   const held: Partial<Rollout> = rolloutIn(flag, environment) ?? {}
-  const { schedule: _s, curve: _c, bandit: _b, waitingSteps: _w, guards: formerGuards, ...split } = held
+  const { schedule: _s, curve: _c, bandit: _b, waitingSteps: _w, release: _r, guards: formerGuards, ...split } = held
   const changed = Object.entries(request.split ?? {}).filter(([, value]) => value !== undefined)
   if (current > 0 && changed.some(([name, value]) => String(value) !== String(split[name as keyof typeof split])))
     throw new ReleaseError(`${current}% of the users have ${variation}, and another split would take it from them.`)
@@ -90,9 +98,14 @@ export function planRelease(flag: FlagDefinition, request: ReleaseRequest, nowMs
     at: new Date(startMs + index * everyMs).toISOString(),
     weights: weightsAt(percentage),
   }))
-  const later = minUsers ? { waitingSteps: { variation, percentages: steps, everyMs, minUsers } } : { schedule }
+  const plan = { variation, percentages: steps, everyMs }
+  const later = minUsers
+    ? { waitingSteps: { ...plan, minUsers, ...(minEvents ? { minEvents } : {}) } }
+    : { schedule, release: { ...plan, dates: schedule.map(({ at }) => at) } }
   const kept = formerGuards?.map((guard) => ({ ...guard, against: control }))
   const guards = withGuards(kept, request.guards, control)
+  if (request.minEvents && guards.length === 0)
+    throw new ReleaseError('Only a guard counts events, so add one.', 'guard')
   const rollout: Rollout = {
     ...split,
     ...Object.fromEntries(changed),
@@ -118,8 +131,9 @@ function started(
     (name) => currentPercentage(next, name, variation, nowMs) < currentPercentage(flag, name, variation, nowMs),
   )
   const kept = { fallthrough: flag.fallthrough }
-  const ended = { schedule: null, curve: null, bandit: null, waitingSteps: null }
-  const fallthrough = { variation: null, jsonLogic: null, rollout: { ...ended, ...rollout } }
+  const ended = { schedule: null, curve: null, bandit: null }
+  const waitingSteps = rollout.waitingSteps ? { minEvents: null, ...rollout.waitingSteps } : null
+  const fallthrough = { variation: null, jsonLogic: null, rollout: { ...ended, ...rollout, waitingSteps } }
   return {
     flag: losing.reduce((result, name) => withSettingsIn(result, name, kept), next),
     patch: {

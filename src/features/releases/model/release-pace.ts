@@ -1,6 +1,6 @@
-import type { FlagDefinition, Rollout, Weight } from '../../../evaluation/model/model.ts'
+import { areGrowing, findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
+import type { FlagDefinition, Rollout } from '../../../evaluation/model/model.ts'
 import { rolloutIn } from '../../../evaluation/model/served.ts'
-import { toPercent } from '../../../evaluation/model/values/percentage.ts'
 
 /** The percentages of a release, and the time between them. */
 export interface Pace {
@@ -8,6 +8,7 @@ export interface Pace {
   readonly everyMs: number
   /** Set if the steps wait for evidence. */
   readonly minUsers?: number | undefined
+  readonly minEvents?: number | undefined
 }
 
 /** An entry of the audit log. A segment can have the key of the flag. */
@@ -25,17 +26,18 @@ const minuteMs = 60_000
 export const usualPace: Pace = { steps: [5, 25, 50, 100], everyMs: 60 * minuteMs }
 
 /**
- * Returns the pace of the last release of a variation, from the newest entries of the audit log. A stop removes the
- * remaining steps from the flag, so only the log has them. Uneven steps get their longest interval.
+ * Returns the pace of the last release of a variation, from the newest entries of the audit log. Up to 0.5.0, a stop
+ * left no plan in the flag. Uneven steps get their longest interval.
  */
 export function formerPace(log: readonly LoggedFlag[], environment: string, variation: string): Pace | undefined {
   let start: { readonly at: string; readonly rollout: Rollout } | undefined
   for (const { at, after } of log.filter(({ kind }) => kind === 'flag')) {
     const rollout = after && rolloutIn(after as FlagDefinition, environment)
     if (!rollout || (start && !leadsTo(rollout, start.rollout))) break
-    if (rollout.waitingSteps?.variation === variation) {
-      const { percentages: steps, everyMs, minUsers } = rollout.waitingSteps
-      return { steps, everyMs, minUsers }
+    const release = findRelease(rollout)
+    if (release?.variation === variation && release.everyMs) {
+      const { percentages: steps, everyMs, minUsers, minEvents } = release
+      return { steps, everyMs, minUsers, minEvents }
     }
     if (rollout.schedule?.length) start = { at, rollout }
   }
@@ -50,12 +52,4 @@ export function formerPace(log: readonly LoggedFlag[], environment: string, vari
 /** True if the earlier rollout has all steps of the later one, as before a user has run a step early. */
 function leadsTo(earlier: Rollout, { schedule = [] }: Rollout): boolean {
   return schedule.every(({ at }) => earlier.schedule?.some((step) => step.at === at))
-}
-
-export function percentageOf(weights: readonly Weight[], variation: string): number {
-  return toPercent(weights.reduce((sum, share) => sum + (share.variation === variation ? share.weight : 0), 0))
-}
-
-export function areGrowing(steps: readonly number[]): boolean {
-  return steps.every((step, index) => step > (steps[index - 1] ?? -1))
 }

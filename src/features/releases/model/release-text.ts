@@ -1,5 +1,6 @@
 import type { TimeText } from '../../../authoring/description/definition-text.ts'
 import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
+import { counted } from '../../../authoring/description/words.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
@@ -10,6 +11,9 @@ export function planLines(flag: FlagDefinition, environment: string, nowMs: numb
   const lines = scheduleLines(flag, environment, { label: 'now', atMs: nowMs }, time)
   if (!rolloutIn(flag, environment)?.guards)
     return [...lines, { label: 'guard', text: 'none, so nothing stops this release' }]
+  const { minEvents } = rolloutIn(flag, environment)?.waitingSteps ?? {}
+  if (minEvents)
+    return [...lines, { label: 'note', text: `steps wait until each guard has counted ${counted(minEvents, 'event')}` }]
   const isComplete = servedIn(flag, environment, nowMs).weights.some(({ weight }) => weight === bucketsCount)
   const idle = { label: 'note', text: 'a guard compares two groups of users, so it needs a step below 100%' }
   return isComplete && pendingSteps(rolloutIn(flag, environment), nowMs).length === 0 ? [...lines, idle] : lines

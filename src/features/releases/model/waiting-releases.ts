@@ -7,6 +7,7 @@ import { nextStepPatch } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { Compared, InForce } from '../../experiments/model/comparisons-in-force.ts'
+import { leftOutOf } from '../../experiments/model/missing-data.ts'
 import type { OutcomeTracker } from '../../experiments/model/outcome-tracker.ts'
 import type { FlagChange } from './guard-stop.ts'
 
@@ -33,7 +34,8 @@ export interface WaitingRelease {
 }
 
 export interface WaitingReleasesDeps {
-  readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step'>
+  readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step' | 'unmatchedEvents'>
+  readonly isFrozen: (namespace: string, environment: string) => boolean
   readonly ruleset: Pick<Ruleset, 'stops'>
   readonly inForce: () => Pick<InForce, 'waiting'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
@@ -90,17 +92,35 @@ export class WaitingReleases {
     if (!step) return undefined
     const { flag } = first
     const { id, owner, startMs, users } = step
-    const { everyMs, minUsers } = step.steps
+    const { everyMs, minUsers, minEvents = 0 } = step.steps
     const isHeld = ruleset
       .stops(flag.namespace, flag.key)
       .some(({ held, isOverruled, environment }) => held && !isOverruled && environment === owner)
     const lacks = new Set([
       ...(users < minUsers ? [`users (${users.toLocaleString('en')} of ${minUsers.toLocaleString('en')})`] : []),
       ...serving.flatMap((place) => this.#objections(place, nowMs)),
+      ...this.#missingEvents(serving, minEvents, nowMs),
+      ...(serving.some(({ environment }) => this.#deps.isFrozen(flag.namespace, environment))
+        ? ['the end of the freeze']
+        : []),
       ...(isHeld ? ['the end of its stop'] : []),
       ...this.meshObstacles(),
     ])
     return { id, flag, environment: owner, dueMs: startMs + everyMs, users, lacks: [...lacks] }
+  }
+
+  /** The environments that share a release also share its events. */
+  #missingEvents(places: readonly Compared[], minEvents: number, nowMs: number): readonly string[] {
+    if (minEvents === 0) return []
+    const reports = places.flatMap(({ flag, environment }) =>
+      this.#deps.tracker
+        .guards(flag, environment, nowMs)
+        .filter(({ variation }) => variation === rolloutIn(flag, environment)?.waitingSteps?.variation),
+    )
+    return [...Map.groupBy(reports, ({ event }) => event)].flatMap(([event, own]) => {
+      const count = own.reduce((sum, { served, control }) => sum + served.x + control.x, 0)
+      return count < minEvents ? `${nameText(event)} events (${count} of ${minEvents})` : []
+    })
   }
 
   /** Names the guards that have found harm, also among too few users for a stop, and those that cannot see any. */
@@ -110,7 +130,12 @@ export class WaitingReleases {
     const received = tracker.received(flag, environment, nowMs).find(({ kind }) => kind === 'guards')
     if (received && received.subjects === undefined) return ['its guards, which exceed the limit of comparisons']
     const misspelled = received?.events.filter(({ arrives, similar }) => !arrives && similar !== undefined) ?? []
+    const isIncomplete = received && leftOutOf(received)?.missing === 'events'
     return [
+      ...(isIncomplete ? ['events with the attributes that the rollout needs'] : []),
+      ...tracker
+        .unmatchedEvents(flag, environment, nowMs)
+        .map((name) => `${nameText(name)} events from the flag's users (those so far have other user IDs)`),
       ...harmed.map(({ event }) => `the guard for ${nameText(event)}, which suspects harm`),
       ...misspelled.map(({ name, similar = '' }) => `the event ${nameText(name)} (only ${nameText(similar)} arrives)`),
     ]

@@ -6,6 +6,7 @@ const components = () => import('./components.ts')
 
 export const releasesPage: PageFeature = {
   panels: [
+    { place: 'release', load: async () => (await components()).ReleaseProgress },
     { place: 'experiment', load: async () => (await components()).ExperimentGuards },
     { place: 'flag actions', load: async () => (await components()).Release },
     { place: 'stop', load: async () => (await components()).Resume },

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { intervalText } from '../../../authoring/description/wait-text.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
+import { releaseState } from '../../../authoring/releases/states.ts'
 import type { Flag } from '../../../dashboard/api/types.ts'
 import { Button } from '../../../dashboard/components/button.tsx'
 import { SelectField, TextField } from '../../../dashboard/components/fields.tsx'
@@ -41,11 +42,13 @@ const usualIntervalsMs = [10, 30, 60, 240, 1_440, 10_080].map((minutes) => minut
 const usualMinUsers = 100
 const userCounts = [0, 10, 30, usualMinUsers, 300, 1_000, 10_000]
 
-/** Starts a release in the selected environment. Shown while some users lack the feature. */
+/** Starts a release in the selected environment. Shown while none is running, and some users lack the feature. */
 export function Release({ flag }: FlagProps) {
   const main = mainVariation(flag)
   const isReleased = main !== undefined && currentPercentage(flag, selected.value, main, now.value) === 100
-  return isReleased ? null : <ReleaseButton flag={flag} environment={selected.value} label={t.release} />
+  return isReleased || releaseState(flag, selected.value, now.value) === 'running' ? null : (
+    <ReleaseButton flag={flag} environment={selected.value} label={t.release} />
+  )
 }
 
 /** Releases a stopped flag again. */
@@ -79,7 +82,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const [guard, setGuard] = useState<GuardRequest>(rolloutIn(flag, environment)?.guards?.[0] ?? usualGuard)
   const { entries, problem } = useAudit({ namespace: flag.namespace, key: flag.key, limit: paceEntries })
   const pace = defaultPace(
-    entries ?? [],
+    [{ kind: 'flag', at: flag.updatedAt, after: flag }, ...(entries ?? [])],
     environment,
     variation,
     currentPercentage(flag, environment, variation, now.value),
@@ -92,7 +95,8 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
   const isLoading = !entries && !problem && rolloutIn(flag, environment) !== undefined
   const event = guard.event.trim()
   const guards = event === '' ? [] : [{ ...guard, event, against: undefined }]
-  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers })
+  const minEvents = guards.length > 0 && minUsers > 0 ? (pace.minEvents ?? 1) : 0
+  const planNow = () => planOf(flag, steps, { environment, variation, guards, everyMs, minUsers, minEvents })
   const plan = planNow()
   const isValid = typeof plan !== 'string'
   const affected = isValid ? environmentsAffected(flag, plan.flag, environments.value) : [environment]
@@ -124,7 +128,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
       onClose={onClose}
       onGo={(reason) => void start(reason)}
     >
-      <Stops flag={flag} environment={environment} />
+      <Stops flag={flag} environment={environment} hasPlain />
       {(mainVariation(flag) === undefined || names.length > 2) && (
         <SelectField
           label={t.variation}
@@ -157,6 +161,7 @@ function ReleaseDialog({ flag, environment, onClose }: ReleaseProps & { readonly
           {plan}
         </p>
       )}
+      {minEvents > 0 && <p class="quiet">{t.testEvent(event)}</p>}
       <Unsaved flags={[flag]} environments={affected} onOpen={onClose} />
     </ReasonDialog>
   )

@@ -1,4 +1,4 @@
-import { counted } from '../../../authoring/description/words.ts'
+import { capitalized, counted } from '../../../authoring/description/words.ts'
 
 /** The guards of a rollout. */
 export const guardTexts = {
@@ -28,7 +28,40 @@ export const releaseTexts = {
   every: 'Time between steps',
   minUsers: 'Each step also waits for',
   users: (count: number) => (count === 0 ? 'Nothing else' : `${counted(count, 'user')} with the feature`),
+  testEvent: (event: string) =>
+    `The release waits for a first ${event} event, which proves that the guard works. To send a test event, have your service evaluate the flag and then call track('${event}', user) for the same user.`,
   plan: 'Plan',
   start: 'Start release',
   started: (key: string, environment: string) => `Started the release of ${key} in ${environment}`,
+} as const
+
+/** A release on its flag's page. */
+export const progressTexts = {
+  heading: 'Release',
+  states: {
+    running: 'Running',
+    waiting: 'Waiting',
+    suspended: 'On hold',
+    paused: 'Paused',
+    stopped: 'Stopped',
+    finished: 'Finished',
+  },
+  summaries: {
+    running: (share: string) => `${share} of users have the feature.`,
+    suspended: (share: string) => `The flag is off. Turn it on to continue at ${share}.`,
+    paused: (share: string) => `${share} of users keep the feature until you resume.`,
+    stopped: (share: string) => `The release stopped at ${share}. Fix the cause, then resume.`,
+    finished: (share: string) => `The release reached ${share} of users.`,
+  },
+  health: { bad: 'Getting worse', ok: 'Healthy', '': 'No events yet' },
+  unguarded: 'No guard',
+  stop: 'Stop',
+  steps: 'Release steps',
+  done: 'Done',
+  current: 'Current',
+  scheduled: (share: string, time: string) => `Next: ${share} on ${time}.`,
+  rate: (event: string) => `${capitalized(event)} rate`,
+  rateHint: 'Share of users with the event so far',
+  groups: { served: 'with the feature', control: 'without' },
+  of: (part: string, all: string) => `(${part} of ${all})`,
 } as const

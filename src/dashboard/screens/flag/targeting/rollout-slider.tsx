@@ -91,7 +91,7 @@ function withShare(flag: Flag, share: number, stored: number | undefined): Serve
   const main = onOf(flag)
   const held = targeting.fallthrough
   if (held && 'rollout' in held && held.rollout.weights.length === 2) {
-    const { schedule: _s, curve: _c, waitingSteps: _w, ...rollout } = held.rollout
+    const { schedule: _s, curve: _c, waitingSteps: _w, release: _r, ...rollout } = held.rollout
     const coverage = stored === undefined ? undefined : Math.max(stored, share)
     const inside = coverage ? Math.round((share * 10_000) / coverage) : share
     const weights = rollout.weights.map(({ variation }) => ({

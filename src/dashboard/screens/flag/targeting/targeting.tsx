@@ -2,9 +2,11 @@ import { useState } from 'preact/hooks'
 import { describeRule, describeServe } from '../../../../authoring/description/describe-rule.ts'
 import { fallthroughLabel } from '../../../../authoring/description/part-labels.ts'
 import { isHoursRule, weeklyHours } from '../../../../authoring/edits/weekly-hours.ts'
+import { releaseState } from '../../../../authoring/releases/states.ts'
 import { settingsIn } from '../../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../../evaluation/model/existing-users.ts'
-import { rolledOut, servedIn } from '../../../../evaluation/model/served.ts'
+import { rolledOut, rolloutIn, servedIn } from '../../../../evaluation/model/served.ts'
+import { sameJson } from '../../../../evaluation/model/values/same-json.ts'
 import type { Flag, Rule } from '../../../api/types.ts'
 import { overviewAt } from '../../../changes/lines.ts'
 import { Button } from '../../../components/button.tsx'
@@ -46,7 +48,9 @@ export function Targeting({ flag: stored }: { readonly flag: Flag }) {
         <GetStarted flag={flag} onPlan={() => setPlanning(true)} />
         <Rules flag={flag} stored={stored} onPlan={() => setPlanning(true)} />
         <ExistingUsers flag={flag} stored={stored} />
-        {share !== undefined && <ScheduleCard flag={flag} isNew={isPlanning} />}
+        {share !== undefined && (isPlanning || !isReleasing(flag, stored)) && (
+          <ScheduleCard flag={flag} isNew={isPlanning} />
+        )}
         {share === undefined && served.weights.length > 0 && <WeightsScheduleCard flag={flag} isNew={isPlanning} />}
         <SwitchScheduleCard flag={flag} isNew={isPlanning} />
         <Panels place="targeting" flag={stored} />
@@ -139,11 +143,20 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
         }
         editor={<ServeEditor flag={flag} serve={fallthrough} onChange={(serve) => setPart('fallthrough', serve)} />}
       />
-      {rolledOut(flag, servedIn(flag, environment.value, 0)) !== undefined && (
+      <Panels place="release" flag={stored} />
+      {!isReleasing(flag, stored) && rolledOut(flag, servedIn(flag, environment.value, 0)) !== undefined && (
         <RolloutSlider flag={flag} stored={stored} />
       )}
       <MoreSettings flag={flag} stored={stored} onAdd={setAdded} onPlan={onPlan} />
     </Card>
+  )
+}
+
+/** True if a release is running, and the draft leaves it alone. */
+function isReleasing(draft: Flag, stored: Flag): boolean {
+  const name = environment.value
+  return (
+    releaseState(stored, name, now.value) === 'running' && sameJson(rolloutIn(draft, name), rolloutIn(stored, name))
   )
 }
 

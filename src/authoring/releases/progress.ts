@@ -1,0 +1,119 @@
+import { formatInstant } from '../../evaluation/compile/time/instant.ts'
+import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
+import type { FlagDefinition, Release, Rollout } from '../../evaluation/model/model.ts'
+import { rolloutIn } from '../../evaluation/model/served.ts'
+import { sameJson } from '../../evaluation/model/values/same-json.ts'
+import { withoutUndefined } from '../../evaluation/model/values/well-formed.ts'
+import { withSettingsIn } from '../edits/with-settings.ts'
+import { findRelease, isSamePlan, percentageOf, splitSchedule, withoutClock } from './plan.ts'
+import { atTime, hasStepsLeft, isFinished } from './states.ts'
+
+// Files hold plans. The weights that a release or a bandit has reached are state, which a file does not change.
+
+/** Replaces the default rollouts that a flag defines. Returns the same object if none changes. */
+export function mapRollouts(
+  flag: FlagDefinition,
+  map: (rollout: Rollout, environment: string) => Rollout,
+): FlagDefinition {
+  return [defaultEnvironment, ...environmentsWith(flag, 'fallthrough')].reduce((result, name) => {
+    const former = rolloutIn(flag, name)
+    const rollout = former && map(former, name)
+    return rollout && rollout !== former ? withSettingsIn(result, name, { fallthrough: { rollout } }) : result
+  }, flag)
+}
+
+/** Gives a file's flag the stored progress of each release and bandit whose plan is unchanged. */
+export function keepProgress(
+  flag: FlagDefinition,
+  stored: FlagDefinition,
+  { restarts = false, nowMs = 0 } = {},
+): FlagDefinition {
+  return mapRollouts(flag, (sent, environment) => {
+    const current = rolloutIn(stored, environment)
+    if (!current) return sent
+    if (sent.bandit) return sameJson(withoutProgress(sent), withoutProgress(current)) ? current : sent
+    if (sent.release?.asOf) return isSameRollout(sent, current) && !sent.schedule ? current : sent
+    if (isSameRollout(sent, current) && !current.release?.suspendedAt && !sent.release?.suspendedAt) return current
+    if (current.release && sameJson(sent, atTime(current, nowMs))) return current
+    if (restarts && !hasStepsLeft(current, 0)) return sent
+    const [plan, release] = [findRelease(sent), findRelease(current)]
+    if (!plan || !release || !isSamePlan(plan, release) || !followsPlan(sent, plan)) return sent
+    const findSettings = (rollout: Rollout, own: Release) => [
+      listVariations(rollout),
+      splitSchedule(rollout, own).fixed,
+    ]
+    if (!sameJson(findSettings(sent, plan), findSettings(current, release))) return sent
+    const { weights, schedule, waitingSteps } = current
+    return withoutUndefined({
+      ...sent,
+      weights,
+      schedule,
+      waitingSteps: waitingSteps && sent.waitingSteps,
+      release: current.release,
+    })
+  })
+}
+
+function isSameRollout(one: Rollout, other: Rollout): boolean {
+  return sameJson({ ...one, release: other.release }, other)
+}
+
+/** Leaves out what a bandit or a running release changes by itself. */
+export function withoutProgress(rollout: Rollout): object {
+  if (rollout.bandit) return { ...rollout, weights: listVariations(rollout) }
+  const release = findRelease(rollout)
+  return release && followsPlan(rollout, release) ? describePlan(rollout, release) : rollout
+}
+
+/** Returns what `withoutProgress` returned while a finished release was running. */
+export function describeFinishedPlan(rollout: Rollout | undefined): object | undefined {
+  const release = findRelease(rollout)
+  return rollout && release && isFinished(rollout, release) ? describePlan(rollout, release) : undefined
+}
+
+function describePlan(rollout: Rollout, release: Release): object {
+  const { waitingSteps: _, ...settings } = rollout
+  const schedule = splitSchedule(rollout, release).fixed
+  return { ...settings, weights: listVariations(rollout), schedule, release: withoutClock(release) }
+}
+
+/** True if a rollout is at a step of its plan, and has all later ones. Anything else is a person's decision. */
+function followsPlan(rollout: Rollout, release: Release): boolean {
+  const percentage = percentageOf(rollout.weights, release.variation)
+  const { percentages } = release
+  if (rollout.waitingSteps)
+    return percentages.slice(0, -1).includes(percentage) || percentage < Math.min(...percentages)
+  const { length } = splitSchedule(rollout, release).own
+  return length > 0 && percentages.at(-1 - length) === percentage
+}
+
+function listVariations({ weights }: Rollout): readonly string[] {
+  return weights.map(({ variation }) => variation)
+}
+
+/** Removes the times of release steps, which depend on when a write runs. The result is only for comparisons. */
+export function withoutStepTimes(flag: FlagDefinition): FlagDefinition {
+  return mapRollouts(flag, (rollout) => {
+    const release = findRelease(rollout)
+    if (!release?.dates) return rollout
+    const { own, fixed } = splitSchedule(rollout, release)
+    return { ...rollout, weights: (own.at(-1) ?? rollout).weights, schedule: fixed, release: withoutClock(release) }
+  })
+}
+
+/** Marks the running releases of an earlier time, so that importing the flag returns to their progress. */
+export function markProgress(flag: FlagDefinition, atMs: number): FlagDefinition {
+  return mapRollouts(recordProgress(flag, atMs), (rollout) => {
+    const release = findRelease(rollout)
+    return release && hasStepsLeft(rollout, atMs)
+      ? { ...rollout, release: { ...release, asOf: formatInstant(atMs) } }
+      : rollout
+  })
+}
+
+/** Moves the steps that releases have taken into their weights, so that another cluster does not repeat them. */
+export function recordProgress(flag: FlagDefinition, atMs: number): FlagDefinition {
+  return mapRollouts(flag, (rollout) =>
+    rollout.release && findRelease(rollout)?.dates ? atTime(rollout, atMs) : rollout,
+  )
+}

@@ -1,0 +1,112 @@
+import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
+import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { findRelease, isSamePlan } from '../../../authoring/releases/plan.ts'
+import { mapRollouts } from '../../../authoring/releases/progress.ts'
+import { atTime, resume, suspend } from '../../../authoring/releases/states.ts'
+import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
+import type { EffectiveSettings } from '../../../evaluation/model/effective-settings.ts'
+import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import { renamedTo } from '../../../evaluation/model/former-key.ts'
+import type { FlagDefinition, Rollout } from '../../../evaluation/model/model.ts'
+import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { canBeOn } from '../../../evaluation/model/stop.ts'
+import { sameJson } from '../../../evaluation/model/values/same-json.ts'
+import { withoutUndefined } from '../../../evaluation/model/values/well-formed.ts'
+import type { ResourceChange } from '../../model/resource-change.ts'
+import { isInitialized } from '../declared-environments.ts'
+import type { Finding, PendingWrite } from '../pending-write.ts'
+import { findIntent } from '../stops/intent.ts'
+import { findServedUntil } from './find-served-until.ts'
+
+/** Lets a release's clock run only while the release is being served, and keeps its plan when its steps end. */
+export function* checkReleases(write: PendingWrite): Iterable<Finding | undefined> {
+  for (const change of write.changes) {
+    if (change.kind !== 'flag' || !change.after) continue
+    if (!hasRelease(change.before as FlagDefinition | null) && !hasRelease(change.after as FlagDefinition)) continue
+    yield { change, faults: [], adjust: (after) => settleReleases(write, change, after as FlagDefinition) }
+  }
+}
+
+function hasRelease(flag: FlagDefinition | null): boolean {
+  if (!flag) return false
+  return [flag, ...Object.values(flag.environments ?? {})].some(({ fallthrough }) =>
+    findRelease(rolloutOf(fallthrough)),
+  )
+}
+
+function settleReleases(write: PendingWrite, change: ResourceChange, requested: FlagDefinition): FlagDefinition {
+  const { named, takesStopsOf = [] } = findIntent(write.options, change)
+  const stored = (change.before ?? undefined) as FlagDefinition | undefined
+  // A release continues under a new key.
+  const formerKey = renamedTo(stored) ?? (stored ? undefined : takesStopsOf[0])
+  const before = formerKey === undefined ? stored : write.stored.flag(change.namespace, formerKey)
+  const isEdit = typeof named !== 'string' && !named?.isDefinition
+  const after =
+    before && isEdit
+      ? mapRollouts(requested, (rollout, name) => carryPlan(rolloutIn(before, name), rollout))
+      : requested
+
+  // `default` comes first. An environment gets its own copy only if it could not inherit the result.
+  return listFlagEnvironments(after).reduce((result, environment) => {
+    const rollout = setClock(write, before, after, environment)
+    if (!rollout || sameJson(rollout, rolloutIn(result, environment))) return result
+    return withSettingsIn(result, environment, { fallthrough: { rollout } })
+  }, after)
+}
+
+/** Returns the edited rollout with the plan that still applies to it. */
+function carryPlan(former: Rollout | undefined, edited: Rollout): Rollout {
+  if (!former || sameJson(former, edited)) return edited
+  const { release: sent, ...rollout } = edited
+  if (sent && !sameJson(sent, former.release)) return edited
+  const added = rollout.schedule?.filter(({ at }) => !former.schedule?.some((step) => step.at === at)) ?? []
+  // `rollout --at` adds one date, and changes nothing else.
+  const addsDate = added.length === 1 && sameJson([former.weights, former.guards], [rollout.weights, rollout.guards])
+  if (rollout.waitingSteps || rollout.bandit || (added.length > 0 && !addsDate)) return rollout
+  if (sent) return edited
+
+  const [release, inferred] = [findRelease(former), findRelease(rollout)]
+  if (isSamePlan(release, inferred)) return rollout
+  if (release) return { ...rollout, release: withoutUndefined({ ...release, suspendedAt: undefined }) }
+  // An empty plan keeps a guarded schedule from being taken for a release.
+  return inferred ? { ...rollout, release: { variation: inferred.variation, percentages: [] } } : rollout
+}
+
+/** Returns the rollout that an environment must have, or undefined if it may keep inheriting any. */
+function setClock(
+  write: PendingWrite,
+  before: FlagDefinition | undefined,
+  after: FlagDefinition,
+  environment: string,
+): Rollout | undefined {
+  const { nowMs } = write
+  const requested = rolloutIn(after, environment)
+  const rollout = requested && withoutAsOf(requested)
+  const release = findRelease(rollout)
+  if (!rollout || !release?.dates) return rollout
+  const [former, settings] = [before && settingsIn(before, environment), settingsIn(after, environment)]
+  const isOn = isOnAt(settings, nowMs)
+  if (!isOn && !(former && isOnAt(former, nowMs)) && !canBeOn(settings)) {
+    const isIndependent = isInitialized(write.environments) || settings.targeting.fallthrough !== after.fallthrough
+    return isIndependent ? rollout : undefined
+  }
+  const asOf = requested.release?.asOf
+  const pickClock = (own: EffectiveSettings) => [own.enabled, own.switchSchedule, own.targeting.fallthrough]
+  if (former && sameJson(pickClock(former), pickClock(settings))) return rollout
+
+  const servedUntilMs = asOf ? Date.parse(asOf) : findServedUntil(write, before, after, environment)
+  const running = resume(rollout, release, servedUntilMs, nowMs)
+  const nextOff = settings.switchSchedule.find(({ at, enabled }) => !enabled && Date.parse(at) > nowMs)
+  if (isOn && !nextOff) return running
+  // A handwritten schedule can be meant to begin when the flag goes on.
+  if (!isOn && !rollout.release && !(former && isOnAt(former, nowMs))) return running
+  const suspended = suspend(running, running.release ?? release, isOn && nextOff ? Date.parse(nextOff.at) : nowMs)
+  // The weights then show the progress, even after the audit log has expired.
+  return suspended.release ? atTime(suspended, nowMs) : suspended
+}
+
+function withoutAsOf(marked: Rollout): Rollout {
+  const { release, ...rollout } = marked
+  if (!release?.asOf) return marked
+  return rollout.waitingSteps ? rollout : { ...rollout, release: withoutUndefined({ ...release, asOf: undefined }) }
+}

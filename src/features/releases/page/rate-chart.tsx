@@ -1,0 +1,53 @@
+import { count, weekdayTime } from '../../../dashboard/components/format.ts'
+import type { RateCurve, RatePoint } from '../model/rate-history.ts'
+import { progressTexts as t } from './texts.ts'
+
+const groups = ['served', 'control'] as const
+/** With fewer users, a single event would draw a spike that flattens the rest of the chart. */
+const usersMin = 10
+
+const toRate = ({ n, x }: RatePoint['served']) => (n === 0 ? 0 : (100 * x) / n)
+const formatRate = (rate: number) => `${Number(rate.toPrecision(2))}%`
+
+/** Compares the rate of a guard's event with and without the feature over time. */
+export function RateChart({ event, points }: RateCurve) {
+  const [first, last] = [points[0], points.at(-1)]
+  if (!first || !last) return null
+  const lines = groups.map((group) =>
+    (first === last ? [first, last] : points).flatMap((point, index, { length }) =>
+      point[group].n >= Math.min(usersMin, last[group].n)
+        ? { x: (100 * index) / (length - 1), rate: toRate(point[group]) }
+        : [],
+    ),
+  )
+  const top = Math.min(100, Math.ceil(1.1 * Math.max(0.5, ...lines.flat().map(({ rate }) => rate))))
+  return (
+    <figure class="rates">
+      <figcaption>
+        <b title={t.rateHint}>{t.rate(event)}</b>
+        {groups.map((group) => (
+          <span data-group={group}>
+            <b>{formatRate(toRate(last[group]))}</b> {t.groups[group]}{' '}
+            <span class="quiet">{t.of(count(last[group].x), count(last[group].n))}</span>
+          </span>
+        ))}
+      </figcaption>
+      <div class="rates-scale" aria-hidden="true">
+        <span>{top}%</span>
+        <span>0%</span>
+      </div>
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+        {lines.map((line, index) => (
+          <polyline
+            data-group={groups[index]}
+            points={line.map(({ x, rate }) => `${x},${100 - (100 * rate) / top}`).join(' ')}
+          />
+        ))}
+      </svg>
+      <div class="rates-times" aria-hidden="true">
+        <span>{weekdayTime(first.at)}</span>
+        <span>{weekdayTime(last.at)}</span>
+      </div>
+    </figure>
+  )
+}

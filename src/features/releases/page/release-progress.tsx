@@ -1,0 +1,124 @@
+import { findRelease, percentageOf } from '../../../authoring/releases/plan.ts'
+import { releaseState } from '../../../authoring/releases/states.ts'
+import { pathOf } from '../../../dashboard/api/client.ts'
+import { Button } from '../../../dashboard/components/button.tsx'
+import { now, percent, weekdayTime } from '../../../dashboard/components/format.ts'
+import { NotLoaded } from '../../../dashboard/components/states.tsx'
+import { switchingOff } from '../../../dashboard/flags/switch.tsx'
+import type { FlagProps } from '../../../dashboard/page-feature.ts'
+import { Steps } from '../../../dashboard/screens/rollouts/running.tsx'
+import { environment, may, namespace } from '../../../dashboard/state/scope.ts'
+import { useResponse } from '../../../dashboard/state/use-response.ts'
+import { texts } from '../../../dashboard/texts.ts'
+import type { Release, Rollout, Weight } from '../../../evaluation/model/model.ts'
+import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
+import { rolloutIn, runningIn, weightsOf } from '../../../evaluation/model/served.ts'
+import { toBasisPoints } from '../../../evaluation/model/values/percentage.ts'
+import type { GuardFinding } from '../model/guard-findings.ts'
+import { waitingText } from '../model/release-text.ts'
+import type { GuardsResponse } from '../schemas.ts'
+import { RateChart } from './rate-chart.tsx'
+import { Resume } from './release.tsx'
+import { releaseTexts, progressTexts as t } from './texts.ts'
+
+const tones = { running: 'accent', waiting: 'warn', suspended: '', paused: 'warn', stopped: 'bad', finished: 'ok' }
+
+/** Shows where a release stands, what it waits for and whether it is healthy, next to its controls. */
+export function ReleaseProgress({ flag }: FlagProps) {
+  const rollout = rolloutIn(flag, environment.value)
+  const release = findRelease(rollout)
+  return rollout && release ? (
+    <Progress key={environment.value} flag={flag} rollout={rollout} release={release} />
+  ) : null
+}
+
+interface ReleaseProps {
+  readonly rollout: Rollout
+  readonly release: Release
+}
+
+function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
+  const name = environment.value
+  const scope = { namespace: namespace.value, environment: name }
+  const { body, problem } = useResponse<GuardsResponse>(
+    pathOf('flags', flag.key, 'guards'),
+    scope,
+    `${flag.version} ${now.value}`,
+  )
+  const { guards = [], rates = [], waiting } = body ?? {}
+  const state = releaseState(flag, name, now.value) ?? 'finished'
+  const isOverdue = waiting !== undefined && waiting.lacks.length > 0 && Date.parse(waiting.until) <= now.value
+  const shown = isOverdue ? 'waiting' : state
+  const [running] = runningIn([flag], name, now.value)
+  const shareOf = (weights: readonly Weight[]) => percent(toBasisPoints(percentageOf(weights, release.variation)))
+  const silent =
+    release.minEvents && waiting ? guards.find(({ served, control }) => served.x + control.x === 0) : undefined
+  return (
+    <section class="body release" aria-label={t.heading}>
+      <div class="release-head">
+        <b>{t.heading}</b>
+        <span class={`badge ${tones[shown]}`}>{t.states[shown]}</span>
+        {running && body && <Health findings={guards} />}
+        <span class="grow" />
+        <span class="share">
+          {running && <Steps running={running} />}
+          {(state === 'paused' || state === 'stopped') && <Resume flag={flag} environment={name} />}
+          {running && may('write') && (
+            <Button look="danger" onClick={() => (switchingOff.value = { flag, environment: name })}>
+              {t.stop}
+            </Button>
+          )}
+        </span>
+      </div>
+      <Timeline rollout={rollout} release={release} tone={tones[shown]} />
+      <p>
+        {t.summaries[state](shareOf(weightsOf({ rollout }, now.value)))}{' '}
+        {running?.next?.at && t.scheduled(shareOf(running.next.weights), weekdayTime(running.next.at))}
+        {running?.next &&
+          waiting &&
+          texts.rollouts.waiting(shareOf(running.next.weights), waitingText(waiting, now.value, weekdayTime))}
+      </p>
+      {silent && <p class="note">{releaseTexts.testEvent(silent.event)}</p>}
+      <NotLoaded what="guards" problem={problem} />
+      {rates.map((curve) => (
+        <RateChart key={curve.event} {...curve} />
+      ))}
+    </section>
+  )
+}
+
+function Health({ findings }: { readonly findings: readonly GuardFinding[] }) {
+  if (findings.length === 0) return <span class="badge">{t.unguarded}</span>
+  // Evidence multiplies, so its square root is halfway to a stop.
+  const isWorse = findings.some(({ evidence, needed }) => evidence ** 2 >= needed)
+  const tone = isWorse ? 'bad' : findings.some(({ served, control }) => served.x + control.x > 0) ? 'ok' : ''
+  return <span class={`badge ${tone}`}>{t.health[tone]}</span>
+}
+
+function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {
+  const current = percentageOf(weightsOf({ rollout }, now.value), variation)
+  const pending = pendingSteps(rollout, now.value).map(({ at, weights }) => ({
+    percentage: percentageOf(weights, variation),
+    note: at && weekdayTime(at),
+  }))
+  const planned = percentages
+    .filter((percentage) => percentage > current)
+    .map((percentage) => ({ percentage, note: '' }))
+  const done = percentages
+    .filter((percentage) => percentage < current)
+    .map((percentage) => ({ percentage, note: t.done }))
+  const steps = [...done, { percentage: current, note: t.current }, ...(pending.length > 0 ? pending : planned)]
+  return (
+    <ol class="release-steps" data-tone={tone} aria-label={t.steps}>
+      {steps.map(({ percentage, note }, index) => (
+        <li
+          class={index <= done.length ? 'reached' : undefined}
+          aria-current={index === done.length ? 'step' : undefined}
+        >
+          <b>{percent(toBasisPoints(percentage))}</b>
+          <span class="quiet">{note}</span>
+        </li>
+      ))}
+    </ol>
+  )
+}
