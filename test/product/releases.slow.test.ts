@@ -33,7 +33,7 @@ const bystanders: typeof interruptions = [
   ['export FILE; apply -f FILE --yes --three-way', 'diff -f FILE --three-way; apply -f FILE --yes --three-way'],
   ['on pay ENV', 'on pay ENV'],
   ['rename pay wallet', 'rename wallet pay'],
-  ['target pay ada on ENV', 'undo LATEST'],
+  ['target pay ada --serve on ENV', 'undo LATEST'],
   ['set pay description=new', 'rollback pay EARLIER'],
   ['copy pay ENV --to staging', 'off pay -e staging'],
 ]

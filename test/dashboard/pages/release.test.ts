@@ -32,7 +32,9 @@ test('four clicks start a guarded release in production, which Rollouts follows 
   })
 
   page.open('/ui/rollouts?env=production')
-  await page.text(/pay.*5%.*25% waits for users \(0 of 100\), and until .*error: No data yet/)
+  await page.text(
+    /pay.*5%.*25% waits for users \(0 of 100\) and error events \(0 of 1\), and until .*error: No data yet/,
+  )
   await node.send('PATCH', '/flags/pay?environment=production&hold=true&reason=slow', { enabled: false })
   await page.text(/Stopped at 5%.*anonymous turned off pay, .*: slow/)
   // The stop and the flag arrive separately, and the node rejects a release of an outdated flag.
@@ -116,7 +118,7 @@ test('a running release replaces the slider with its steps, its error rates and 
   const page = await openPage(node, '/ui/flags/pay?env=production')
   await page.click('Release…')
   await page.click('Start release')
-  await page.text(/The step to 25% waits for users \(0 of 100\), and for error events \(0 of 1\)/)
+  await page.text(/The step to 25% waits for users \(0 of 100\) and error events \(0 of 1\)/)
   expect(document.querySelector('.slider')).toBeNull()
   await node.send('GET', '/flags/pay/evaluate?environment=production&user_id=ann')
   await node.send('POST', '/track?environment=production', {

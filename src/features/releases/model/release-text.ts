@@ -1,6 +1,6 @@
 import type { TimeText } from '../../../authoring/description/definition-text.ts'
 import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
-import { counted } from '../../../authoring/description/words.ts'
+import { counted, listed } from '../../../authoring/description/words.ts'
 import type { FlagDefinition } from '../../../evaluation/model/model.ts'
 import { bucketsCount } from '../../../evaluation/model/names.ts'
 import { pendingSteps } from '../../../evaluation/model/pending-steps.ts'
@@ -26,7 +26,7 @@ export function waitingText(
   time: TimeText,
 ): string {
   const conditions = [
-    ...lacks.map((what) => `for ${what}`),
+    ...(lacks.length > 0 ? [`for ${listed(lacks)}`] : []),
     ...(Date.parse(until) > nowMs ? [`until ${time(until)}`] : []),
   ]
   return conditions.length > 0 ? `waits ${conditions.join(', and ')}` : 'follows now'

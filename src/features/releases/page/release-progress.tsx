@@ -41,7 +41,7 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
   const name = environment.value
   const scope = { namespace: namespace.value, environment: name }
   const { body, problem } = useResponse<GuardsResponse>(
-    pathOf('flags', flag.key, 'guards'),
+    `${pathOf('flags', flag.key)}/guards`,
     scope,
     `${flag.version} ${now.value}`,
   )
@@ -89,10 +89,15 @@ function Progress({ flag, rollout, release }: FlagProps & ReleaseProps) {
 
 function Health({ findings }: { readonly findings: readonly GuardFinding[] }) {
   if (findings.length === 0) return <span class="badge">{t.unguarded}</span>
-  // Evidence multiplies, so its square root is halfway to a stop.
-  const isWorse = findings.some(({ evidence, needed }) => evidence ** 2 >= needed)
-  const tone = isWorse ? 'bad' : findings.some(({ served, control }) => served.x + control.x > 0) ? 'ok' : ''
+  const tone = judgeHealth(findings)
   return <span class={`badge ${tone}`}>{t.health[tone]}</span>
+}
+
+function judgeHealth(findings: readonly GuardFinding[]): keyof typeof t.health {
+  if (findings.some(({ evidence, needed }) => evidence >= needed)) return 'bad'
+  // Evidence multiplies, so its square root is halfway to a stop.
+  if (findings.some(({ evidence, needed }) => evidence ** 2 >= needed)) return 'warn'
+  return findings.some(({ served, control }) => served.x + control.x > 0) ? 'ok' : ''
 }
 
 function Timeline({ rollout, release: { variation, percentages }, tone }: ReleaseProps & { readonly tone: string }) {

@@ -53,7 +53,7 @@ export const progressTexts = {
     stopped: (share: string) => `The release stopped at ${share}. Fix the cause, then resume.`,
     finished: (share: string) => `The release reached ${share} of users.`,
   },
-  health: { bad: 'Getting worse', ok: 'Healthy', '': 'No events yet' },
+  health: { bad: 'Harmful', warn: 'Watch closely', ok: 'Healthy', '': 'No events yet' },
   unguarded: 'No guard',
   stop: 'Stop',
   steps: 'Release steps',
