@@ -5,7 +5,7 @@ import { withOffsetColon } from '../base/offset-colon.ts'
 import { allNamespaces } from '../base/register-keys.ts'
 import { pathSegmentCharactersMax } from './transport/limits.ts'
 
-/** The key of a flag, segment, namespace or environment. */
+/** The key of a segment, namespace or environment. Flags allow more: see `flagKeySchema`. */
 export const key = z
   .string()
   .regex(/^[A-Za-z0-9._\-/:]+$/, 'must be letters, digits, and . _ - / :')

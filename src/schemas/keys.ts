@@ -38,6 +38,17 @@ export const whoAmI = z.object({
     .array(z.string())
     .optional()
     .describe('The environments that the key can access. Absent for an unrestricted key'),
+  grants: z
+    .array(
+      z.object({
+        role: z.enum(roles),
+        namespaces: z.array(z.string()).optional(),
+        environments: z.array(z.string()).optional(),
+        reviewed: z.boolean().optional(),
+      }),
+    )
+    .optional()
+    .describe('Only if several grants match. They add up, and `role` is the highest'),
   expiresAt: z.string().optional(),
 })
 export const madeKey = z.object({

@@ -2,6 +2,7 @@ import { createSecretKey, randomBytes } from 'node:crypto'
 import type { CatalogCore } from '../../src/catalog/catalog.ts'
 import { createSessions } from '../../src/features/sign-in/sessions.ts'
 import { createSeals } from '../../src/http/access/seals.ts'
+import type { HttpSettings } from '../../src/http/transport/limits.ts'
 import { approvalsOf } from '../features/approvals/approvals-of.ts'
 import { writeAs } from '../support/write-as.ts'
 import { adminKey, type GuardedTestbed, withKeys } from './access-keys.ts'
@@ -42,8 +43,8 @@ export interface PeopleTestbed extends GuardedTestbed {
 const peopleSettings = Object.freeze({ adminKey, signIn, meshKeyring: signInMeshKeyring })
 
 /** Creates a node that gives the group `staff` the role `write`, and `admins` the role `admin`. */
-export async function createPeopleTestbed(): Promise<PeopleTestbed> {
-  const bed = withKeys(await createTestbed(peopleSettings))
+export async function createPeopleTestbed(settings?: HttpSettings): Promise<PeopleTestbed> {
+  const bed = withKeys(await createTestbed(settings ? { ...peopleSettings, ...settings } : peopleSettings))
   const actor = { id: 'admin', name: 'admin', from: 'test' }
   await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'staff', role: 'write' }, writeAs(actor))
   await approvalsOf(bed.catalog).grants.create({ claim: 'groups', value: 'admins', role: 'admin' }, writeAs(actor))

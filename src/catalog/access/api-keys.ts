@@ -1,10 +1,11 @@
+import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import { defaultEnvironment, environmentsWith } from '../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../evaluation/model/model.ts'
 import type { Collection } from '../../replica/ports.ts'
 import { byCreation, type CreateTable, type Origin } from '../writes/register-table.ts'
-import type { Confinement, WriteOptions } from '../writes/write-options.ts'
+import type { WriteOptions } from '../writes/write-options.ts'
 
 /** `alert` only permits the change in `AlertAction`. Nodes that do not know this role reject the key. */
 export const keyRoles = ['alert', ...roles] as const

@@ -1,3 +1,4 @@
+import { type Confinement, coverScope, focusScopes, includesAll } from '../../base/confinement.ts'
 import { FlagsError, type InputIssue } from '../../base/errors.ts'
 import { isObject } from '../../base/is-object.ts'
 import type { Others } from '../../evaluation/model/dependents.ts'
@@ -32,17 +33,13 @@ const levels = [
 ] as const
 export type Level = (typeof levels)[number]
 
-/** The namespaces and environments that a key can access. Undefined for all. */
-export interface Confinement {
-  readonly namespaces?: readonly string[]
-  readonly environments?: readonly string[]
-}
-
 /** An API key, or the stream token of one. */
 export interface KeyHolder extends Confinement {
   readonly role: string
   readonly browser?: boolean
   readonly byToken?: true
+  /** Set if the environments differ by namespace. `environments` then has only those that all namespaces share. */
+  readonly scopes?: readonly Confinement[] | undefined
 }
 
 /** Returns the highest level of a key. Its role and its restrictions limit it further. */
@@ -73,6 +70,7 @@ export class Permissions {
   /** True if the key can read the URLs of webhooks, which are often credentials. */
   readonly hookUrls: boolean
   readonly #holder: KeyHolder
+  readonly #byNamespace = new Map<string, Permissions>()
 
   constructor(holder: KeyHolder) {
     this.#holder = holder
@@ -81,6 +79,20 @@ export class Permissions {
     this.userIds = sees(holder, 'definitions')
     this.authors = !holder.environments
     this.hookUrls = holder.role === 'admin' && !holder.namespaces && !holder.environments
+  }
+
+  /** Returns the access in one namespace, which several grants can make wider than that in all of them. */
+  within(namespace: string | undefined): Permissions {
+    const { scopes, ...holder } = this.#holder
+    if (!scopes || !namespace || !includesAll(this.namespaces, [namespace])) return this
+    return this.#byNamespace.getOrInsertComputed(
+      namespace,
+      () => new Permissions({ ...holder, ...focusScopes(scopes, namespace) }),
+    )
+  }
+
+  seesScope({ namespace, environment }: Record<'namespace' | 'environment', string>): boolean {
+    return includesAll(this.namespaces, [namespace]) && this.within(namespace).seesEnvironment(environment)
   }
 
   sees(level: Level): boolean {
@@ -113,18 +125,19 @@ export class Permissions {
    * environment inherits it.
    */
   flag<T extends object>(flag: T): T {
-    if (!this.environments) return flag
+    const view = this.within((flag as FlagLike).namespace)
+    if (!view.environments) return flag
     const shown = this.authored(flag)
     // API keys in the audit log have a list of environments.
     const { environments } = shown as { readonly environments?: unknown }
     if (!isObject(environments)) return shown
-    const own = Object.entries(environments).filter(([name]) => this.seesEnvironment(name))
+    const own = Object.entries(environments).filter(([name]) => view.seesEnvironment(name))
     return { ...shown, environments: Object.fromEntries(own) } as unknown as T
   }
 
   /** Returns a segment, an API key or a policy, without names for keys that see no authors. */
   authored<T extends object>(stored: T): T {
-    if (this.authors) return stored
+    if (this.within((stored as FlagLike).namespace).authors) return stored
     const { updatedBy: _, ...shown } = stored as T & { readonly updatedBy?: string }
     // Responses require this property.
     return ('createdBy' in shown ? { ...shown, createdBy: '' } : shown) as unknown as T
@@ -143,11 +156,12 @@ export class Permissions {
 
   /** Returns an entry of the audit log, without names for keys that see no authors. */
   entry(entry: LogEntry): LogEntry {
-    if (this.authors) return entry
+    const view = this.within(entry.namespace)
+    if (view.authors) return entry
     const { approval } = entry
     const isByPeople = approval && 'by' in approval
-    const stops = entry.stops?.filter(({ environment }) => this.seesEnvironment(environment))
-    const reason = entry.reason === undefined ? {} : { reason: this.#withSeenEnvironments(entry.reason) }
+    const stops = entry.stops?.filter(({ environment }) => view.seesEnvironment(environment))
+    const reason = entry.reason === undefined ? {} : { reason: view.#withSeenEnvironments(entry.reason) }
     return { ...entry, ...reason, stops, actor: hiddenActor, ...(isByPeople && { approval: { ...approval, by: [] } }) }
   }
 
@@ -185,7 +199,7 @@ export class Permissions {
       return !this.isRestricted || this.covers((definition() ?? {}) as Confinement)
     if (this.namespaces && !this.namespaces.includes(namespace)) return false
     const { registers } = explains ?? entry
-    return registers.length === 0 || registers.some((register) => this.seesRegister(register))
+    return registers.length === 0 || registers.some((register) => this.within(namespace).seesRegister(register))
   }
 
   /**
@@ -203,6 +217,7 @@ export class Permissions {
    */
   complete<T extends object>(held: object, changed: T): T {
     const { environments: all = {}, namespace = '' } = held as FlagLike
+    if (this.within(namespace) !== this) return this.within(namespace).complete(held, changed)
     const { environments: own = {} } = changed as FlagLike
     if (!this.environments || !isObject(own)) return changed
     const named = Object.keys(own).find((name) => !this.seesEnvironment(name))
@@ -227,6 +242,10 @@ export class Permissions {
       const message = `The key is restricted to the namespace ${this.namespaces.join(', ')}, but the request is for ${namespace}. Nothing was changed.`
       throw new FlagsError('FORBIDDEN', message)
     }
+    this.within(namespace).#checkRegisters(registers, affected)
+  }
+
+  #checkRegisters(registers: readonly string[], affected: () => readonly string[]): void {
     if (!this.environments) return
     const own = `The key is restricted to the environment ${this.environments.join(', ')}, but the request would change`
     const outside = registers.find((register) => !this.environments?.includes(environmentOf(register) ?? ''))
@@ -257,16 +276,13 @@ export class Permissions {
 
   /** Returns whether the key sees everything that a key with these restrictions sees. */
   covers({ namespaces, environments }: Confinement): boolean {
+    if (this.#holder.scopes) return coverScope(this.#holder.scopes, { namespaces, environments })
     return includesAll(this.namespaces, namespaces) && includesAll(this.environments, environments)
   }
 
   seesEnvironment(name: string): boolean {
     return this.environments?.includes(name) ?? true
   }
-}
-
-function includesAll(wide: readonly string[] | undefined, narrow: readonly string[] | undefined): boolean {
-  return wide === undefined || (narrow?.every((name) => wide.includes(name)) ?? false)
 }
 
 /** Returns the environment of a flag's register, by its name in the log. Undefined for shared properties. */

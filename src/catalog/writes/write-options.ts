@@ -6,7 +6,6 @@ import type { WriteKind } from './write-kinds.ts'
 import type { WriteSlot } from './write-slot.ts'
 
 export type { Actor } from '../audit-log/log-entry.ts'
-export type { Confinement } from '../audit-log/permissions.ts'
 
 /** What a write waits for before its response. By default, all live peers must serve it. */
 export interface AckRequest {

@@ -5,7 +5,7 @@ import { readStream } from '../api/stream.ts'
 import type { Self } from '../api/types.ts'
 import { type FlagsEvent, forgetFlags, onFlags } from './flags.ts'
 import { mesh, refreshMesh } from './mesh.ts'
-import { namespace, self } from './scope.ts'
+import { may, namespace, self } from './scope.ts'
 
 /** Time at which the connection was lost. Undefined while the node responds. */
 export const lostSince = signal<Date | undefined>(undefined)
@@ -105,7 +105,9 @@ async function identify(signal: AbortSignal): Promise<void> {
   const isNewKey = self.peek() === undefined
   self.value = found
   // A key with restricted namespaces starts in one of them. Later, only the user selects another one.
-  if (isNewKey && found.namespaces.length > 0 && !found.namespaces.includes(namespace.peek()))
+  const isGuest =
+    namespace.peek() === 'default' && !may(found.role) && !globalThis.location?.search.includes('namespace=')
+  if (isNewKey && found.namespaces.length > 0 && (isGuest || !found.namespaces.includes(namespace.peek())))
     namespace.value = found.namespaces[0] as string
 }
 

@@ -1,4 +1,6 @@
 import { computed, effect, signal } from '@preact/signals'
+import type { Confinement } from '../../base/confinement.ts'
+import { includesAll, uniteNames } from '../../base/confinement.ts'
 import { isProduction } from '../../base/production.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Flag, Self } from '../api/types.ts'
@@ -50,7 +52,7 @@ export const environments = computed<readonly string[]>(() => {
   if (!isInitialized || isDefaultNeeded.value) names.add('default')
   for (const { environments } of flags.value.values()) for (const name in environments) names.add(name)
   if (chosenEnvironment.value !== '') names.add(chosenEnvironment.value)
-  const allowed = self.value?.environments
+  const allowed = self.value && uniteNames(grantsHere('read').map((grant) => grant.environments))
   const seen = [...names].filter((name) => allowed?.includes(name) ?? true)
   const rank = (name: string) =>
     name === 'default' ? (isInitialized || unused.value.includes(name) ? 3 : 0) : isProduction(name) ? 2 : 1
@@ -85,9 +87,16 @@ export function chooseEnvironment(name: string): void {
   lastEnvironment.value = name
 }
 
-/** Returns whether the key has this role or a higher one. */
+/** Returns the grants with at least this role in the selected namespace. An API key counts as one grant. */
+function grantsHere(role: Role): readonly Confinement[] {
+  const me = self.value
+  const grants = me?.grants?.filter(({ namespaces }) => includesAll(namespaces, [namespace.value])) ?? (me ? [me] : [])
+  return grants.filter((grant) => roles.indexOf(grant.role) >= roles.indexOf(role))
+}
+
+/** Returns whether the user has this role, or a higher one, in the selected namespace. */
 export function may(role: Role): boolean {
-  return self.value !== undefined && roles.indexOf(self.value.role) >= roles.indexOf(role)
+  return grantsHere(role).length > 0
 }
 
 /** Returns the most important environments in their usual order, so that all screens show the same ones. */

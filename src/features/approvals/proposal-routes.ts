@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { FlagsError } from '../../base/errors.ts'
 import { type Access, overviewing, watchingNode } from '../../http/access/access.ts'
 import { requireRole } from '../../http/access/guard.ts'
+import { permissionsWithRole } from '../../http/access/select-grants.ts'
 import { addWarning } from '../../http/add-warning.ts'
 import { invalid } from '../../http/openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../http/schemas.ts'
@@ -153,8 +154,10 @@ function endingRoutes(app: App, deps: ProposalResponseDeps): void {
     schema: { params: idParams, querystring: decisionQuery },
     async handler(request, reply) {
       await reply.runWrite(async (options) => {
-        const { id, author } = await visible(request, deps)
-        if (author.id !== request.caller?.id)
+        const proposal = await visible(request, deps)
+        const { id, author } = proposal
+        const asAdmin = request.caller && permissionsWithRole(request.caller, 'admin')
+        if (author.id !== request.caller?.id && !(asAdmin && proposals.covers(asAdmin, proposal)))
           requireRole(request, 'admin', 'Withdrawing the proposal of another author')
         await proposals.withdraw(id, options)
       })

@@ -1,9 +1,9 @@
 import type { FastifyRequest } from 'fastify'
 import type { Warning } from '../../authoring/warnings/warning.ts'
 import { wallMsOf } from '../../base/register.ts'
-import { roles } from '../../base/roles.ts'
 import { ChangeSummary } from '../../catalog/model/change-summary.ts'
 import { shownWarnings } from '../../catalog/warnings/change-warnings.ts'
+import { permissionsWithRole } from '../../http/access/select-grants.ts'
 import { takeBodyWarnings } from '../../http/server/json-body.ts'
 import type { RouteServices } from '../../http/services.ts'
 import type { App } from '../../http/types.ts'
@@ -16,10 +16,10 @@ import { ApprovalRequired } from './write-check.ts'
 export type ProposalResponseDeps = Pick<RouteServices, 'catalog' | 'node' | 'settings' | 'warningCollector'> & Approvals
 
 /** Returns the caller as a person, or undefined for API keys, CI jobs and readers, which cannot approve. */
-export function personOf({ caller, view }: FastifyRequest): Person | undefined {
+export function personOf({ caller }: FastifyRequest): Person | undefined {
   const session = sessionOf(caller)
-  const role = caller?.role ?? 'read'
-  if (!session || session.issuer !== undefined || roles.indexOf(role) < roles.indexOf('write')) return undefined
+  const view = caller && permissionsWithRole(caller, 'write')
+  if (!session || session.issuer !== undefined || !view) return undefined
   return { id: session.id, name: session.name, claims: session.claims, view }
 }
 

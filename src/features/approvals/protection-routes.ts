@@ -47,7 +47,7 @@ export function protectionRoutes(
       const namespaces = view.namespacesAsked(query.namespace)
       const seen = protections.list(namespaces).filter((one) => {
         const isAsked = query.environment === undefined || query.environment === one.environment
-        return isAsked && view.seesEnvironment(one.environment)
+        return isAsked && view.within(one.namespace).seesEnvironment(one.environment)
       })
       return { protections: seen.map((protection) => view.authored(protection)) }
     },

@@ -54,7 +54,7 @@ export function freezeRoutes(app: App, freezes: Freezes, ruleset: Ruleset): void
       const namespaces = view.namespacesAsked(query.namespace)
       const seen = freezes
         .list(namespaces)
-        .filter((one) => view.seesEnvironment(one.environment))
+        .filter((one) => view.within(one.namespace).seesEnvironment(one.environment))
         .filter((one) => (query.environment ?? one.environment) === one.environment)
       return { freezes: seen.map((freeze) => view.authored(freeze)) }
     },

@@ -20,7 +20,11 @@ export function createAuthenticator({ sessions, jobs }: People): Authenticator {
     read: (secret, nowMs) => identityOf(sessions.read(secret, nowMs), nowMs),
     needsIssuer: (secret) => jobs?.isClaimed(secret) ?? false,
     verify: async (secret, nowMs) => identityOf(await jobs?.verify(secret), nowMs),
-    isInForce: (caller, nowMs) => isDeepStrictEqual(identityOf(sessionOf(caller), nowMs)?.caller, caller),
+    isInForce(caller, nowMs) {
+      const current = identityOf(sessionOf(caller), nowMs)?.caller
+      // A request narrows a caller with several grants to those that it needs.
+      return isDeepStrictEqual(current?.grants ?? current, caller.grants ?? caller)
+    },
   }
 }
 

@@ -1,9 +1,11 @@
+import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import { grantsMax } from '../../base/limits.ts'
 import { type Role, roles } from '../../base/roles.ts'
 import type { Catalog } from '../../catalog/ports.ts'
 import { byCreation, type Origin } from '../../catalog/writes/register-table.ts'
-import type { Confinement, WriteOptions } from '../../catalog/writes/write-options.ts'
+import type { WriteOptions } from '../../catalog/writes/write-options.ts'
+import type { Caller, GrantedRights } from '../../http/access/authenticator.ts'
 import { isSameIssuer } from './same-issuer.ts'
 
 /** Gives a role to everyone whose claim has a value. The identity provider states the claims of a user. */
@@ -27,11 +29,8 @@ export interface Grant extends NewGrant, Origin {
 /** The values of each claim, by its path. */
 export type Claims = Readonly<Record<string, readonly string[]>>
 
-/** What the grants of one person add up to. */
-export interface Rights extends Confinement {
-  readonly role: Role
-  readonly reviewed?: true
-}
+/** The rights of a person's strongest grants, which supply the default namespace and environment, and of all others. */
+export type Rights = GrantedRights & Pick<Caller, 'grants'>
 
 /** Grants as replicated registers. Any node can create, list and delete them. */
 export interface Grants {
@@ -107,10 +106,6 @@ function decisiveOf(matching: readonly Grant[]): Grant | undefined {
   return highest.find(({ namespaces, environments }) => !namespaces && !environments) ?? highest[0]
 }
 
-/**
- * The decisive grant states the role and the environments, because a caller has one list of each. Grants with the same
- * ones add up their namespaces.
- */
 function sumOf(matching: readonly Grant[]): Rights | undefined {
   const first = decisiveOf(matching)
   if (!first) return undefined
@@ -120,7 +115,15 @@ function sumOf(matching: readonly Grant[]): Rights | undefined {
     ? [...new Set(alike.flatMap((grant) => grant.namespaces ?? []))]
     : undefined
   const reviewed = alike.every((grant) => grant.reviewed) && ({ reviewed: true } as const)
-  return { role, ...(namespaces && { namespaces }), ...(environments && { environments }), ...reviewed }
+  const grants =
+    matching.length > alike.length || matching.some((grant) => grant.reviewed !== first.reviewed)
+      ? { grants: matching.map(pickRights) }
+      : {}
+  return { ...grants, role, ...(namespaces && { namespaces }), ...(environments && { environments }), ...reviewed }
+}
+
+function pickRights({ role, namespaces, environments, reviewed }: Grant): GrantedRights {
+  return { role, namespaces, environments, reviewed }
 }
 
 function isSameList(a: readonly string[] | undefined, b: readonly string[] | undefined): boolean {

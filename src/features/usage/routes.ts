@@ -149,12 +149,13 @@ function allUsageRoute(app: App, { catalog: { ruleset }, usage }: UsageDeps): vo
       const { hours } = request.query
       const fromMs = (Math.floor(now.wallMs / hourMs) - hours + 1) * hourMs
       const namespaces = request.view.namespacesAsked(request.query.namespace)
-      const environments = environmentsAsked(request)
       const query = {
         fromMs,
         hours,
         wants: (cell: { readonly namespace: string; readonly environment: string }) =>
-          (namespaces?.includes(cell.namespace) ?? true) && (environments?.includes(cell.environment) ?? true),
+          (namespaces?.includes(cell.namespace) ?? true) &&
+          (request.query.environment ?? cell.environment) === cell.environment &&
+          request.view.seesScope(cell),
       }
       const { isPartial, countedSinceMs, flags, missed } = await yieldEvery(allUsage(usage, now, query))
       return {

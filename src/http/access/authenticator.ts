@@ -1,8 +1,15 @@
+import type { Confinement } from '../../base/confinement.ts'
 import type { Role } from '../../base/roles.ts'
-import type { Confinement } from '../../catalog/ports.ts'
+import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
+
+/** What one grant allows. */
+export interface GrantedRights extends Confinement {
+  readonly role: Role
+  readonly reviewed?: true | undefined
+}
 
 /** The holder of an API key, a signed-in person or a CI job. */
-export interface Caller extends Confinement {
+export interface Caller extends Confinement, Pick<KeyHolder, 'scopes'> {
   readonly id: string
   readonly name: string
   readonly role: Role
@@ -16,6 +23,8 @@ export interface Caller extends Confinement {
   readonly reviewed?: boolean
   /** RFC 3339. Absent if the key does not expire. */
   readonly expiresAt?: string
+  /** Set if several grants match. See `select-grants.ts`. */
+  readonly grants?: readonly GrantedRights[] | undefined
   /** Set for callers of an `Authenticator`, which alone reads it. Worker threads receive a copy. */
   readonly session?: object
 }

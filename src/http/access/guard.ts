@@ -12,6 +12,7 @@ import type { Access, RequiredRole } from './access.ts'
 import type { Caller, Callers, Credential } from './callers.ts'
 import { countRequest } from './rate-limit.ts'
 import { confine, implyScope } from './scope.ts'
+import { hasRole, selectGrants } from './select-grants.ts'
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -125,7 +126,7 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
   const canWrite = rank >= roles.indexOf('write')
 
   function authorize(request: FastifyRequest, credential: Credential): void {
-    const { caller } = credential
+    const caller = selectGrants(request, access, credential.caller)
     request.caller = caller
     if (credential.rank < rank && !isAllowedDryRun(request, access, credential)) {
       throw new FlagsError('FORBIDDEN', `This request requires the role ${role}. The key has the role ${caller.role}.`)
@@ -136,7 +137,7 @@ function admission(callers: Callers, access: Access, role: Exclude<RequiredRole,
         'Browser keys cannot read user ids, because all visitors of the page can read the key. Use a server key.',
       )
     }
-    if (credential.isConfined) confine(request, access, caller)
+    confine(request, access, caller)
   }
 
   return (request, reply) => {
@@ -216,7 +217,7 @@ function keyIn(authorization: string): string | undefined {
  * node.
  */
 export function requireRole({ caller }: Pick<FastifyRequest, 'caller'>, role: Role, what: string): void {
-  if (caller === null || roles.indexOf(caller.role) >= roles.indexOf(role)) return
+  if (caller === null || hasRole(caller, role)) return
   throw new FlagsError('FORBIDDEN', `${what} requires the role ${role}. The key has the role ${caller.role}.`)
 }
 

@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyRequest } from 'fastify'
+import type { Confinement } from '../../base/confinement.ts'
 import { FlagsError } from '../../base/errors.ts'
 import type { Scope } from '../../base/scope.ts'
-import type { Confinement } from '../../catalog/ports.ts'
+import type { KeyHolder } from '../../catalog/audit-log/permissions.ts'
 import { type Query, scopeHeader, single } from '../query.ts'
 import type { Access, ScopeSource } from './access.ts'
 
@@ -42,9 +43,15 @@ export function scopeOfRequest({ query, headers }: FastifyRequest): Scope {
  * Restricts a request to the namespaces and environments of its key, before anything but the URL is parsed. Adds a
  * missing parameter if the key allows only one value. Throws FORBIDDEN, or MALFORMED for a repeated parameter.
  */
-export function confine(request: FastifyRequest, access: Access, { namespaces, environments }: Confinement): void {
+export function confine(
+  request: FastifyRequest,
+  access: Access,
+  { namespaces, environments, scopes }: Confinement & Pick<KeyHolder, 'scopes'>,
+): void {
   if (namespaces) limit(request, 'namespace', access.namespace, namespaces)
-  if (environments) limit(request, 'environment', access.environment, environments)
+  // With `scopes`, each namespace has its own environments, and the response is filtered by them.
+  if (environments && !(scopes && access.environment === 'all'))
+    limit(request, 'environment', access.environment, environments)
 }
 
 /**

@@ -1,13 +1,14 @@
 import { z } from 'zod'
 import { vendorFormats } from '../../base/document-formats.ts'
+import { flagKeySchema } from '../../evaluation/model/schema.ts'
 import { explaining } from '../access/access.ts'
-import { key, scopeQuery } from '../schemas.ts'
+import { scopeQuery } from '../schemas.ts'
 import type { RouteServices } from '../services.ts'
 import type { App } from '../types.ts'
 
 const query = scopeQuery.extend({
   format: z.enum(vendorFormats).optional().describe('Only this format; all of them when left out'),
-  key: key.optional().describe('Only this flag'),
+  key: flagKeySchema.optional().describe('Only this flag'),
 })
 const omittedFlags = () =>
   z.object({

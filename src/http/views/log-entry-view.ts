@@ -22,7 +22,7 @@ export function wholeOf(view: Permissions, log: Catalog['log'], entry: LogEntry)
     ...(namespace !== '' && { namespace }),
     kind,
     key,
-    registers: registers.filter((register) => view.seesRegister(register)),
+    registers: registers.filter((register) => view.within(namespace).seesRegister(register)),
     beforeVersion: entry.before,
     before: shown(before),
     after: shown(after),

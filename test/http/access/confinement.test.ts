@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
-import type { Confinement } from '../../../src/catalog/ports.ts'
+import type { Confinement } from '../../../src/base/confinement.ts'
 import { type Access, open, type ScopeSource } from '../../../src/http/access/access.ts'
 import { confine } from '../../../src/http/access/scope.ts'
 

@@ -46,7 +46,7 @@ function applyStops(
   after: FlagDefinition,
 ): { readonly flag: FlagDefinition; readonly warnings: readonly Warning[] } {
   const { options, nowMs } = write
-  const { view } = options
+  const view = options.view.within(after.namespace)
   const intent = findIntent(options, after)
   const warnings = new Map<string, Warning>()
   function warn(code: Warning['code'], environment: string, name: string, stop: FlagStop, text: string): void {

@@ -1,4 +1,5 @@
-import type { Catalog, Confinement } from '../../../catalog/ports.ts'
+import type { Confinement } from '../../../base/confinement.ts'
+import type { Catalog } from '../../../catalog/ports.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
 
 /** Returns the namespaces without flags and the environments that no flag has, which are probably misspelled. */

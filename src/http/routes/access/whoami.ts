@@ -1,4 +1,7 @@
+import { uniteNames } from '../../../base/confinement.ts'
 import { identifying } from '../../access/access.ts'
+import type { Caller } from '../../access/authenticator.ts'
+import { hasRole } from '../../access/select-grants.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
@@ -12,13 +15,15 @@ export function whoAmIRoute(app: App, { catalog, keyed }: Pick<RouteServices, 'c
       operation: { tag: 'Keys', summary: 'Read the rights of the API key', responses: { 200: 'whoAmI' } },
     },
     handler(request) {
-      const { id, name, role, environments, expiresAt } = request.caller ?? {
-        id: 'anonymous',
-        name: 'anonymous',
-        role: 'admin',
-      }
-      const namespaces = request.view.namespaces ?? catalog.ruleset.namespaces()
-      return { keyed, id, name, role, namespaces, environments, expiresAt }
+      const caller: Caller = request.caller ?? { id: 'anonymous', name: 'anonymous', role: 'admin' }
+      const { id, name, role, expiresAt, grants } = caller
+      const all = grants ?? [caller]
+      const readable = all.filter((grant) => grant.role === role || hasRole(grant, 'read'))
+      const namespaces = [caller, ...readable].flatMap((grant) => grant.namespaces ?? catalog.ruleset.namespaces())
+      // Clients conclude from this where a write can take effect.
+      const writable = all.filter((grant) => grant.role === role || hasRole(grant, 'write'))
+      const environments = uniteNames(writable.map((grant) => grant.environments))
+      return { keyed, id, name, role, namespaces: [...new Set(namespaces)], environments, expiresAt, grants }
     },
   })
 }

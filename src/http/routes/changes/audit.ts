@@ -55,8 +55,12 @@ export function auditRoutes(app: App, { catalog }: { catalog: Catalog }): void {
       const { namespace, from, to, conflict, ...query } = request.query
       const { view } = request
       // The filter would confirm the name of an author.
-      if (query.actor !== undefined && !view.authors) return { entries: [] }
-      const namespaces = view.namespacesAsked(namespace)
+      const asked = view.namespacesAsked(namespace)
+      const namespaces =
+        query.actor === undefined || view.authors
+          ? asked
+          : (asked ?? catalog.ruleset.namespaces()).filter((name) => view.within(name).authors)
+      if (namespaces?.length === 0) return { entries: [] }
       const { entries, nextCursor } = await log.search({ ...query, view, namespaces, fromMs: from, toMs: to })
       const isAsked = (one: Flag | Segment) =>
         (namespaces?.includes(one.namespace) ?? true) && (query.key === undefined || query.key === one.key)

@@ -51,8 +51,10 @@ export function reportRoutes(app: App, { catalog }: { catalog: Catalog }): void 
     schema: { querystring: diffQuery },
     async handler(request) {
       const { environments } = request.query
-      request.view.checkEnvironments(environments)
-      const namespaces = request.view.namespacesAsked(request.query.namespace) ?? ruleset.namespaces()
+      const { view } = request
+      const asked = view.namespacesAsked(request.query.namespace) ?? ruleset.namespaces()
+      const namespaces = asked.filter((name) => view.covers({ namespaces: [name], environments }))
+      if (namespaces.length === 0) view.checkEnvironments(environments)
       const differing = namespaces
         .flatMap((namespace) => ruleset.flags(namespace))
         .map((flag) => compare(flag, environments, nodeTime.wallMs()))

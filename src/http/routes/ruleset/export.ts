@@ -77,7 +77,7 @@ export function exportRoute(app: App, deps: RouteServices): void {
           { flags: flags.values().map((flag) => withNamedAlgorithms(view.flag(flag))), segments: shown },
         )
       }
-      const name = `export ${JSON.stringify([namespaces, view.environments])}`
+      const name = `export ${JSON.stringify([namespaces, view.environments, request.caller?.scopes])}`
       return documents.send(request, reply, { name, version: catalog.root(), parts })
     },
   })

@@ -43,10 +43,11 @@ export function overviewRoutes(app: App, { catalog: { ruleset } }: Pick<RouteSer
     schema: { querystring: statusQuery },
     async handler({ query, view }): Promise<CompanyStatus> {
       const status: CompanyStatus = { namespaces: [...namespacesOf(view, query.namespace)], releases: [], stops: [] }
-      const asked = query.environment === undefined ? view.environments : [query.environment]
       for (const namespace of status.namespaces) {
+        const permissions = view.within(namespace)
+        const asked = query.environment === undefined ? permissions.environments : [query.environment]
         await forEachYielding(ruleset.flags(namespace), (flag) => void status.releases.push(...releasesOf(flag, asked)))
-        const stops = await listStops(ruleset, view, { ...query, namespace, held: true })
+        const stops = await listStops(ruleset, permissions, { ...query, namespace, held: true })
         status.stops.push(...stops.map((stop) => ({ namespace, ...stop })))
       }
       status.stops.sort((a, b) => b.at.localeCompare(a.at))

@@ -5,6 +5,7 @@ import type { Permissions } from '../../../catalog/audit-log/permissions.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { defaultEnvironment, environmentsWith, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag } from '../../../evaluation/model/model.ts'
+import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import type { Ruleset } from '../../../evaluation/ruleset/ruleset.ts'
 import type { FlagStop } from '../../../evaluation/ruleset/stops.ts'
 import { type ListedStop, stopsResponse } from '../../../schemas/stops.ts'
@@ -16,7 +17,7 @@ import type { App } from '../../types.ts'
 const stopsQuery = z.strictObject({
   namespace,
   environment: key.optional().describe('Only the stops that apply there, also those of default. Default: all'),
-  key: key.optional().describe('Only those of this flag'),
+  key: flagKeySchema.optional().describe('Only those of this flag'),
   held: trueOrFalse.describe('Only emergencies'),
 })
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { flagKeySchema } from '../../../evaluation/model/schema.ts'
 import { type Access, overviewing } from '../../access/access.ts'
 import { ifMatch, invalid } from '../../openapi/operation.ts'
 import { ackFields, approvalFields, key, reason } from '../../schemas.ts'
@@ -16,7 +17,7 @@ const undoQuery = z.strictObject({
 const undoBody = z.strictObject({
   version: z.string().describe('The version that the write gave to its flags and segments'),
   kind: z.enum(['flag', 'segment']).optional().describe('Only the change of this kind'),
-  key: key.optional().describe('Only the change of this flag or segment'),
+  key: flagKeySchema.optional().describe('Only the change of this flag or segment'),
   again: z.boolean().optional().describe('Apply a change again that a concurrent one has overwritten'),
   dryRun: z.boolean().optional().describe('Return the report without writing'),
   reason,

@@ -1,0 +1,82 @@
+import type { FastifyRequest } from 'fastify'
+import type { Confinement } from '../../base/confinement.ts'
+import { coverScope, focusScopes, includesAll, spanScopes } from '../../base/confinement.ts'
+import type { Role } from '../../base/roles.ts'
+import { roles } from '../../base/roles.ts'
+import { Permissions } from '../../catalog/audit-log/permissions.ts'
+import type { Query } from '../query.ts'
+import { scopeHeader, single } from '../query.ts'
+import type { Access } from './access.ts'
+import { identifying } from './access.ts'
+import type { Caller, GrantedRights } from './authenticator.ts'
+import { impliedName } from './scope.ts'
+
+/**
+ * Returns a caller with several grants as one request sees it: with the scope of those grants that have the required
+ * role. The rest of the API then treats it like an API key. If no grant allows the request, the caller stays as it is,
+ * and the usual checks reject it.
+ */
+export function selectGrants(request: FastifyRequest, access: Access, caller: Caller): Caller {
+  const { grants } = caller
+  if (!grants || access === identifying) return caller
+  const query = request.query as Record<string, string | boolean | undefined>
+  const findNamed = (name: 'namespace' | 'environment') =>
+    access[name] === 'none' || access[name] === 'whole'
+      ? undefined
+      : (single(query as Query, name) ?? (access[name] === 'header' ? scopeHeader(request.headers, name) : undefined))
+  // The strongest grant supplies the defaults, so a team member needs no `-n`.
+  const findMeant = (name: 'namespace' | 'environment') =>
+    findNamed(name) ??
+    (access[name] === 'default' || access[name] === 'header' ? impliedName(caller[`${name}s`]) : undefined)
+  const meant = { namespace: findMeant('namespace'), environment: findMeant('environment') }
+  const allows = (grant: GrantedRights, name: 'namespace' | 'environment') =>
+    access[name] === 'whole'
+      ? !grant[`${name}s`]
+      : meant[name] === undefined || includesAll(grant[`${name}s`], [meant[name]])
+
+  for (const role of listUsefulRoles(access, query)) {
+    const eligible = grants.filter((grant) => hasRole(grant, role) && allows(grant, 'environment'))
+    const matching = eligible.filter((grant) => allows(grant, 'namespace'))
+    if (matching.length === 0) continue
+    // A pipeline keeps skipping approvals in its own namespace when it gets an ordinary grant elsewhere.
+    const isReviewed =
+      hasRole({ role }, 'write') && meant.namespace !== undefined && matching.every(({ reviewed }) => reviewed)
+    for (const name of ['namespace', 'environment'] as const) if (meant[name] !== undefined) query[name] = meant[name]
+    return {
+      ...caller,
+      ...combineGrants(isReviewed ? eligible.filter(({ reviewed }) => reviewed) : eligible, meant.namespace),
+    }
+  }
+  return caller
+}
+
+/** Returns the roles with which a request can succeed, the preferred one first. */
+function listUsefulRoles({ role, dryRunRole }: Access, query: Readonly<Record<string, unknown>>): readonly Role[] {
+  // Explanations and exports need more than their routes do.
+  if (role === 'evaluate' || role === 'open') return ['read', 'evaluate']
+  if (String(query.emergency) === 'true') return ['admin']
+  return [(String(query.dryRun) === 'true' && dryRunRole) || role]
+}
+
+/** Returns the scope of all grants, with the highest role that holds throughout it. */
+function combineGrants(grants: readonly GrantedRights[], namespace?: string) {
+  const scope = namespace === undefined ? spanScopes(grants) : focusScopes(grants, namespace)
+  const scopes = namespace === undefined && !grants.every((grant) => coverScope([scope], grant)) ? grants : undefined
+  const holds = (has: (grant: GrantedRights) => unknown) =>
+    (scopes ?? [scope]).every((part) => coverScope(grants.filter(has), part))
+  const role = roles.findLast((candidate) => holds((grant) => hasRole(grant, candidate))) ?? 'evaluate'
+  return { ...scope, scopes, role, reviewed: holds(({ reviewed }) => reviewed) }
+}
+
+/** Returns where a caller has at least this role, or undefined if nowhere. */
+export function permissionsWithRole(
+  rights: Pick<Caller, 'role' | 'grants'> & Confinement,
+  role: Role,
+): Permissions | undefined {
+  const grants = (rights.grants ?? [rights]).filter((grant) => hasRole(grant, role))
+  return grants.length > 0 ? new Permissions(combineGrants(grants)) : undefined
+}
+
+export function hasRole(holder: { readonly role: Role }, role: Role): boolean {
+  return roles.indexOf(holder.role) >= roles.indexOf(role)
+}
