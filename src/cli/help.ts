@@ -17,7 +17,7 @@ Start:
 Release:
   create KEY         create a flag, which is off
   list               show who gets each flag
-  rule add KEY       turn a flag on for some users
+  rule add KEY       serve a flag to some users, and with --only to nobody else
   release KEY        turn it on in steps, and stop if errors increase
   on KEY             turn it on now
   delete KEY         remove a finished flag

@@ -166,7 +166,15 @@ async function sessionOf(provider: IdentityProvider, url: string, name: string):
   return JSON.parse(readFileSync(join(folder, 'flags-mesh/config'), 'utf8')).profiles.default.apiKey
 }
 
-/** Follows "Release a feature" in the namespace of a team. Returns the commands that needed an approval. */
+/** Separates a block's `flags-mesh` commands, because each of them can need an approval. */
+function splitCommands(step: ReturnType<typeof stepsOf>[number]) {
+  const lines = step.command.trim().split('\n')
+  return lines.length > 1 && lines.every((line) => line.includes('flags-mesh '))
+    ? lines.map((command) => ({ ...step, command }))
+    : step
+}
+
+/** Follows the release and incident guides in the namespace of a team. Returns the commands that needed an approval. */
 async function releaseAsTeam(
   url: string,
   namespace: string,
@@ -180,7 +188,9 @@ async function releaseAsTeam(
     return { output: output.replace(` -n ${namespace}`, ''), code }
   }
   const proposed = []
-  for (const step of stepsOf('docs/guides/release-a-feature.md')) {
+  for (const step of ['docs/guides/release-a-feature.md', 'docs/guides/handle-an-incident.md']
+    .flatMap(stepsOf)
+    .flatMap(splitCommands)) {
     const result = await run(step.command.startsWith('flags-mesh init') ? keys.admin : keys.author, step.command)
     const [, id] = /\/proposals\/(\w+)/.exec(result.output) ?? []
     if (id === undefined) expect(faultOf(step, result)).toBeUndefined()
@@ -197,7 +207,11 @@ test('the mesh of "Go to production" takes each migration, lets two teams follow
   const home = temporaryFolder()
   const secret = (file: string) => readFileSync(join(home, file), 'utf8').trim()
   const provider = await startIdentityProvider({
-    accounts: ['ada', 'bob'].map((sub) => ({ sub, groups: ['developers'] })),
+    accounts: [
+      { sub: 'ada', groups: ['shop', 'staff'] },
+      { sub: 'bob', groups: ['billing'] },
+      { sub: 'cleo', groups: ['developers'] },
+    ],
   })
   onTestFinished(() => provider.stop())
   const places: { readonly port: number; readonly meshPort: number }[] = []
@@ -262,12 +276,20 @@ test('the mesh of "Go to production" takes each migration, lets two teams follow
       expect(served?.body.results, page).toMatchObject(expected.map((value) => ({ value })))
     }
 
+  for (const grant of [
+    { value: 'shop', role: 'write', namespaces: ['shop'] },
+    { value: 'billing', role: 'write', namespaces: ['billing'] },
+    { value: 'staff', role: 'read' },
+  ])
+    await ask({ url }, 'POST', '/grants', { claim: 'groups', ...grant }, secret('admin-key'))
+  const colleague = await sessionOf(provider, url, 'cleo')
   const [ada, bob] = [await sessionOf(provider, url, 'ada'), await sessionOf(provider, url, 'bob')]
   const proposed = await Promise.all([
-    releaseAsTeam(url, 'shop', { admin: secret('admin-key'), author: ada, colleague: bob }),
-    releaseAsTeam(url, 'billing', { admin: secret('admin-key'), author: bob, colleague: ada }),
+    releaseAsTeam(url, 'shop', { admin: secret('admin-key'), author: ada, colleague }),
+    releaseAsTeam(url, 'billing', { admin: secret('admin-key'), author: bob, colleague }),
   ])
-  for (const commands of proposed) expect(commands).toEqual(['release', 'release', 'delete'])
+  for (const commands of proposed)
+    expect(commands).toEqual(['on', 'release', 'release', 'delete', 'on', 'rollout', 'on'])
 
   const evaluate = async (node: { readonly url: string }) =>
     (await ask(node, 'GET', '/flags/new-checkout/evaluate?user_id=user-4', undefined, secret('orders-api.key')))?.body

@@ -1,3 +1,4 @@
+import { shellWord } from '../../base/text/shell-word.ts'
 import type { AgentRequest } from './api.ts'
 
 /** Returns the command that changes a flag like the request, for the terminal of the user. */
@@ -11,16 +12,12 @@ export function changeCommand(flag: string, { query = {}, body }: AgentRequest):
   return commandText(words, query)
 }
 
-/** Returns a command with its options, quoted for a POSIX shell. */
+/** Returns a command with its options, shellWord for a POSIX shell. */
 export function commandText(words: readonly string[], options: Readonly<Record<string, string | undefined>>): string {
   const given = Object.entries(options).flatMap(([name, value = '']) => {
     if (value === '') return []
     // As a separate word, such a value would look like another option.
     return value.startsWith('-') ? [`--${name}=${value}`] : [`--${name}`, value]
   })
-  return ['flags-mesh', ...words, ...given].map(quoted).join(' ')
-}
-
-function quoted(word: string): string {
-  return /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+  return ['flags-mesh', ...words, ...given].map(shellWord).join(' ')
 }

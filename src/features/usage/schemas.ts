@@ -95,6 +95,7 @@ const staleFlag = () =>
         services: services(),
       })
       .describe('Flags and segments that refer to the flag, and clients that evaluate it'),
+    removable: z.boolean().describe('True if nothing refers to the flag, and 7 days of counts show no evaluation'),
   })
 
 export const staleFlagsResponse = () =>
@@ -105,14 +106,9 @@ export const staleFlagsResponse = () =>
     flags: z.array(staleFlag()),
     finished: z
       .array(
-        staleFlag()
-          .omit({ reasons: true })
-          .extend({
-            variation: z.string(),
-            removable: z
-              .boolean()
-              .describe('True if nothing refers to the flag, and no client has evaluated it lately'),
-          }),
+        staleFlag().omit({ reasons: true }).extend({
+          variation: z.string(),
+        }),
       )
       .optional()
       .describe('Flags that are fully released in production, of any age. Their clients are those of up to 7 days'),
@@ -124,4 +120,3 @@ export type FlagUsage = z.infer<ReturnType<typeof flagUsageResponse>>
 export type AllUsage = z.infer<ReturnType<typeof allUsageResponse>>
 export type StaleReport = z.infer<ReturnType<typeof staleFlagsResponse>>
 export type StaleFlag = StaleReport['flags'][number]
-export type FinishedFlag = NonNullable<StaleReport['finished']>[number]

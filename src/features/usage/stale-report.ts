@@ -15,7 +15,7 @@ import { soleVariation, staleReasons } from './model/stale-flags.ts'
 import type { Usage } from './model/usage.ts'
 
 const dayMs = 86_400_000
-/** Days without evaluations after which a service no longer uses a finished flag. They include weekly jobs. */
+/** Days without evaluations after which a service no longer uses a flag. They include weekly jobs. */
 const recentDays = 7
 
 interface StaleQuery {
@@ -40,7 +40,7 @@ export async function staleReport(
   const usageIn = (period: number) =>
     yieldEvery(allUsage(usage, now, { fromMs: now.wallMs - period * dayMs, hours: 0, wants }))
   const used = await usageIn(days)
-  const recent = days > recentDays ? await usageIn(recentDays) : used
+  const recent = days === recentDays ? used : await usageIn(recentDays)
   const flags: NonNullable<ReturnType<Judge['stale']>>[] = []
   const finished: NonNullable<ReturnType<Judge['finished']>>[] = []
   for (const namespace of namespaces) {
@@ -78,7 +78,13 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
   const environments = decidingEnvironments([...ruleset.others(namespace).environments.keys()])
   let namedBy: ReturnType<typeof namedFlags> | undefined
 
-  function entryOf({ key, owner, lifecycle, expectedUntil }: Flag, totals: FlagTotals | undefined) {
+  /** Missing counts prove nothing, so the flag must have been observed for the whole period. */
+  function isUnused(flag: Flag): boolean {
+    return staleReasons(agingOf(flag), recent, recentDays * dayMs, nowMs).includes('unused')
+  }
+
+  function entryOf(flag: Flag, totals: FlagTotals | undefined) {
+    const { key, owner, lifecycle, expectedUntil } = flag
     namedBy ??= namedFlags(ruleset, namespace)
     const { flags = [], segments = [] } = namedBy.get(key) ?? {}
     const { clients, services } = clientsOf(totals?.clients ?? [])
@@ -89,7 +95,8 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
       clients: [...clients, ...uncounted],
       ...(services.length > 0 && { services: [...services, ...uncounted] }),
     }
-    return { namespace, key, lastEvaluatedAt, owner, lifecycle, expectedUntil, blockedBy }
+    const removable = isUnused(flag) && flags.length + segments.length + uncounted.length === 0
+    return { namespace, key, lastEvaluatedAt, owner, lifecycle, expectedUntil, blockedBy, removable }
   }
 
   return {
@@ -109,10 +116,7 @@ function judgeIn({ ruleset }: Catalog, namespace: string, { used, recent, uncoun
     finished(flag: Flag) {
       const variation = releasedVariation(flag, environments, nowMs)
       if (variation === undefined) return undefined
-      const totals = recent.flags.get(flagName(namespace, flag.key))
-      const entry = entryOf(flag, totals)
-      const isEvaluated = recent.lacksFlags || totals?.isMarked || (totals?.evaluations ?? 0) > 0
-      return { ...entry, variation, removable: !isEvaluated && Object.values(entry.blockedBy).flat().length === 0 }
+      return { ...entryOf(flag, recent.flags.get(flagName(namespace, flag.key))), variation }
     },
   }
 }

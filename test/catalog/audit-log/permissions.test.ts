@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import type { Confinement } from '../../../src/base/confinement.ts'
 import type { LogEntry } from '../../../src/catalog/audit-log/log-entry.ts'
 import { type KeyHolder, type Level, Permissions } from '../../../src/catalog/audit-log/permissions.ts'
-import type { Confinement } from '../../../src/catalog/ports.ts'
 
 const viewOf = (holder: Partial<KeyHolder> = {}) => new Permissions({ role: 'read', ...holder })
 

@@ -1,8 +1,10 @@
+import { writeFileSync } from 'node:fs'
 import { afterEach, expect, test, vi } from 'vitest'
 import { describeSettings } from '../../../src/authoring/description/settings-text.ts'
 import { bodyFor } from '../../../src/features/webhooks/chat.ts'
 import { waitingNews } from '../../../src/features/webhooks/news.ts'
 import { createMeshToAsk } from '../../cli/mesh-to-ask.ts'
+import { temporaryFolder } from '../../cli/temporary-folder.ts'
 import { adminKey } from '../../http/access-keys.ts'
 import { sessionsOf, signIn, signInMeshKeyring } from '../../http/signed-in.ts'
 import { heavy } from '../../support/heavy.ts'
@@ -74,7 +76,12 @@ test('a step needs its interval and its own users, and says what it waits for', 
   expect(await after(1)).toBe('On for everyone')
   expect(await run('stale --fail')).toMatchObject({ code: 0, out: expect.stringMatching(/^pay .* remove its uses$/m) })
   for (const line of ['create unused', 'on unused -e production']) await run(line)
-  expect((await run('stale')).out).toMatch(/^unused +flags-mesh delete unused -n default$/m)
+  expect((await run('stale')).out).toMatch(/^unused +release finished .* wait for 7 days of usage data$/m)
+  await after(8 * 1_440)
+  expect((await run('stale')).out).toMatch(/^unused .* flags-mesh delete unused -n default$/m)
+  const source = temporaryFolder()
+  writeFileSync(`${source}/shop.js`, "flags.isEnabled('unused', user)")
+  expect((await run(`stale --source ${source}`)).out).toMatch(/^unused .*shop.js:1 +remove its uses$/m)
 })
 
 test.each(['', ' --min-users 10'])('a person takes the steps of "release%s" by hand', heavy, async (option) => {
@@ -295,3 +302,20 @@ test('the plan and the result of a release name the switch-off that it ends', he
   expect((await run(`${release} --dry-run`)).err).toMatch(/although .* turned it off .*incident/)
   expect((await run(release)).out).toMatch(/although .* turned it off .*incident/)
 })
+
+test.each(['target pay ada', 'rule add pay --if {"attribute":"targetingKey","op":"in","values":["ada"]}'])(
+  '"%s --only" leaves everyone else off, and a release keeps it',
+  heavy,
+  async (command) => {
+    const { run, after } = await company()
+    await run('create other')
+    expect((await run(`${command.replace('pay', 'other')} --serve on -e production`)).err).toContain(
+      'makes no difference',
+    )
+    expect(await run(`${command} --serve on --only -e production`)).toMatchObject({ code: 0, err: '' })
+    await run('on pay -e production')
+    expect(await after(1)).toMatch(/^On: 1 \w+, otherwise off$/)
+    await run(release)
+    expect(await after(1)).toMatch(/^On: 1 \w+, then 25%$/)
+  },
+)

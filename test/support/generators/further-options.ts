@@ -19,8 +19,8 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
     ...guarding.map((option) => `--guard crash ${option}`),
   ],
   'guards add': [...guarding, '--against off'],
-  'rule add': ['--id staff', '--first'],
-  target: ['--by targetingKey'],
+  'rule add': ['--id staff', '--first', '--only'],
+  target: ['--by targetingKey', '--only'],
   hours: ['--days mon-fri', '--time-zone Asia/Tokyo'],
   experiment: ['--control off', '-e staging'],
   user: ['--attribute buyer'],
@@ -31,6 +31,8 @@ const optionsOf: Readonly<Record<string, readonly string[]>> = {
 
 function withOptions(step: Step, options: string): Step {
   if (isRequest(step)) return step
+  if (options === '--only')
+    return { ...step, argv: [...step.argv, options], effect: { ...step.effect, users: undefined, settings: undefined } }
   const skips = /--skip-invalid|--three-way/.test(options) && step.effect
   return { ...step, argv: [...step.argv, ...options.split(' ')], ...(skips && { effect: { ...skips, result: {} } }) }
 }

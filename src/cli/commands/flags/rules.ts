@@ -1,13 +1,14 @@
 import type { Command } from 'commander'
 import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import { placeOfNewRule } from '../../../evaluation/model/existing-users.ts'
-import type { Flag, Rule as StoredRule } from '../../../evaluation/model/model.ts'
+import type { Flag, Rule as StoredRule, Targeting } from '../../../evaluation/model/model.ts'
 import { CommandError } from '../../command-error.ts'
 import { pathOf } from '../../connection/api-client.ts'
 import { editFlag } from '../../connection/edit-flags.ts'
 import { reasonOption, type Session, type Start, scopeOptions, talking, yamlOf } from '../../connection/session.ts'
 import { conditionMistakes, conditionOf } from '../../input/parse-condition.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
+import { onlyOption, patchOthers } from './only-option.ts'
 
 interface Rule {
   readonly id?: string
@@ -20,8 +21,14 @@ interface AddOptions {
   readonly if: readonly string[]
   readonly serve: string
   readonly first?: boolean
+  readonly only?: boolean
   readonly reason?: string
 }
+
+const example = `
+Example: release to your staff first
+  $ flags-mesh rule add checkout --if 'email endsWith @example.com' --serve on --only -e production
+  $ flags-mesh on checkout -e production`
 
 /** `rule list`, `rule add` and `rule remove`. */
 export function addRuleCommands(program: Command, start: Start): void {
@@ -46,6 +53,8 @@ export function addRuleCommands(program: Command, start: Start): void {
     .requiredOption('--serve <variation>', 'what the rule serves')
     .option('--id <name>', 'id in evaluations and for rule remove')
     .option('--first', 'insert before the other rules')
+    .addOption(onlyOption())
+    .addHelpText('after', example)
     .addOption(reasonOption())
     .action(
       start((session, named: string, options: AddOptions) =>
@@ -62,6 +71,7 @@ export function addRuleCommands(program: Command, start: Start): void {
           const kept = !first && place < rules.length ? ', before the rules that keep existing users' : ''
           await write(conditional, key, {
             rules: rules.toSpliced(place, 0, added),
+            ...patchOthers(session, flag, options, place),
             reason,
             message: `Added rule ${place + 1} to ${key}${kept}`,
           })
@@ -100,17 +110,17 @@ function rulesIn(flag: Flag, { environment = defaultEnvironment }: Session): rea
   return settingsIn(flag, environment).targeting.rules ?? []
 }
 
-interface Writing {
+interface Writing extends Pick<Targeting, 'fallthrough'> {
   readonly rules: readonly Rule[]
   readonly reason: string | undefined
   readonly message: string
 }
 
-async function write(session: Session, key: string, { rules, reason, message }: Writing): Promise<void> {
+async function write(session: Session, key: string, { reason, message, ...patch }: Writing): Promise<void> {
   const { api, namespace, environment, print } = session
   const path = pathOf('flags', key)
   const query = { namespace, environment, reason }
-  const request = { method: 'PATCH', path, query, body: JSON.stringify({ rules }) } as const
+  const request = { method: 'PATCH', path, query, body: JSON.stringify(patch) } as const
   const flag = (await api.request(request)) as Flag
   await print(flag, () => `${message}.\n${warningsOf(flag, environment)}`)
 }

@@ -9,10 +9,12 @@ import { editFlag } from '../../connection/edit-flags.ts'
 import { reasonOption, type Start, scopeOptions, talking } from '../../connection/session.ts'
 import { placeOf } from '../../output/change-text.ts'
 import { warningsOf } from '../../output/warnings-of.ts'
+import { onlyOption, patchOthers } from './only-option.ts'
 
 interface TargetOptions {
   readonly serve?: string
   readonly remove?: boolean
+  readonly only?: boolean
   readonly by: string
   readonly reason?: string
 }
@@ -25,40 +27,46 @@ export function addTargetCommand(program: Command, start: Start): void {
     .argument('<key>', 'key of the flag')
     .argument('<users...>', 'their targeting keys')
     .option('--serve <variation>', 'variation that they receive')
+    .addOption(onlyOption().conflicts('remove'))
     .option('--remove', 'remove them from the targets, so that the rules decide')
     .option('--by <attribute>', 'identify them by another attribute', 'targetingKey')
     .addOption(reasonOption())
   talking(command, 'namespace', 'environment').action(
-    start(async (session, given: string, named: readonly string[], { serve, remove, by, reason }: TargetOptions) => {
-      if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')
-      const users = named.flatMap(parseList)
-      if (users.length === 0) throw new UsageError('Name at least one user.')
-      await editFlag(session, given, async (flag, { api, namespace, environment, print }) => {
-        const { key } = flag
-        const path = pathOf('flags', key)
-        const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
-        const held = overrides[by] ?? {}
-        const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
-        if (missing.length > 0)
-          throw new CommandError(
-            `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
-          )
-        // An environment does not inherit single users, so the patch contains all of them. Null removes one.
-        const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
-        const isEmpty = Object.values(changed).every((variation) => variation === null)
-        const isLast = isEmpty && Object.keys(overrides).every((attribute) => attribute === by)
-        // Without a value of its own, an environment would inherit the targets of the default one.
-        const isInheriting = (environment ?? defaultEnvironment) !== defaultEnvironment && flag.overrides !== undefined
-        const targets = isLast && !isInheriting ? null : { ...overrides, [by]: isEmpty ? null : changed }
-        const body = JSON.stringify({ overrides: targets })
-        const query = { namespace, environment, reason }
-        const response = (await api.request({ method: 'PATCH', path, query, body })) as Flag
-        const effect =
-          serve === undefined
-            ? `Removed ${users.join(', ')} from the targets of ${key}`
-            : `Set ${key} to ${serve} for ${users.join(', ')}`
-        await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
-      })
-    }),
+    start(
+      async (session, given: string, named: readonly string[], { serve, only, remove, by, reason }: TargetOptions) => {
+        if ((serve === undefined) === (remove === undefined)) throw new UsageError('Set --serve or --remove.')
+        const users = named.flatMap(parseList)
+        if (users.length === 0) throw new UsageError('Name at least one user.')
+        await editFlag(session, given, async (flag, { api, namespace, environment, print }) => {
+          const { key } = flag
+          const path = pathOf('flags', key)
+          const { overrides = {} } = settingsIn(flag, environment ?? defaultEnvironment).targeting
+          const held = overrides[by] ?? {}
+          const missing = remove ? users.filter((user) => !Object.hasOwn(held, user)) : []
+          if (missing.length > 0)
+            throw new CommandError(
+              `${key} has no target ${missing.join(', ')}: see flags-mesh get ${key}${scopeOptions(session)}.`,
+            )
+          // An environment does not inherit single users, so the patch contains all of them. Null removes one.
+          const changed = { ...held, ...Object.fromEntries(users.map((user) => [user, serve ?? null])) }
+          const isEmpty = Object.values(changed).every((variation) => variation === null)
+          const isLast = isEmpty && Object.keys(overrides).every((attribute) => attribute === by)
+          // Without a value of its own, an environment would inherit the targets of the default one.
+          const isInheriting =
+            (environment ?? defaultEnvironment) !== defaultEnvironment && flag.overrides !== undefined
+          const targets = isLast && !isInheriting ? null : { ...overrides, [by]: isEmpty ? null : changed }
+          const replacesTarget = users.some((user) => Object.hasOwn(held, user) && held[user] !== serve)
+          const others = serve !== undefined && (only || !replacesTarget) && patchOthers(session, flag, { serve, only })
+          const body = JSON.stringify({ overrides: targets, ...others })
+          const query = { namespace, environment, reason }
+          const response = (await api.request({ method: 'PATCH', path, query, body })) as Flag
+          const effect =
+            serve === undefined
+              ? `Removed ${users.join(', ')} from the targets of ${key}`
+              : `Set ${key} to ${serve} for ${users.join(', ')}`
+          await print(response, () => `${effect}${placeOf(environment)}.\n${warningsOf(response, environment)}`)
+        })
+      },
+    ),
   )
 }

@@ -3,16 +3,22 @@ import { findJoined } from '../../../authoring/warnings/value-warnings.ts'
 import { findColumnName } from '../../../base/text/column-name.ts'
 import { formatList, parseList } from '../../../base/text/list-text.ts'
 import { findDecimalId, findRoundedId } from '../../../base/text/rounded-id.ts'
+import { RemoveButton } from '../../components/button.tsx'
 import { ListField } from '../../components/list-field.tsx'
+import { may } from '../../state/scope.ts'
 import { texts } from '../../texts.ts'
 
 const t = texts.segments
 
-/** Maximum users in the text field. With more, the browser would need seconds for each key press. */
-const editableMax = 5_000
+/** Longer lists are easier to search than to scroll. */
+const editableMax = 20
+/** Above this, a browser needs seconds for each key press in a text field, so even a pasted list leaves it. */
+const pastedMax = 5_000
+const matchesShownMax = 8
 
 interface UserListProps {
   readonly label: string
+  readonly heading: (count: number) => string
   readonly users: readonly string[]
   readonly onChange: (users: readonly string[]) => void
 }
@@ -29,13 +35,14 @@ function warningFor(users: readonly string[]): string | undefined {
   return header === undefined ? undefined : t.header(header)
 }
 
-/** Edits a list of users as text. A long list has fields for users to add and to remove. */
-export function UserList({ label, users, onChange }: UserListProps) {
+/** Edits a list of users as text. A long list has a search, and fields for users to add and to remove. */
+export function UserList({ label, heading, users, onChange }: UserListProps) {
   const [before, setBefore] = useState(users)
   const [added, setAdded] = useState<readonly string[]>([])
   const [removed, setRemoved] = useState<readonly string[]>([])
   const text = useMemo(() => warningFor(users), [users])
-  const isLong = before.length > editableMax
+  const [isTyped, setTyped] = useState(false)
+  const isLong = before.length > (isTyped ? pastedMax : editableMax)
   function change(next: { readonly added?: readonly string[]; readonly removed?: readonly string[] }): void {
     const { added: more, removed: less } = { added, removed, ...next }
     setAdded(more)
@@ -44,6 +51,7 @@ export function UserList({ label, users, onChange }: UserListProps) {
     onChange([...new Set([...before, ...more])].filter((user) => !gone.has(user)))
   }
   function replace(next: readonly string[]): void {
+    setTyped(true)
     setBefore(next)
     onChange(next)
   }
@@ -51,7 +59,7 @@ export function UserList({ label, users, onChange }: UserListProps) {
     <ListField
       key={name}
       label={name}
-      rows={4}
+      rows={isLong ? 2 : 4}
       items={items}
       parse={parseList}
       format={(keys) => formatList(keys, '\n')}
@@ -73,16 +81,51 @@ export function UserList({ label, users, onChange }: UserListProps) {
   return (
     <fieldset class="form" aria-label={label}>
       <p aria-live="polite">
-        <b>{t.users(users.length)}</b>{' '}
+        <b>{heading(users.length)}</b>{' '}
         <button type="button" class="link" onClick={() => replace([])}>
           {t.clear}
         </button>
       </p>
+      <UserSearch users={users} onRemove={(user) => change({ removed: [...removed, user] })} />
       <div class="fields">
         {field(t.addUsers, added, (typed) => change({ added: typed }))}
         {field(t.removeUsers, removed, (typed) => change({ removed: typed }))}
       </div>
       {warning}
     </fieldset>
+  )
+}
+
+function UserSearch({ users, onRemove }: Pick<UserListProps, 'users'> & { readonly onRemove: (user: string) => void }) {
+  const [text, setText] = useState('')
+  const matches = useMemo(() => {
+    const wanted = text.trim().toLowerCase()
+    // An exact match is the shortest.
+    return wanted === ''
+      ? users
+      : users.filter((user) => user.toLowerCase().includes(wanted)).sort((a, b) => a.length - b.length)
+  }, [users, text])
+  return (
+    <>
+      <input
+        class="input"
+        type="search"
+        aria-label={t.findUser}
+        placeholder={t.findUser}
+        value={text}
+        onInput={(event) => setText(event.currentTarget.value)}
+        onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
+      />
+      <ul class="matches" aria-live="polite">
+        {matches.slice(0, matchesShownMax).map((user) => (
+          <li key={user}>
+            <bdi class="mono">{user}</bdi>
+            {may('write') && <RemoveButton label={t.removeUser(user)} onClick={() => onRemove(user)} />}
+          </li>
+        ))}
+        {matches.length === 0 && <li class="quiet">{t.noUser}</li>}
+        {matches.length > matchesShownMax && <li class="quiet">{t.moreUsers(matches.length - matchesShownMax)}</li>}
+      </ul>
+    </>
   )
 }

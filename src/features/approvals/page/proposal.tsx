@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { useRoute } from 'preact-iso/router'
 import { scheduleLines } from '../../../authoring/description/schedule-lines.ts'
 import { environmentsAffected } from '../../../authoring/edits/affected.ts'
@@ -40,6 +40,11 @@ export function ProposalScreen() {
   const path = `/proposals/${encodeURIComponent(id)}`
   const { body: proposal, problem, again } = useResponse<Proposal>(path, {}, mesh.value?.ruleset.root)
   const [rejection, setRejection] = useState<Error>()
+  const home = proposal?.changes[0]?.namespace
+  // The header must name the namespace that an approval changes.
+  useEffect(() => {
+    if (home !== undefined) namespace.value = home
+  }, [home])
   async function send(action: string, options: Options = {}): Promise<void> {
     setRejection(undefined)
     try {

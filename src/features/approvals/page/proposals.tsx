@@ -53,11 +53,13 @@ export function ProposalsScreen() {
 
 function Row({ proposal }: { readonly proposal: Proposal }) {
   const { id, createdAt, author, reason, state } = proposal
+  const namespaces = [...new Set(proposal.changes.map(({ namespace }) => namespace))]
   return (
     <li class="event">
       <Moment at={createdAt} />
       <div class="about">
         <p class="what">
+          {namespaces.join() !== 'default' && <span class="quiet">{namespaces.join(', ')} / </span>}
           <KeyLink name={titleOf(proposal)} to={proposalPath(id)} /> <ProposedChange proposal={proposal} />
         </p>
         <p class="who">

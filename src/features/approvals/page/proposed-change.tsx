@@ -45,7 +45,7 @@ export function missingApprovals({ required, opinions }: Proposal): number {
 /** Shows the open proposals of a flag. */
 export function ProposalsOf({ flag }: FlagProps) {
   const found = proposals.value?.filter(({ changes }) =>
-    changes.some((one) => one.kind === 'flag' && one.key === flag.key),
+    changes.some((one) => one.kind === 'flag' && one.key === flag.key && one.namespace === flag.namespace),
   )
   return (
     <>

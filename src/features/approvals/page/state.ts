@@ -7,7 +7,7 @@ import { namespace } from '../../../dashboard/state/scope.ts'
 import { stored } from '../../../dashboard/state/stored.ts'
 import type { ProposalList, ProtectionList } from '../schemas.ts'
 
-/** The changes of the namespace that wait for approval, newest first, without definitions. Undefined until loaded. */
+/** The changes in all namespaces that wait for approval, newest first, without definitions. Undefined until loaded. */
 export const proposals = signal<readonly Proposal[] | undefined>(undefined)
 
 /**
@@ -39,7 +39,7 @@ async function readApprovals(space: string): Promise<void> {
   try {
     const [held, open] = await Promise.all([
       ask<ProtectionList>('/protections', options),
-      ask<ProposalList>('/proposals', options),
+      ask<ProposalList>('/proposals'),
     ])
     if (!isWanted()) return
     shown = turn

@@ -1,20 +1,16 @@
 import type { Command } from 'commander'
+import { shellWord } from '../../../base/text/shell-word.ts'
 import { CommandError } from '../../../cli/command-error.ts'
 import { type Start, scopeOptions, talking } from '../../../cli/connection/session.ts'
 import { lastEvaluated } from '../../../cli/output/ago.ts'
 import { formatTable } from '../../../cli/output/table.ts'
-import type { FinishedFlag, StaleFlag, StaleReport } from '../schemas.ts'
+import type { ListedFlag } from '../model/list-stale.ts'
+import { listStale } from '../model/list-stale.ts'
+import type { StaleFlag, StaleReport } from '../schemas.ts'
 import { partialNotice } from './partial-notice.ts'
 import { findInSource, type SourceReference } from './source-references.ts'
 
-interface ListedFlag extends StaleFlag {
-  /** Only with --source. */
-  readonly source?: readonly SourceReference[]
-}
-
-interface StaleResponse extends Omit<StaleReport, 'flags'> {
-  readonly flags: readonly ListedFlag[]
-}
+type FindSource = (key: string) => readonly SourceReference[]
 
 interface StaleOptions {
   readonly days: string
@@ -38,40 +34,57 @@ export function addStaleCommand(program: Command, start: Start): void {
         method: 'GET',
         path: '/reports/stale',
         query: { namespace, days },
-      })) as StaleResponse
-      const response = source ? withSource(stale, source) : stale
-      await print(response, () => describe(response) + describeFinished(response.finished))
-      const { length } = response.flags
+      })) as StaleReport
+      const find = source && searchSource(stale, source)
+      await print(find ? withSource(stale, find) : stale, () => describe(stale, find))
+      const { length } = stale.flags
       if (fail && length > 0) throw new CommandError(length === 1 ? '1 flag is stale.' : `${length} flags are stale.`)
     }),
   )
 }
 
-function withSource(response: StaleResponse, folders: readonly string[]): StaleResponse {
-  const keys = response.flags.map(({ key }) => key)
+function searchSource(report: StaleReport, folders: readonly string[]): FindSource {
+  const keys = listStale(report).map(({ key }) => key)
   const found = folders.map((folder) => findInSource(folder, keys))
-  const source = (key: string) => found.flatMap((references) => references.get(key) ?? [])
-  return { ...response, flags: response.flags.map((flag) => ({ ...flag, source: source(flag.key) })) }
+  return (key) => found.flatMap((references) => references.get(key) ?? [])
 }
 
-/** Names the first lines of source code. Without any, the flag can be deleted. */
+function withSource({ flags, finished, ...report }: StaleReport, find: FindSource): object {
+  const add = (flag: Omit<StaleFlag, 'reasons'>) => ({
+    ...flag,
+    source: find(flag.key),
+    removable: flag.removable && find(flag.key).length === 0,
+  })
+  return { ...report, flags: flags.map(add), finished: finished?.map(add) }
+}
+
+/** Names the first lines of source code. */
 function sourceText(source: readonly SourceReference[]): string {
   const [first, ...others] = source
   if (!first) return 'none'
   return `${first.file}:${first.line}${others.length > 0 ? ` and ${others.length} more` : ''}`
 }
 
-function describe({ days, countedSince, flags, partial }: StaleResponse): string {
-  const hasSource = flags.some(({ source }) => source !== undefined)
-  const rows = flags.map(({ namespace, key, lastEvaluatedAt, owner = '', blockedBy, source = [], ...flag }) => [
-    namespace === 'default' ? key : `${namespace} ${key}`,
+function describe(report: StaleReport, find: FindSource | undefined): string {
+  const { days, countedSince, partial } = report
+  const rows = listStale(report).map((flag) => [
+    flag.namespace === 'default' ? flag.key : `${flag.namespace} ${flag.key}`,
     flag.reasons.map((reason) => sentenceOf(reason, days, flag)).join('; '),
-    lastEvaluatedAt === null ? 'never' : lastEvaluated(lastEvaluatedAt),
-    owner,
-    usersOf(blockedBy),
-    ...(hasSource ? [sourceText(source)] : []),
+    flag.lastEvaluatedAt === null ? 'never' : lastEvaluated(flag.lastEvaluatedAt),
+    flag.owner ?? '',
+    usersOf(flag.blockedBy),
+    ...(find ? [sourceText(find(flag.key))] : []),
+    adviseNextStep(flag, find?.(flag.key)),
   ])
-  const head = ['FLAG', 'REASON', 'LAST EVALUATION', 'OWNER', 'USED BY', ...(hasSource ? ['IN SOURCE CODE'] : [])]
+  const head = [
+    'FLAG',
+    'REASON',
+    'LAST EVALUATION',
+    'OWNER',
+    'USED BY',
+    ...(find ? ['IN SOURCE CODE'] : []),
+    'NEXT STEP',
+  ]
   const table = formatTable([head, ...rows])
   const isYoung = Date.parse(countedSince) > Date.now() - days * 86_400_000
   const notice = isYoung ? `Evaluations are counted only since ${countedSince}. Use fewer --days.\n` : ''
@@ -83,18 +96,19 @@ function usersOf({ flags, segments, clients, services = clients }: StaleFlag['bl
   return [...flags, ...segments, ...services].join(', ')
 }
 
-function describeFinished(finished: readonly FinishedFlag[] = []): string {
-  if (finished.length === 0) return ''
-  const rows = finished.map(({ namespace, key, owner = '', blockedBy, removable }) => [
-    namespace === 'default' ? key : `${namespace} ${key}`,
-    owner,
-    usersOf(blockedBy),
-    removable ? `flags-mesh delete ${key}${scopeOptions({ namespace, environment: undefined })}` : 'remove its uses',
-  ])
-  return `\n${formatTable([['FINISHED RELEASE', 'OWNER', 'USED BY', 'NEXT STEP'], ...rows])}`
+function adviseNextStep(
+  { namespace, key, blockedBy, lastEvaluatedAt, removable }: ListedFlag,
+  source: readonly SourceReference[] = [],
+): string {
+  if (removable && source.length === 0)
+    return `flags-mesh delete ${shellWord(key)}${scopeOptions({ namespace, environment: undefined })}`
+  return source.length > 0 || lastEvaluatedAt || usersOf(blockedBy)
+    ? 'remove its uses'
+    : 'wait for 7 days of usage data'
 }
 
 function sentenceOf(reason: string, days: number, flag: Pick<ListedFlag, 'variation' | 'expectedUntil'>): string {
+  if (reason === 'finished') return 'release finished'
   if (reason === 'unused') return `no evaluations in ${days} days`
   if (reason === 'oneSided') return `"${flag.variation}" for all users in ${days} days`
   return `expected removal on ${flag.expectedUntil}`

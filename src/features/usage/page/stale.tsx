@@ -15,7 +15,9 @@ import { isLoaded } from '../../../dashboard/state/flags.ts'
 import { flags as existing, may } from '../../../dashboard/state/scope.ts'
 import { taskTexts } from '../../../dashboard/texts/tasks.ts'
 import { texts } from '../../../dashboard/texts.ts'
-import type { FinishedFlag, StaleFlag, StaleReport } from '../schemas.ts'
+import type { ListedFlag } from '../model/list-stale.ts'
+import { listStale } from '../model/list-stale.ts'
+import type { StaleFlag } from '../schemas.ts'
 import { LastEvaluation } from './last-evaluation.tsx'
 import { staleTexts as t } from './texts.ts'
 import { useStale } from './use-usage.ts'
@@ -30,7 +32,7 @@ export function StaleScreen() {
   // The report can be older than a deletion.
   const body = report && {
     ...report,
-    flags: candidatesOf(report).filter(({ key }) => !isLoaded.value || existing.value.has(key)),
+    flags: listStale(report).filter(({ key }) => !isLoaded.value || existing.value.has(key)),
   }
   return (
     <Screen
@@ -51,14 +53,6 @@ export function StaleScreen() {
   )
 }
 
-/** A stale flag, or a finished release, which has no reasons yet. */
-type Candidate = StaleFlag & Partial<Pick<FinishedFlag, 'removable'>>
-
-function candidatesOf({ flags, finished = [] }: StaleReport): readonly Candidate[] {
-  const stale = new Set(flags.map(({ key }) => key))
-  return [...flags, ...finished.filter(({ key }) => !stale.has(key)).map((flag) => ({ ...flag, reasons: [] }))]
-}
-
 /** Explains an empty list, because evaluations before the start of the count are unknown. */
 function None({ countedSince, days }: { readonly countedSince: string; readonly days: number }) {
   const sinceMs = Date.parse(countedSince)
@@ -71,7 +65,7 @@ function None({ countedSince, days }: { readonly countedSince: string; readonly 
 }
 
 interface StaleFlagsProps {
-  readonly flags: readonly Candidate[]
+  readonly flags: readonly ListedFlag[]
   readonly countedSince: string
 }
 
@@ -81,7 +75,7 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
   const rows = flags.filter(({ key, owner }) => {
     return key.toLowerCase().includes(text) && (filter.owner.value === '' || owner === filter.owner.value)
   })
-  const selection = useSelection(rows.map(({ key }) => key))
+  const selection = useSelection(rows.flatMap(({ key, removable }) => (removable ? key : [])))
   const { shown, end } = useGrowing(rows.length)
   const [deleted, setDeleted] = useState<readonly string[]>()
   return (
@@ -114,11 +108,12 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
             <tbody>
               {rows.slice(0, shown).map((flag) => (
                 <tr key={flag.key}>
-                  {may('write') && <SelectRow selection={selection} name={flag.key} />}
+                  {may('write') &&
+                    (flag.removable ? <SelectRow selection={selection} name={flag.key} /> : <td class="pick" />)}
                   <Cells flag={flag} countedSince={countedSince} />
                   {may('write') && (
                     <td class="num action">
-                      {flag.removable !== false && (
+                      {flag.removable && (
                         <Button aria-label={t.remove(flag.key)} onClick={() => setDeleted([flag.key])}>
                           {taskTexts.remove.action}
                         </Button>
@@ -142,14 +137,16 @@ function StaleFlags({ flags, countedSince }: StaleFlagsProps) {
   )
 }
 
-function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly countedSince: string }) {
+function Cells({ flag, countedSince }: { readonly flag: ListedFlag; readonly countedSince: string }) {
   const { key, reasons, variation = '', lastEvaluatedAt, owner, blockedBy } = flag
   return (
     <>
       <td class="title">
         <KeyLink name={key} to={flagPath(key)} />
       </td>
-      <td data-label={t.why}>{reasons.map((reason) => t.reasons[reason](variation)).join(', ') || t.finished}</td>
+      <td data-label={t.why}>
+        {reasons.map((reason) => (reason === 'finished' ? t.finished : t.reasons[reason](variation))).join(', ')}
+      </td>
       <td class="muted" data-label={t.lastAsked}>
         {lastEvaluatedAt ? <LastEvaluation at={lastEvaluatedAt} /> : t.notSince(dayOrTime(new Date(countedSince)))}
       </td>
@@ -157,7 +154,7 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
         {owner}
       </td>
       <td class="muted" data-label={t.blockedBy}>
-        {inTheWay(blockedBy)}
+        {inTheWay(blockedBy) || (flag.removable ? t.nothing : t.unobserved)}
       </td>
     </>
   )
@@ -167,5 +164,5 @@ function Cells({ flag, countedSince }: { readonly flag: StaleFlag; readonly coun
 function inTheWay({ flags, segments, clients, services = clients }: StaleFlag['blockedBy']): string {
   const names = [...flags, ...segments]
   if (services.length > 0) names.push(t.askedBy(services.join(', ')))
-  return names.join(', ') || t.nothing
+  return names.join(', ')
 }

@@ -25,6 +25,7 @@ export const staleTexts = {
   shown: (shown: number, of: number) => `${shown.toLocaleString('en')} of ${counted(of, 'candidate')}`,
   days: (days: number) => `${days} days`,
   why: 'Reason',
+  unobserved: 'Needs 7 days without use',
   finished: 'Release finished',
   lastAsked: 'Last evaluated',
   notSince: (time: string) => `Never (data since ${time})`,

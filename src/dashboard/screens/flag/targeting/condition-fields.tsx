@@ -1,3 +1,4 @@
+import { computed } from '@preact/signals'
 import { useId } from 'preact/hooks'
 import { describeOperator } from '../../../../authoring/description/describe-rule.ts'
 import type { Json } from '../../../../evaluation/model/model.ts'
@@ -8,12 +9,14 @@ import {
   formatValues,
   parseValues,
 } from '../../../../evaluation/model/values/typed-values.ts'
+import { conditionsOf } from '../../../../evaluation/model/walk-conditions.ts'
 import type { Condition, Operator } from '../../../api/types.ts'
 import { RemoveButton } from '../../../components/button.tsx'
 import { SelectField, TextField } from '../../../components/fields.tsx'
 import { ListField } from '../../../components/list-field.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { Suggestions } from '../../../components/suggestions.tsx'
+import { flags } from '../../../state/scope.ts'
 import { useSegments } from '../../../state/use-response.ts'
 import { texts } from '../../../texts.ts'
 import { WindowFields } from '../schedule/window-fields.tsx'
@@ -73,6 +76,15 @@ function SegmentField({ segment, onChange }: SegmentFieldProps) {
   )
 }
 
+/** The attributes that the rules of this namespace use. */
+const usedAttributes = computed(() => {
+  const settings = [...flags.value.values()].flatMap((flag) => [flag, ...Object.values(flag.environments ?? {})])
+  const names = settings
+    .flatMap(conditionsOf)
+    .flatMap((condition) => ('attribute' in condition ? condition.attribute : []))
+  return [...new Set(['targetingKey', ...names])].sort()
+})
+
 interface ComparisonProps {
   /** Rules whose values have the types to use. */
   readonly known: unknown
@@ -81,12 +93,20 @@ interface ComparisonProps {
 }
 
 function Comparison({ known, condition, onChange }: ComparisonProps) {
+  const id = useId()
   const { attribute, op, values = [] } = condition
   const first = ownOperators.includes(op) ? common : [op, ...common]
   const hasValues = values.some((value) => value !== '')
   return (
     <>
-      <TextField label={t.attribute} value={attribute} onText={(text) => onChange({ ...condition, attribute: text })} />
+      <TextField
+        label={t.attribute}
+        list={id}
+        value={attribute}
+        onText={(text) => onChange({ ...condition, attribute: text })}
+      >
+        <Suggestions id={id} values={usedAttributes.value} />
+      </TextField>
       <SelectField
         label={t.comparison}
         value={op}

@@ -6,11 +6,11 @@ import { Card } from '../../../components/layout.tsx'
 import { NotLoaded } from '../../../components/states.tsx'
 import { useFeatures } from '../../../page-feature.ts'
 import { askedUsers } from '../../../state/asked-user.ts'
-import { setPart } from '../../../state/drafts.ts'
 import { environment, flags, may } from '../../../state/scope.ts'
 import { stored } from '../../../state/stored.ts'
 import { texts } from '../../../texts.ts'
 import { flagPath } from '../../paths.ts'
+import { addTargeting } from './add-targeting.ts'
 import { firstException } from './exceptions.tsx'
 
 const t = texts.start
@@ -44,7 +44,7 @@ export function GetStarted({ flag, onPlan }: GetStartedProps) {
           </a>
         </Step>
         <Step heading={t.tryIt} text={t.tryItText}>
-          <Button onClick={() => setPart('overrides', firstException(flag, askedUsers.peek()[0]?.key))}>
+          <Button onClick={() => addTargeting(flag, 'overrides', firstException(flag, askedUsers.peek()[0]?.key))}>
             {t.addMe}
           </Button>
         </Step>

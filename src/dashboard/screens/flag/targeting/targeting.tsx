@@ -23,6 +23,7 @@ import { SwitchScheduleCard } from '../schedule/switch-schedule-card.tsx'
 import { WeeklyHours } from '../schedule/weekly-hours.tsx'
 import { WeightsScheduleCard } from '../schedule/weights-schedule-card.tsx'
 import { AboutCard } from './about-card.tsx'
+import { addTargeting } from './add-targeting.ts'
 import { Exceptions } from './exceptions.tsx'
 import { ExistingUsers } from './existing-users.tsx'
 import { GetStarted } from './get-started.tsx'
@@ -78,7 +79,7 @@ function Rules({ flag, stored, onPlan }: RulesProps) {
   const add = () => {
     const place = placeOfNewRule(rules)
     setAdded(`rules[${place}]`)
-    setPart('rules', rules.toSpliced(place, 0, newRule(flag)))
+    addTargeting(flag, 'rules', rules.toSpliced(place, 0, newRule(flag)))
   }
   const hours = weeklyHours(rules)
   const set = (index: number, rule: Rule | undefined) =>

@@ -1,0 +1,3 @@
+export function shellWord(word: string): string {
+  return /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+}

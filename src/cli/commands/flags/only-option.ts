@@ -1,0 +1,33 @@
+import { Option } from 'commander'
+import { serveOthersOff, servesOnly } from '../../../authoring/edits/only-targeted.ts'
+import { defaultEnvironment, settingsIn } from '../../../evaluation/model/effective-settings.ts'
+import type { Flag, Targeting } from '../../../evaluation/model/model.ts'
+import { CommandError } from '../../command-error.ts'
+import type { Session } from '../../connection/session.ts'
+
+export function onlyOption(): Option {
+  return new Option('--only', 'leave the flag off for all users that no rule or target selects')
+}
+
+/**
+ * Returns what `--only` adds to the patch of a new rule or target. Without it, warns if the addition changes nothing.
+ * `place` is the index of the first rule that it overrides.
+ */
+export function patchOthers(
+  { environment = defaultEnvironment, warn }: Session,
+  flag: Flag,
+  { serve, only }: { readonly serve: string; readonly only?: boolean | undefined },
+  place = 0,
+): Pick<Targeting, 'fallthrough'> {
+  const fallthrough = serveOthersOff(flag, environment)
+  const canLeaveOff = fallthrough !== undefined && fallthrough.variation !== serve
+  if (only && canLeaveOff) return { fallthrough }
+  if (only)
+    throw new CommandError(`--only needs an off variation other than ${serve} for everyone else. Nothing was changed.`)
+  const { targeting } = settingsIn(flag, environment)
+  if (servesOnly(serve, { ...targeting, rules: targeting.rules?.slice(place) }, Date.now())) {
+    const advice = canLeaveOff ? '. Use --only to leave them off' : ''
+    warn(`this makes no difference, because everyone else also gets ${serve} while ${flag.key} is on${advice}`)
+  }
+  return {}
+}
