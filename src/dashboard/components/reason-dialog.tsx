@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { isProduction } from '../state/scope.ts'
+import { isProduction, namespace } from '../state/scope.ts'
 import { texts } from '../texts.ts'
 import { Button } from './button.tsx'
 import { Dialog } from './dialog.tsx'
@@ -51,6 +51,12 @@ export function ReasonDialog(props: ReasonDialogProps) {
         {environment !== '' && (
           <p>
             {texts.switchOff.inEnvironment} <EnvironmentBadge name={environment} />
+            {namespace.value !== 'default' && (
+              <>
+                {' '}
+                {texts.header.namespace} <span class="badge">{namespace.value}</span>
+              </>
+            )}
           </p>
         )}
         {text && <p>{text}</p>}

@@ -17,13 +17,17 @@ import { texts } from '../texts.ts'
 import { isNamingEnvironment, NewEnvironment } from './new-environment.tsx'
 import { isSearching } from './palette.tsx'
 
-export function NamespaceChoice() {
+function NamespaceChoice() {
   const names = new Set([...(self.value?.namespaces ?? []), namespace.value])
   return (
     <label class="select ns">
       <span class="quiet">{texts.header.namespace}</span>
-      <span>{namespace.value}</span>
-      <select value={namespace.value} onChange={(event) => void chooseNamespace(event.currentTarget.value)}>
+      <span class="ellipsis">{namespace.value}</span>
+      <select
+        aria-label={texts.header.namespace}
+        value={namespace.value}
+        onChange={(event) => void chooseNamespace(event.currentTarget.value)}
+      >
         {[...names].map((name) => (
           <option value={name}>{name}</option>
         ))}
@@ -64,13 +68,15 @@ export function AccountDetails() {
   return (
     <div class="form">
       <b class="ellipsis">{me.name}</b>
-      <Facts
-        of={{
-          [t.role]: me.role,
-          [t.namespaces]: me.namespaces.join(', ') || t.all,
-          [t.environments]: me.environments?.join(', ') ?? t.all,
-        }}
-      />
+      {(me.grants ?? [me]).map(({ role, namespaces, environments }) => (
+        <Facts
+          of={{
+            [t.role]: role,
+            [t.namespaces]: namespaces?.join(', ') || t.all,
+            [t.environments]: environments?.join(', ') ?? t.all,
+          }}
+        />
+      ))}
       {isSignedIn.value && apiKey.value !== undefined && (
         <p class="quiet">
           {t.token} <CopyButton text={apiKey.value} />

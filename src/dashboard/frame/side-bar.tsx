@@ -8,7 +8,7 @@ import { flags, may } from '../state/scope.ts'
 import { arrivalText } from '../state/travel.ts'
 import { lastWrite } from '../state/writes.ts'
 import { texts } from '../texts.ts'
-import { AccountDetails, isMenuOpen, NamespaceChoice, ThemeButton } from './header.tsx'
+import { AccountDetails, isMenuOpen, ThemeButton } from './header.tsx'
 import { features } from './lazy-screen.tsx'
 
 type Group = keyof typeof texts.groups
@@ -132,7 +132,6 @@ export function MoreDialog() {
         <Places here={here} />
       </nav>
       <div class="scope">
-        <NamespaceChoice />
         <ThemeButton />
       </div>
       <AccountDetails />

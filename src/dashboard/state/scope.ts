@@ -107,7 +107,7 @@ export function mainEnvironments(count: number): readonly string[] {
     ...new Set([
       environment.value,
       ...names.filter(isProduction),
-      ...declared.value.filter((name) => names.includes(name)),
+      ...others.filter((name) => declared.value.includes(name)),
       ...others,
       ...names,
     ]),

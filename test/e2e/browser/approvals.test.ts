@@ -6,13 +6,14 @@ import { PageMesh, type phone, type Tab } from '../../support/page/page-mesh.ts'
 
 const adminKey = 'an-admin-key-for-tests'
 const accounts = ['ada', 'bob'].map((sub) => ({ sub, email: `${sub}@example.org`, email_verified: true }))
+const team = ['cleo', 'dan'].map((sub) => ({ sub, email: `${sub}@shop.example`, email_verified: true }))
 
 let provider: IdentityProvider
 let mesh: PageMesh
 
 beforeAll(async () => {
   const port = await freeTcpPort()
-  provider = await startIdentityProvider({ accounts, url: `http://127.0.0.1:${port}` })
+  provider = await startIdentityProvider({ accounts: [...accounts, ...team], url: `http://127.0.0.1:${port}` })
   const { issuer, client, secret, url, scope } = provider.signIn
   const env = {
     FLAGS_SIGN_IN_ISSUER: issuer,
@@ -153,4 +154,43 @@ test('a proposal whose protection was removed can be applied, and the page calls
   await bob.getByRole('button', { name: 'Apply', exact: true }).click()
   await bob.getByRole('main').getByText('Applied', { exact: true }).waitFor()
   expect(await bob.getByRole('main').innerText()).not.toMatch(/approved/i)
+})
+
+test('a team member releases to staff and then to everyone, and handles an incident, in protected production', async () => {
+  const members = { claim: 'email', value: '*@shop.example' }
+  await mesh.call(0, 'POST', '/grants', { ...members, role: 'write', namespaces: ['shop'] })
+  await mesh.call(0, 'POST', '/grants', { ...members, role: 'read', namespaces: ['default'] })
+  await mesh.call(0, 'PUT', '/environments/production?namespace=shop')
+  await mesh.call(0, 'PUT', '/protections/production?namespace=shop', { approvals: 1 })
+  await mesh.call(0, 'POST', '/flags?namespace=shop', { key: 'Winter sale' })
+  const cleo = await signedIn('cleo', '/ui/flags/Winter%20sale?namespace=shop&env=production')
+  const dan = await signedIn('dan', '/ui/proposals?namespace=default')
+  const press = (name: string | RegExp) => cleo.getByRole('button', { name }).last().click()
+  const tile = (text: string | RegExp) => cleo.locator('.tile.selected').getByText(text).waitFor()
+
+  await press('Add rule')
+  await cleo.getByLabel('Values').fill('IS')
+  await cleo.getByLabel('Values').press('Tab')
+  await press(/^Save/)
+  await expect
+    .poll(() => mesh.call(0, 'GET', '/flags/Winter%20sale?namespace=shop&environment=production'))
+    .toMatchObject({ rules: [{ serve: { variation: 'on' } }], fallthrough: { variation: 'off' } })
+  await cleo.locator('.savebar').waitFor({ state: 'hidden' })
+
+  await press('Release…')
+  await press('Propose change')
+  await dan.getByRole('link', { name: 'Winter sale' }).click()
+  await dan.getByRole('button', { name: /^Approve/ }).click()
+  await tile(/On: 1 rule, then 5%/)
+  expect(await dan.getByLabel('Namespace').inputValue()).toBe('shop')
+  expect(await accessibilityFaults(cleo)).toEqual([])
+
+  await press('Pause')
+  await cleo.getByText('5% of users keep the feature').waitFor()
+  await press('Stop')
+  await cleo.getByRole('dialog').locator('[type=submit]').click()
+  await tile('Off')
+  await cleo.getByText(/In effect on 1 of 1/).waitFor()
+  await cleo.getByText('Stopped at 5%', { exact: true }).waitFor()
+  expect([...cleo.faults, ...dan.faults]).toEqual([])
 })

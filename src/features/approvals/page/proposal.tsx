@@ -17,6 +17,7 @@ import { PlanList } from '../../../dashboard/flags/plan-list.tsx'
 import { PlannedChange, type Planned as PlannedOne } from '../../../dashboard/flags/planned-change.tsx'
 import { Stops } from '../../../dashboard/flags/stops.tsx'
 import { proposalsPath } from '../../../dashboard/screens/paths.ts'
+import { chooseNamespace } from '../../../dashboard/state/connection.ts'
 import { mesh } from '../../../dashboard/state/mesh.ts'
 import { flags, namespace } from '../../../dashboard/state/scope.ts'
 import { usersOf } from '../../../dashboard/state/segment-users.ts'
@@ -43,7 +44,7 @@ export function ProposalScreen() {
   const home = proposal?.changes[0]?.namespace
   // The header must name the namespace that an approval changes.
   useEffect(() => {
-    if (home !== undefined) namespace.value = home
+    if (home !== undefined && home !== namespace.peek()) void chooseNamespace(home)
   }, [home])
   async function send(action: string, options: Options = {}): Promise<void> {
     setRejection(undefined)
