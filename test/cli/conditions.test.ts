@@ -71,7 +71,8 @@ test('"segment KEY" refers to a segment, unless it compares an attribute of that
 test('a rule for the attribute user_id warns that targetingKey is the user', async () => {
   const { run } = await createMeshToAsk()
   await run('create', 'f', '--on')
-  const add = async (condition: string) => (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on')).err
+  const add = async (condition: string) =>
+    (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
   expect(await add('user_id eq ann')).toBe(
     'warning: user_id is an attribute. The user of an evaluation is targetingKey\n',
   )
@@ -82,7 +83,8 @@ test('a rule for the attribute segment warns how to name a segment', async () =>
   const { run } = await createMeshToAsk()
   await run('create', 'f', '--on')
   await run('segment', 'beta', '--add', 'ann')
-  const add = async (condition: string) => (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on')).err
+  const add = async (condition: string) =>
+    (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
   expect(await add('segment = beta')).toBe(
     'warning: segment is an attribute here. For the users of a segment, use "segment beta"\n',
   )

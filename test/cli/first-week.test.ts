@@ -38,7 +38,8 @@ test('a segment can contain the values of an attribute, or a condition', async (
 test('an unknown operator is explained', async () => {
   const { run } = await createNodeToAsk()
   await run('create', 'f')
-  const add = async (condition: string) => (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on')).err
+  const add = async (condition: string) =>
+    (await run('rule', 'add', 'f', '--if', condition, '--serve', 'on', '--only')).err
   expect(await add('plan is pro')).toMatch(/^"is" is not an operator\. Use eq\. All operators: .*startsWith/)
   expect(await add('mail endswith a')).toBe('')
   expect(await add('mail endWith a')).toContain('Use endsWith.')

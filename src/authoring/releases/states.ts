@@ -20,14 +20,14 @@ import {
  * |---|---|---|---|
  * | any | `release`, `release --resume` | running | `planRelease` |
  * | running | a step is due, or `release --next` | running, finished | the schedule, or `nextStepPatch` |
- * | running | the flag goes off | suspended | `suspend` |
+ * | running | the flag or a prerequisite goes off | suspended | `suspend` |
  * | any | the flag goes on, or a write brings the steps back | running | `resume` |
  * | running, suspended | a person, a guard or an alert fixes the percentage | paused | `pausePatch` |
  * | running, suspended | a guard, an alert or `off --hold` turns the flag off | stopped | `withoutPendingSteps` |
  */
 export type ReleaseState =
   | 'running' // The next step follows by the clock, or once it has its evidence.
-  | 'suspended' // The flag is off, and the clock stands still.
+  | 'suspended' // Nobody is served the release, and its clock stands still.
   | 'paused' // The steps are canceled. Users keep their variation.
   | 'stopped' // The steps are canceled, and the flag is off.
   | 'finished'
@@ -38,9 +38,13 @@ export function releaseState(flag: FlagDefinition, environment: string, nowMs: n
   const release = findRelease(rollout)
   if (!rollout || !release) return undefined
   const { enabled } = servedIn(flag, environment, nowMs)
-  if (hasStepsLeft(rollout, nowMs)) return enabled ? 'running' : 'suspended'
+  if (hasStepsLeft(rollout, nowMs)) return enabled && !isSuspended(release, nowMs) ? 'running' : 'suspended'
   if (isFinished(atTime(rollout, nowMs), release)) return 'finished'
   return enabled ? 'paused' : 'stopped'
+}
+
+export function isSuspended({ suspendedAt = '' }: Release, nowMs: number): boolean {
+  return Date.parse(suspendedAt) <= nowMs
 }
 
 export function hasStepsLeft(rollout: Rollout, nowMs: number): boolean {

@@ -86,7 +86,7 @@ export function createFlagStore(flags: Flags, ruleset: Ruleset): FlagStore {
     },
 
     rollback: (namespace, key, version, options) =>
-      flags.rollback(namespace, key, version, withIntent(options, { named: 'earlier-version' })),
+      flags.rollback(namespace, key, version, withIntent(options, { named: 'earlier-version', returnsTo: version })),
 
     async whatIf(namespace, change, options) {
       if ('patch' in change) {

@@ -18,7 +18,7 @@ export type WriteKind =
   | 'alert' // A monitoring system stops a flag.
   | 'guard' // A guard stops a harmful rollout.
   | 'step' // A release takes a step that has waited for evidence. Unlike other automation, it waits out a freeze.
-  | 'automation' // A bandit sets new weights, or a release continues after a scheduled switch-on.
+  | 'automation' // A bandit sets new weights, or a node suspends or resumes a release.
   | 'repair' // A node brings a flag into line with its stops or its new key after a merge.
 
 export const writeKinds: Readonly<Record<WriteKind, KindRules>> = {

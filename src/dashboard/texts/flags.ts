@@ -114,7 +114,7 @@ export const flagsTexts = {
     goOn: (share: string) => `Change to ${share} now?`,
     goOnText: 'The next step runs immediately. Later steps keep their dates.',
     held: (key: string, share: string) => `${key} is at ${share}`,
-    pausedAt: (key: string, share: string) => `Paused ${key} at ${share}. Release… continues with its steps`,
+    pausedAt: (key: string, share: string) => `Paused ${key} at ${share}`,
     emptyHeading: (environment: string) => `No active rollouts in ${environment}`,
     emptyText:
       'To start one, open a flag and choose Release. This list shows flags with a percentage or a scheduled step.',

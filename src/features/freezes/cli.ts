@@ -41,7 +41,7 @@ export function addFreezeCommand(program: Command, start: Start): void {
       await print(
         made,
         () =>
-          `${restrictedPlace(made)} accepts no changes from ${made.from} until ${made.until}, except turning flags off.\n`,
+          `${restrictedPlace(made)} accepts no changes from ${made.from} until ${made.until}, except turning flags off and pausing releases.\n`,
       )
     }),
   )

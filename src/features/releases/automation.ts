@@ -17,7 +17,7 @@ import type { Collection } from '../../replica/ports.ts'
 import type { Compared } from '../experiments/model/comparisons-in-force.ts'
 import type { KeptOutcomes } from '../experiments/outcomes.ts'
 import { BanditUpdater } from './model/bandit-updater.ts'
-import { findResumable } from './model/find-resumable.ts'
+import { findClockChanges } from './model/find-clock-changes.ts'
 import { GuardChecker } from './model/guard-checker.ts'
 import type { FlagChange } from './model/guard-stop.ts'
 import { RateHistory } from './model/rate-history.ts'
@@ -67,7 +67,7 @@ export function automateRollouts(deps: AutomationDeps) {
     }
     await Promise.all(stops)
     for (const step of releases.judge(now().wallMs, rank())) void writeChange(step, releaseActor, 'step', deps)
-    for (const change of findResumable(deps.catalog.ruleset, now().wallMs))
+    for (const change of findClockChanges(deps.catalog.ruleset, now().wallMs))
       void writeChange(change, releaseActor, 'automation', deps)
   }
 

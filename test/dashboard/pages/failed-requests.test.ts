@@ -37,7 +37,7 @@ const expectAlert = (text: string) => expect.poll(alerts).toContain(`${text} ${c
 test.each([
   ['/ui/flags', /\/flag-stream\?/, 'Cannot load the flags.'],
   ['/ui/flags', /\/mesh$/, 'Cannot load the state of the nodes.'],
-  ['/ui/flags', /\/proposals\?/, 'Cannot load the proposals.'],
+  ['/ui/flags', /\/proposals$/, 'Cannot load the proposals.'],
   ['/ui/flags', /\/usage\?/, 'Cannot load the evaluations.'],
   ['/ui/flags', /\/reports\/stale\?/, 'Cannot check which flags are stale.'],
   ['/ui/rollouts', /\/usage\?/, 'Cannot load the evaluations.'],
@@ -55,7 +55,7 @@ test.each([
 
 test('the errors of shared data disappear when the node answers again', async () => {
   const page = await openPage(await createNode(), '/ui/flags', adminKey)
-  const accept = reject(/\/(flag-stream|proposals)\?/)
+  const accept = reject(/\/(flag-stream\?|proposals$)/)
   await expectAlert('Cannot load the flags.')
   await expectAlert('Cannot load the proposals.')
   accept()

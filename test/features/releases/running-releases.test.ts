@@ -319,3 +319,33 @@ test.each(['target pay ada', 'rule add pay --if {"attribute":"targetingKey","op"
     expect(await after(1)).toMatch(/^On: 1 \w+, then 25%$/)
   },
 )
+
+test.each(['', ' --min-users 1'])('"release%s" stands still while its prerequisite is off', heavy, async (option) => {
+  const { run, visit, after } = await company()
+  const prerequisite = 'set pay prerequisites=[{"flag":"cart","variations":["on"]}] -e production'
+  for (const line of ['create cart', 'on cart -e production', prerequisite, release + option]) await run(line)
+  await visit(1)
+  await run('off cart -e production')
+  for (const minutes of [0, 600]) await after(minutes)
+  await run('on cart -e production')
+  for (const [minutes, share] of [
+    [0, '25%'],
+    [9, '25%'],
+    [2, '50%'],
+  ] as const)
+    expect(await after(minutes)).toContain(share)
+})
+
+test.each(['rollback', 'import'])(
+  'after a reduction, a %s returns to the percentage of its own time',
+  heavy,
+  async (way) => {
+    const { run, get, post, after } = await company()
+    await run(release)
+    const [{ version }, file] = [await get('/flags/pay'), await get('/export')]
+    expect(await after(60)).toBe('On for everyone')
+    for (const line of ['rollout pay 0', 'release pay --steps 5 100']) await run(`${line} -e production`)
+    await (way === 'rollback' ? run(`rollback pay ${version}`) : post('/import', file))
+    expect([await after(9), await after(2)]).toEqual(['On for 25%', 'On for 50%'])
+  },
+)

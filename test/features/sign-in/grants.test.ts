@@ -13,14 +13,17 @@ async function rightsOf(grants: readonly Partial<NewGrant>[], claims: Record<str
   return approvalsOf(catalog).grants.rightsOf(claims)
 }
 
-test('the highest role decides, and grants with the same role add up their namespaces', async () => {
+test('the strongest grants supply the defaults, and the others stay available', async () => {
   const shop = { role: 'write', namespaces: ['shop'] } as const
   const bank = { value: 'b', role: 'write', namespaces: ['bank'] } as const
-  expect(await rightsOf([{}, shop], { groups: ['a'] })).toEqual(shop)
+  expect(await rightsOf([{}, shop], { groups: ['a'] })).toEqual({ ...shop, grants: [{ role: 'read' }, shop] })
   expect(await rightsOf([shop, bank], { groups: ['a', 'b'] })).toEqual({ role: 'write', namespaces: ['shop', 'bank'] })
   expect(await rightsOf([shop, { ...bank, namespaces: undefined }], { groups: ['a', 'b'] })).toEqual({ role: 'write' })
   const inQa = { ...bank, environments: ['qa'] }
-  expect(await rightsOf([shop, inQa], { groups: ['a', 'b'] })).toEqual(shop)
+  expect(await rightsOf([shop, inQa], { groups: ['a', 'b'] })).toEqual({
+    ...shop,
+    grants: [shop, { ...inQa, value: undefined }],
+  })
   expect(await rightsOf([shop, bank], { groups: ['c'] })).toBeUndefined()
   expect(await rightsOf([{ claim: 'constructor' }], {})).toBeUndefined()
 })

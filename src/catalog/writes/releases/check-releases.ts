@@ -1,5 +1,6 @@
 import { rolloutOf } from '../../../authoring/edits/keep-hashes.ts'
 import { withSettingsIn } from '../../../authoring/edits/with-settings.ts'
+import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
 import { findRelease, isSamePlan } from '../../../authoring/releases/plan.ts'
 import { mapRollouts } from '../../../authoring/releases/progress.ts'
 import { atTime, resume, suspend } from '../../../authoring/releases/states.ts'
@@ -85,7 +86,7 @@ function setClock(
   const release = findRelease(rollout)
   if (!rollout || !release?.dates) return rollout
   const [former, settings] = [before && settingsIn(before, environment), settingsIn(after, environment)]
-  const isOn = isOnAt(settings, nowMs)
+  const isOn = isOnAt(settings, nowMs) && !findBlocker(after, environment, nowMs, write.stored.flag)
   if (!isOn && !(former && isOnAt(former, nowMs)) && !canBeOn(settings)) {
     const isIndependent = isInitialized(write.environments) || settings.targeting.fallthrough !== after.fallthrough
     return isIndependent ? rollout : undefined

@@ -1,17 +1,19 @@
-import { findRelease, isSameStep, splitSchedule } from '../../../authoring/releases/plan.ts'
+import { findRelease, isSameStep, percentageOf, splitSchedule } from '../../../authoring/releases/plan.ts'
+import { wallMsOf } from '../../../base/register.ts'
 import { isOnAt } from '../../../evaluation/compile/time/schedule.ts'
 import { listFlagEnvironments, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { FlagDefinition, Release, Rollout } from '../../../evaluation/model/model.ts'
-import { rolloutIn } from '../../../evaluation/model/served.ts'
+import { rolloutIn, weightsOf } from '../../../evaluation/model/served.ts'
 import { sameJson } from '../../../evaluation/model/values/same-json.ts'
 import type { PendingWrite } from '../pending-write.ts'
+import { findIntent } from '../stops/intent.ts'
 
 /** Beyond this many changes of a flag, a release that comes back starts over at the weights that it was stored with. */
 const searchedEntriesMax = 100
 
 /** Returns until when users were served the clock-driven release that `after` has in an environment. */
 export function findServedUntil(
-  { log, nowMs }: PendingWrite,
+  { log, nowMs, options }: PendingWrite,
   before: FlagDefinition | undefined,
   after: FlagDefinition,
   environment: string,
@@ -40,10 +42,18 @@ export function findServedUntil(
     Iterator.from(log.history(after.namespace, 'flag', after.key, searchedEntriesMax))
       .map((entry) => findEnd(log.definitionBefore(entry) as FlagDefinition | null, Date.parse(entry.at)))
       .find((endMs) => endMs !== undefined)
-  if (served !== undefined) return served
+  const firstMs = Date.parse(first.at)
+  // Handwritten dates apply as they are, but `release` gives its first step a whole interval.
+  const startMs = release.everyMs && firstMs <= nowMs ? firstMs - release.everyMs : nowMs
+  if (served !== undefined) {
+    const { undoes, returnsTo } = findIntent(options, after)
+    const share = (flag: FlagDefinition, atMs: number) =>
+      percentageOf(weightsOf(settingsIn(flag, environment).targeting.fallthrough, atMs), release.variation)
+    // If someone has reduced the share since, only an undo asks for the steps that the clock took back then.
+    const isReduced = before && !undoes && share(before, nowMs) < share(after, served)
+    return isReduced ? Math.min(served, returnsTo ? wallMsOf(returnsTo) : startMs) : served
+  }
   // A copy of another environment joins its release.
   if (before && listFlagEnvironments(before).some((name) => findEnd(before, nowMs, name) === nowMs)) return nowMs
-  // Nobody has had this release. Handwritten dates apply as they are, but `release` gives its first step a whole interval.
-  const firstMs = Date.parse(first.at)
-  return release.everyMs && firstMs <= nowMs ? firstMs - release.everyMs : nowMs
+  return startMs
 }

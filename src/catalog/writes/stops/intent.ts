@@ -40,6 +40,8 @@ export interface SwitchIntent {
   readonly isDirect?: boolean
   /** The version that the write undoes. */
   readonly undoes?: string
+  /** The version that a rollback returns to. */
+  readonly returnsTo?: string
   /** Default: nothing. See `check-named-environments.ts`. */
   readonly named?: Named | NamedInstead
   /** True to store all switches as off that stops override. */

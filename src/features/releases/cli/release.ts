@@ -182,7 +182,7 @@ async function describePlan(session: Session, place: RolloutPlace, patch: object
     | { readonly changes?: readonly { readonly after: FlagDefinition }[]; readonly warnings?: readonly Warning[] }
     | undefined
   for (const { code, message } of report?.warnings ?? [])
-    if (code === 'SWITCH_OFF_ENDED') session.warn(`this plan ${message}`)
+    if (code === 'SWITCH_OFF_ENDED') session.warn(`with this plan, ${flag.key} ${message}`)
   const after = report?.changes?.[0]?.after ?? expected ?? flag
   const others = environmentsAffected(flag, after, await environmentNames(session))
   const names = new Set([environment, ...others.filter((name) => isOnIn(after, name))])

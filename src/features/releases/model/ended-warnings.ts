@@ -35,5 +35,8 @@ function lostParts(
   const takesLastStep = !second && sameJson(first?.weights, next?.weights)
   const losesSteps = first && !takesLastStep && !(next && hasStepsLeft(next, nowMs))
   const losesGuards = running.rollout.guards && !next?.guards
-  return [...(losesSteps ? ['its remaining steps'] : []), ...(losesGuards ? ['its guards'] : [])]
+  return [
+    ...(losesSteps ? [next?.release ? 'its remaining steps until you resume it' : 'its remaining steps'] : []),
+    ...(losesGuards ? ['its guards'] : []),
+  ]
 }

@@ -1,7 +1,9 @@
 import { nameText } from '../../../authoring/description/value-text.ts'
 import { counted } from '../../../authoring/description/words.ts'
+import { findBlocker } from '../../../authoring/releases/find-blocker.ts'
+import { wallMsOf } from '../../../base/register.ts'
 import { staggerMs } from '../../../base/stagger-ms.ts'
-import { patchIn } from '../../../evaluation/model/effective-settings.ts'
+import { patchIn, settingsIn } from '../../../evaluation/model/effective-settings.ts'
 import type { Flag, Rollout } from '../../../evaluation/model/model.ts'
 import { nextStepPatch } from '../../../evaluation/model/pending-steps.ts'
 import { rolloutIn, servedIn } from '../../../evaluation/model/served.ts'
@@ -36,7 +38,7 @@ export interface WaitingRelease {
 export interface WaitingReleasesDeps {
   readonly tracker: Pick<OutcomeTracker, 'guards' | 'received' | 'step' | 'unmatchedEvents'>
   readonly isFrozen: (namespace: string, environment: string) => boolean
-  readonly ruleset: Pick<Ruleset, 'stops'>
+  readonly ruleset: Pick<Ruleset, 'flag' | 'lastWrites' | 'stops'>
   readonly inForce: () => Pick<InForce, 'waiting'>
   /** The number of dead nodes. Their guards and their users can have stopped the release. */
   readonly outOfReach: () => number
@@ -96,7 +98,13 @@ export class WaitingReleases {
     const isHeld = ruleset
       .stops(flag.namespace, flag.key)
       .some(({ held, isOverruled, environment }) => held && !isOverruled && environment === owner)
+    const blocker = findBlocker(flag, first.environment, nowMs, ruleset.flag)
+    // The time during which a prerequisite was off does not count.
+    const switchedMs = (settingsIn(flag, first.environment).targeting.prerequisites ?? []).map(
+      ({ flag: key }) => wallMsOf(ruleset.lastWrites(flag.namespace, key, first.environment)?.switch ?? '') || 0,
+    )
     const lacks = new Set([
+      ...(blocker ? [`its prerequisite ${nameText(blocker)}`] : []),
       ...(users < minUsers ? [`users (${users.toLocaleString('en')} of ${minUsers.toLocaleString('en')})`] : []),
       ...serving.flatMap((place) => this.#objections(place, nowMs)),
       ...this.#missingEvents(serving, minEvents, nowMs),
@@ -106,7 +114,7 @@ export class WaitingReleases {
       ...(isHeld ? ['the end of its stop'] : []),
       ...this.meshObstacles(),
     ])
-    return { id, flag, environment: owner, dueMs: startMs + everyMs, users, lacks: [...lacks] }
+    return { id, flag, environment: owner, dueMs: Math.max(startMs, ...switchedMs) + everyMs, users, lacks: [...lacks] }
   }
 
   /** The environments that share a release also share its events. */

@@ -15,7 +15,7 @@ export function RateChart({ event, points }: RateCurve) {
   if (!first || !last) return null
   const lines = groups.map((group) =>
     (first === last ? [first, last] : points).flatMap((point, index, { length }) =>
-      point[group].n >= Math.min(usersMin, last[group].n)
+      point[group].n >= usersMin || index >= length - 2
         ? { x: (100 * index) / (length - 1), rate: toRate(point[group]) }
         : [],
     ),
