@@ -34,7 +34,8 @@ function reviveUnseenWrite(winner: RegisterRecord, loser: RegisterRecord): Regis
   const follows = kept?.follows ?? kept?.written ?? loser.stamp
   if (!automatic?.follows || follows <= automatic.follows) return undefined
   const revived = { key: loser.key, stamp: after(winner.stamp, loser.stamp) }
-  if (!kept) return loser.value || loser.seen < automatic.birth ? undefined : { ...loser, ...revived }
+  if (!kept)
+    return loser.value || loser.seen < automatic.birth ? undefined : { ...revived, seen: loser.seen, value: null }
   // Given `written`, earlier releases would restore the automatic write in turn.
   const { schema, birth, ended, written: _, ...others } = kept
   if ((birth || loser.stamp) <= automatic.ended) return undefined

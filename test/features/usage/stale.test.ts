@@ -43,7 +43,7 @@ test('stale names the source code that contains a flag, or says that there is no
   writeFileSync(join(folder, 'cart.ts'), "const isOn = flags.isEnabled('old')\nuse('old')\n")
   const { out } = await run(stale, '--source', folder)
   expect(out).toMatch(/^FLAG .* IN SOURCE CODE +NEXT STEP$/m)
-  expect(out).toMatch(new RegExp(`^old .* ${join(folder, 'cart.ts')}:1 and 1 more$`, 'm'))
+  expect(out).toMatch(new RegExp(`^old .* ${join(folder, 'cart.ts')}:1 and 1 more +remove its uses$`, 'm'))
   expect(out).toMatch(/^shop done .* none +remove its uses$/m)
   const { flags } = JSON.parse((await run(stale, '--source', folder, '--json')).out)
   expect(flags[0].source).toHaveLength(2)
