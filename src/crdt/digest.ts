@@ -62,3 +62,5 @@ export class Digest {
     return this.#root
   }
 }
+
+export const emptyRoot = new Digest().root()

@@ -1,6 +1,6 @@
 import type { Now } from '../base/clock.ts'
 import { recentDeletionMs, wallMsOf } from '../base/register.ts'
-import { Digest } from '../crdt/digest.ts'
+import { emptyRoot } from '../crdt/digest.ts'
 import type { RegisterHead } from '../crdt/register.ts'
 import { storedWallMsOf } from './clock-check.ts'
 import type { ReplicaNotes } from './ports.ts'
@@ -13,7 +13,6 @@ const stillForgets = 0
 
 /** Registers expire on the full hour, and a stored time can be an hour old. */
 const gapMsMax = recentDeletionMs - 2 * expiryGridMs
-const emptyRoot = new Digest().root()
 
 /**
  * Says which deletions the data of this node may lack (decision 74).

@@ -104,17 +104,8 @@ export class RegisterFile {
     this.#delete = this.#database.prepare('DELETE FROM register WHERE key = ?')
   }
 
-  /** Yields every register after checking it. Throws CorruptFileError; earlier results are then unreliable too. */
-  *records(): Generator<RegisterRecord> {
-    try {
-      for (const [key, stamp, seen, value, checksum] of this.#rows()) {
-        const record = { key, stamp, seen, value }
-        if (checksumOf(record) !== checksum) throw new CorruptFileError(`the register ${key} fails its checksum`)
-        yield record
-      }
-    } catch (error) {
-      throw asCorruption(error)
-    }
+  records(): Generator<RegisterRecord> {
+    return readRegisters(this.#database)
   }
 
   /** Returns earlier values of registers for older releases. See `FallbackTable`. */
@@ -134,7 +125,7 @@ export class RegisterFile {
     }
   }
 
-  put(records: readonly RegisterRecord[]): void {
+  put(records: Iterable<RegisterRecord>): void {
     for (const record of records) {
       this.#fallbacks.beforePut(record)
       this.#upsert.run(record.key, record.stamp, record.seen, record.value, checksumOf(record))
@@ -215,17 +206,30 @@ export class RegisterFile {
     this.#database.exec(`PRAGMA journal_size_limit = ${logBytesMax}`)
     this.#database.exec(`PRAGMA cache_size = -${cacheKilobytes}`)
     this.#database.exec('BEGIN EXCLUSIVE; COMMIT')
-    const verdict = this.#database.prepare('PRAGMA quick_check(1)').get()?.quick_check
-    if (verdict !== 'ok') throw new CorruptFileError(String(verdict))
+    checkPages(this.#database)
     migrate(this.#database)
   }
+}
 
-  /** Rows as arrays are three times faster than objects. */
-  #rows(): Iterable<RegisterRow> {
-    const select = this.#database.prepare('SELECT key, stamp, seen, value, checksum FROM register')
+export function checkPages(database: DatabaseSync): void {
+  const verdict = database.prepare('PRAGMA quick_check(1)').get()?.quick_check
+  if (verdict !== 'ok') throw new CorruptFileError(String(verdict))
+}
+
+/** Yields every register after checking it. Throws CorruptFileError; earlier results are then unreliable too. */
+export function* readRegisters(database: DatabaseSync): Generator<RegisterRecord> {
+  try {
+    const select = database.prepare('SELECT key, stamp, seen, value, checksum FROM register')
+    // Rows as arrays are three times faster than objects.
     select.setReturnArrays(true)
     // The table is STRICT, so its columns have the declared types.
-    return select.iterate() as unknown as Iterable<RegisterRow>
+    for (const [key, stamp, seen, value, checksum] of select.iterate() as unknown as Iterable<RegisterRow>) {
+      const record = { key, stamp, seen, value }
+      if (checksumOf(record) !== checksum) throw new CorruptFileError(`the register ${key} fails its checksum`)
+      yield record
+    }
+  } catch (error) {
+    throw asCorruption(error)
   }
 }
 

@@ -26,8 +26,8 @@ const migrations: readonly string[] = [
 
 const schemaVersion = migrations.length
 
-/** Migrates the file to `schemaVersion` in one transaction. Throws FlagsError if a newer release wrote it. */
-export function migrate(database: DatabaseSync): void {
+/** Throws FlagsError if a newer release wrote the file. */
+export function readSchemaVersion(database: DatabaseSync): number {
   const row = database.prepare('PRAGMA user_version').get()
   const found = Number(row?.user_version)
   if (found > schemaVersion)
@@ -35,6 +35,12 @@ export function migrate(database: DatabaseSync): void {
       'STORAGE_UNAVAILABLE',
       `The database has the schema ${found}, but this release supports only ${schemaVersion}. Start the newer release, or use another data directory.`,
     )
+  return found
+}
+
+/** Migrates the file to `schemaVersion` in one transaction. Throws FlagsError if a newer release wrote it. */
+export function migrate(database: DatabaseSync): void {
+  const found = readSchemaVersion(database)
   if (found === schemaVersion) return
   database.exec('BEGIN IMMEDIATE')
   for (const step of migrations.slice(found)) database.exec(step)
