@@ -45,7 +45,8 @@ async function serve(config: import('./config/config.ts').Config, thread?: Stora
   // Without this handler, SIGUSR1 opens the debugger port of Node.js to all local processes. Scripts send this signal
   // to servers to reopen log files.
   process.on('SIGUSR1', () => undefined)
-  if (config.restore !== null) (await import('./storage/backup.ts')).restoreBackup(config.restore, config.dataDir)
+  if (config.restore !== null)
+    await (await import('./node/restore/startup-restore.ts')).checkRestoreOption(config.restore, config.dataDir)
   // Reads the disk while the other modules load.
   const { openStore } = await import('./node/open-store.ts')
   opening = openStore(config, thread)

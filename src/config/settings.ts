@@ -167,7 +167,7 @@ export const settings = {
   restore: setting(
     {
       value: 'FILE',
-      help: 'Start a new mesh from a file of flags-mesh backup; for one start, with an empty data directory.',
+      help: 'Restore this backup if the node and its cluster are empty. Prefer flags-mesh restore-backup.',
     },
     'the path of a file',
     (text) => ({ path: text === '' ? null : text }),
@@ -266,7 +266,7 @@ export const settings = {
   ),
   /**
    * Time after SIGTERM in which the node reports that it is not ready, answers requests and closes their connections.
-   * Behind a load balancer: the interval of its health checks plus one second.
+   * Behind a load balancer: the time that its health checks need to remove a node, plus one second.
    */
   drainMs: setting(
     {

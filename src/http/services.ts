@@ -14,6 +14,7 @@ import type { FlagDefinition } from '../evaluation/model/model.ts'
 import type { ConnectedClients } from '../receipts/connected-clients.ts'
 import type { ReceiptQuestion } from '../receipts/receipt.ts'
 import type { NodeReceipt } from '../schemas/receipt.ts'
+import type { RestoreReport } from '../schemas/restore.ts'
 import type { SdkFormat } from '../translation/sdk-format.ts'
 import type { SdkUses } from '../translation/sdk-uses.ts'
 import type { Translations } from '../translation/translations.ts'
@@ -77,6 +78,12 @@ export interface HttpFeature {
   metrics?(registry: Registry): void
 }
 
+/** Restores the file that `saveTo` writes, and resolves when all live nodes serve it. */
+export type RestoreUpload = (
+  saveTo: (path: string) => Promise<void>,
+  runWrite: FastifyReply['runWrite'],
+) => Promise<RestoreReport & { readonly warning: string | undefined }>
+
 /** What the node provides to the HTTP API. */
 export interface NodeApi {
   readonly catalog: Catalog
@@ -96,6 +103,8 @@ export interface NodeApi {
   readonly census?: Pick<ClientCensus, 'beforeStart' | 'feedFrom' | 'ofStopped' | 'hasLastOf'> | undefined
   /** Copies the database, with everything that the node serves. Missing if it stores nothing. */
   readonly backUp?: (() => Promise<FileHandle>) | undefined
+  /** Missing if the node stores nothing. */
+  readonly restore?: RestoreUpload | undefined
   /** Asks another node. Resolves with undefined if it does not answer. */
   readonly askNode?: ((address: string, question: object) => Promise<unknown>) | undefined
   /** Returns the package of a client. By default, a checkout packs it and others read the packed file. */

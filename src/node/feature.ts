@@ -25,7 +25,7 @@ export interface NodeServices {
   /** Returns the number of dead nodes. */
   readonly outOfReach: () => number
   /** The flags and the clocks of the live peers. */
-  readonly rules: Pick<Collection, 'peers' | 'root'>
+  readonly rules: Pick<Collection, 'get' | 'peers' | 'root'>
   /** Calls `listener` with every event of the ruleset's collection. */
   readonly onEvent: (listener: (event: ReplicaEvent) => void) => void
 }

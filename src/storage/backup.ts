@@ -1,19 +1,18 @@
-import {
-  chmodSync,
-  closeSync,
-  copyFileSync,
-  existsSync,
-  openSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs'
-import { join, resolve } from 'node:path'
+import { hash } from 'node:crypto'
+import { closeSync, openSync, readSync, rmSync, statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
+import { crc32 } from 'node:zlib'
 import { FlagsError } from '../base/errors.ts'
-import { makeDirectories, privateMode, syncDirectory } from './data-directory.ts'
-import { CorruptFileError, RegisterFile } from './register-file.ts'
+import type { Steps } from '../base/pauses/steps.ts'
+import { isLogKey, isWebhookKey, parseRegisterKey, restoreMarkerKey } from '../base/register-keys.ts'
+import type { RegisterRecord } from '../crdt/register.ts'
+import type { ReplicaNotes } from '../replica/ports.ts'
+import { privateMode } from './data-directory.ts'
+import { FallbackTable } from './fallback-table.ts'
+import { type NodeRow, readNode } from './node-table.ts'
+import type { Column } from './page-rows.ts'
+import { checkPages, type RegisterFile, readRegisters } from './register-file.ts'
+import { readSchemaVersion } from './schema.ts'
 
 /** The `application_id` of a backup, and its place in the header (https://sqlite.org/fileformat.html). */
 const backupId = 0x666c626b
@@ -21,57 +20,100 @@ const applicationIdAt = 68
 /** The default of SQLite, which all releases use. */
 const pageBytes = 4_096
 
-/** Copies an open database to one file, while it continues to store writes. */
-export async function writeBackup(file: RegisterFile, path: string): Promise<void> {
-  removeDatabase(path)
+export interface BackupOrigin {
+  /** Null for a backup from version 0.5.0. */
+  readonly cluster: string | null
+  readonly createdWallMs: number
+}
+
+/** A backup file that has passed `verifyBackup`. */
+export interface Backup extends BackupOrigin {
+  readonly path: string
+  /** 16 hex digits, the same for every copy of the file. */
+  readonly id: string
+  readonly notes: ReplicaNotes
+  readonly fallbacks: readonly RegisterRecord[]
+  readonly registers: number
+  readonly webhooks: number
+  /** Size of the flags and segments. Deleted ones count too, so 0 means that the cluster never had any. */
+  readonly rulesetBytes: number
+  readonly logBytes: number
+}
+
+export interface RestorePlan {
+  readonly backup: Backup
+  /** A clone gets no webhooks, because their receivers belong to the original cluster. */
+  readonly isClone: boolean
+  /** See `restoreMarkerKey`. */
+  readonly marker: RegisterRecord
+}
+
+/** Copies an open database to a new file, while it continues to store writes. */
+export async function writeBackup(file: RegisterFile, path: string, origin: BackupOrigin): Promise<void> {
+  closeSync(openSync(path, 'wx', privateMode))
   try {
-    closeSync(openSync(path, 'wx', privateMode))
     await file.copyTo(path)
-    const copy = new DatabaseSync(path)
-    try {
-      copy.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = DELETE; PRAGMA application_id = ${backupId}`)
-    } finally {
-      copy.close()
-    }
+    using copy = new DatabaseSync(path)
+    copy.exec(`PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = DELETE; PRAGMA application_id = ${backupId};
+      DROP TABLE IF EXISTS origin; CREATE TABLE origin (json TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT`)
+    const json = JSON.stringify({ ...origin, nodeId: file.node.id })
+    copy.prepare('INSERT INTO origin VALUES (?, ?)').run(json, crc32(json))
   } catch (error) {
-    removeDatabase(path)
+    for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(path + suffix, { force: true })
     throw error
   }
 }
 
-/** Makes a backup the database of a new node. Throws STORAGE_UNAVAILABLE, and then leaves the directory as it was. */
-export function restoreBackup(backupPath: string, dataDir: string): void {
-  const directory = resolve(dataDir)
-  const databasePath = join(directory, 'flags.db')
-  if (existsSync(databasePath) || existsSync(`${databasePath}-wal`))
-    throw notRestored(
-      `The data directory ${directory} already has a database.`,
-      'Use an empty --data-dir, or start without --restore.',
-    )
-  checkHeader(backupPath)
-  const copyPath = `${databasePath}.restoring`
-  let created: string | undefined
+/** Checks every page and register without modifying the file. Throws INVALID, and calls the file `name` there. */
+export function* verifyBackup(path: string, name = path): Steps<Backup> {
+  checkHeader(path, name)
   try {
-    created = makeDirectories(directory)
-    removeDatabase(copyPath)
-    copyFileSync(backupPath, copyPath)
-    chmodSync(copyPath, privateMode)
-    adopt(copyPath)
-    renameSync(copyPath, databasePath)
-    syncDirectory(directory)
+    // SQLite would fill the last page with zeros.
+    if (statSync(path).size % pageBytes !== 0) throw new Error('its end is missing')
+    using database = new DatabaseSync(path, { readOnly: true })
+    checkPages(database)
+    readSchemaVersion(database)
+    const node = readNode(Object.values(database.prepare('SELECT * FROM node').get() ?? {}) as Column[])
+    if (node === null) throw new Error('the row of the node fails its checksum')
+    const sizes = { registers: 0, webhooks: 0, rulesetBytes: 0, logBytes: 0 }
+    for (const { key, value } of readRegisters(database)) {
+      sizes.registers++
+      if (isWebhookKey(key) && value) sizes.webhooks++
+      else if (isLogKey(key)) sizes.logBytes += key.length + (value?.length ?? 0)
+      else if (parseRegisterKey(key)) sizes.rulesetBytes += key.length + (value?.length ?? 0)
+      yield
+    }
+    if (sizes.registers === 0) throw unusable(`${name} is a backup of an empty node.`, 'Use an earlier backup.')
+    const origin = readOrigin(database, node)
+    const id = hash('sha256', JSON.stringify([node, origin, sizes])).slice(0, 16)
+    return { path, id, ...origin, ...sizes, notes: node.notes, fallbacks: new FallbackTable(database).records() }
   } catch (error) {
-    if (created !== undefined) rmSync(directory, { recursive: true, force: true })
-    else if (existsSync(copyPath)) removeDatabase(copyPath)
-    const { message } = error as Error
-    if (error instanceof FlagsError) throw error
-    if (error instanceof CorruptFileError)
-      throw notRestored(`The backup ${backupPath} is damaged (${message}).`, 'Use another backup.')
-    throw notRestored(`The backup cannot be copied to ${directory} (${message}).`, 'Check the file and the directory.')
+    if (error instanceof FlagsError) throw new FlagsError('INVALID', error.message)
+    throw unusable(`${name} is damaged (${(error as Error).message}).`, 'Use another backup.')
   }
 }
 
+/** Yields what a restore stores, one record at a time, because a small node has no memory for a second copy. */
+export function* restoredRecords({ backup, isClone, marker }: RestorePlan): Generator<RegisterRecord> {
+  using database = new DatabaseSync(backup.path, { readOnly: true })
+  for (const record of readRegisters(database))
+    if (record.key !== restoreMarkerKey && !(isClone && isWebhookKey(record.key))) yield record
+  yield marker
+}
+
+function readOrigin(database: DatabaseSync, node: NodeRow): BackupOrigin {
+  // A node saves its time right before a backup.
+  const unnamed = { cluster: null, createdWallMs: node.notes.wallMs }
+  if (!database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'origin'").get()) return unnamed
+  const { json, checksum } = database.prepare('SELECT * FROM origin').get() ?? {}
+  if (crc32(String(json)) !== checksum) throw new Error('its origin fails its checksum')
+  const { cluster, createdWallMs, nodeId } = JSON.parse(String(json))
+  // Version 0.5.0 keeps the table when it restores a file, and copies it into its own backups.
+  return nodeId === node.id ? { cluster, createdWallMs } : unnamed
+}
+
 /** SQLite would take an empty file, or the database of another program, for a mesh without flags. */
-function checkHeader(path: string): void {
+function checkHeader(path: string, name: string): void {
   const id = Buffer.alloc(4)
   try {
     const descriptor = openSync(path, 'r')
@@ -81,35 +123,15 @@ function checkHeader(path: string): void {
       closeSync(descriptor)
     }
   } catch (error) {
-    throw notRestored(
-      `The backup ${path} cannot be read (${(error as Error).message}).`,
-      'Check its path and its owner.',
-    )
+    throw unusable(`${name} cannot be read (${(error as Error).message}).`, 'Check its path and its owner.')
   }
   if (id.readUInt32BE() !== backupId)
-    throw notRestored(
-      `${path} is no file of flags-mesh backup.`,
+    throw unusable(
+      `${name} is not a Flags backup.`,
       'Unpack an archive first, and use flags-mesh import for an export.',
     )
 }
 
-/** Checks every register, and gives the copy an identity of its own. Throws CorruptFileError. */
-function adopt(path: string): void {
-  // SQLite would fill the last page with zeros.
-  if (statSync(path).size % pageBytes !== 0) throw new CorruptFileError('its end is missing')
-  const file = new RegisterFile(path)
-  try {
-    Array.from(file.records(), ({ key }) => key)
-    file.takeNewId()
-  } finally {
-    file.close()
-  }
-}
-
-function removeDatabase(path: string): void {
-  for (const suffix of ['', '-wal', '-shm', '-journal']) rmSync(path + suffix, { force: true })
-}
-
-function notRestored(failure: string, advice: string): FlagsError {
-  return new FlagsError('STORAGE_UNAVAILABLE', `${failure} Nothing was restored. ${advice}`)
+function unusable(failure: string, advice: string): FlagsError {
+  return new FlagsError('INVALID', `${failure} Nothing was changed. ${advice}`)
 }

@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { NodeId, ReplicaNotes } from '../replica/ports.ts'
+import type { BackupOrigin, RestorePlan } from './backup.ts'
 import type { RescueReport } from './loaded.ts'
 import type { RecordPage } from './record-page.ts'
 
@@ -18,9 +19,10 @@ export interface OpenRequest {
   readonly port: MessagePort
 }
 
-/** An append or a removal. The steps of a commit become durable together, in order. */
+/** The steps of a commit become durable together, in order. */
 export type Step =
   | { readonly type: 'append'; readonly page: RecordPage; readonly notes: ReplicaNotes }
+  | { readonly type: 'restore'; readonly plan: RestorePlan }
   | { readonly type: 'remove'; readonly keys: readonly string[] }
 
 /**
@@ -31,7 +33,7 @@ export type Request =
   | { readonly type: 'coming'; readonly page: RecordPage }
   | { readonly type: 'commit'; readonly steps: readonly Step[] }
   /** One at a time. Commits continue meanwhile. */
-  | { readonly type: 'backUp'; readonly path: string }
+  | { readonly type: 'backUp'; readonly path: string; readonly origin: BackupOrigin }
   | { readonly type: 'close' }
 
 /** Messages from the storage thread: pages, then `opened` or `refused`, then results. */

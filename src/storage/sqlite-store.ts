@@ -1,11 +1,12 @@
 import { type FileHandle, open, rm } from 'node:fs/promises'
-import { resolve as resolvePath } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { MessagePort } from 'node:worker_threads'
 import { FlagsError } from '../base/errors.ts'
 import { commitStepsMax, diskBytesPerMsMin, diskStallMs, pendingStepsMax, registersAtOnceMax } from '../base/limits.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import type { RegisterStore, ReplicaNotes } from '../replica/ports.ts'
+import type { BackupOrigin, RestorePlan } from './backup.ts'
+import { temporaryPathIn } from './data-directory.ts'
 import type { Loaded } from './loaded.ts'
 import type { Reply, Request, Step } from './protocol.ts'
 import { packRecords, unpackRecords } from './record-page.ts'
@@ -20,7 +21,7 @@ const gatherMsMax = 15
 /** A step with unpacked records. */
 type Work =
   | { readonly type: 'append'; readonly records: readonly RegisterRecord[]; readonly notes: ReplicaNotes }
-  | Extract<Step, { readonly type: 'remove' }>
+  | Extract<Step, { readonly type: 'remove' | 'restore' }>
 
 interface Waiting extends PromiseWithResolvers<void> {
   readonly work: Work
@@ -43,7 +44,7 @@ export class SqliteStore implements RegisterStore {
   #committingSinceMs = 0
   #isGathering = false
   #failure: string | null = null
-  readonly #backupPath: string
+  readonly #directory: string
   #lastBackup: Promise<unknown> = Promise.resolve()
   #onBackedUp: ((failure: string | null) => void) | undefined
   #closing = false
@@ -54,7 +55,7 @@ export class SqliteStore implements RegisterStore {
    * mesh gets this name. Stores can share a thread.
    */
   constructor(directory: string, cluster: string | null = null, thread = new StorageThread(), renames = false) {
-    this.#backupPath = resolvePath(directory, 'flags.backup')
+    this.#directory = directory
     this.#port = thread.open({ directory, cluster, renames }, (error) =>
       this.#end(`the storage thread failed: ${String(error)}`),
     )
@@ -83,10 +84,14 @@ export class SqliteStore implements RegisterStore {
     return this.#enqueue({ type: 'remove', keys })
   }
 
+  restore(plan: RestorePlan): Promise<void> {
+    return this.#enqueue({ type: 'restore', plan })
+  }
+
   /** Resolves with a copy that includes all pending appends, and rejects if one fails. Closing it frees its space. */
-  backUp(): Promise<FileHandle> {
+  backUp(origin: BackupOrigin): Promise<FileHandle> {
     const pending = [...this.#committing, ...this.#waiting].map(({ promise }) => promise)
-    const copy = Promise.all([...pending, this.#lastBackup]).then(() => this.#copy())
+    const copy = Promise.all([...pending, this.#lastBackup]).then(() => this.#copy(origin))
     this.#lastBackup = Promise.allSettled([this.#lastBackup, copy]).then(() => undefined)
     return copy
   }
@@ -108,14 +113,15 @@ export class SqliteStore implements RegisterStore {
     await this.#ended
   }
 
-  async #copy(): Promise<FileHandle> {
+  async #copy(origin: BackupOrigin): Promise<FileHandle> {
     if (this.#closing || this.#hasEnded) throw unavailable('the store is closed')
+    const path = temporaryPathIn(this.#directory)
     const failure = await new Promise<string | null>((resolve) => {
       this.#onBackedUp = resolve
-      this.#send({ type: 'backUp', path: this.#backupPath })
+      this.#send({ type: 'backUp', path, origin })
     })
     if (failure !== null) throw unavailable(failure)
-    return open(this.#backupPath).finally(() => rm(this.#backupPath, { force: true }))
+    return open(path).finally(() => rm(path, { force: true }))
   }
 
   #receive(): Promise<Loaded> {
@@ -240,7 +246,7 @@ function stepsOf(works: readonly Work[]): Step[] {
   const steps: Step[] = []
   let records: RegisterRecord[] = []
   for (const [index, work] of works.entries()) {
-    if (work.type === 'remove') {
+    if (work.type !== 'append') {
       steps.push(work)
       continue
     }

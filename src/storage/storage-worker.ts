@@ -3,7 +3,7 @@ import { recordPageBytes } from '../base/limits.ts'
 import { packHashes } from '../crdt/record-hashes.ts'
 import type { RegisterRecord } from '../crdt/register.ts'
 import { noNotes } from '../replica/ports.ts'
-import { writeBackup } from './backup.ts'
+import { type BackupOrigin, restoredRecords, writeBackup } from './backup.ts'
 import { DataDirectory, ReadOnlyDirectoryError, type Rescue } from './data-directory.ts'
 import type { RescueReport } from './loaded.ts'
 import { newNodeId } from './new-node-id.ts'
@@ -131,7 +131,7 @@ export class StorageWorker {
         return this.#send({ type: 'committed', failure: known })
       }
       if (request.type === 'backUp') {
-        backingUp = this.#backUp(file, request.path)
+        backingUp = this.#backUp(file, request.path, request.origin)
         return
       }
       clearInterval(looking)
@@ -142,8 +142,8 @@ export class StorageWorker {
     })
   }
 
-  async #backUp(file: RegisterFile | null, path: string): Promise<void> {
-    const failure = file === null ? this.#unwritable : await writeBackup(file, path).then(() => null, reasonOf)
+  async #backUp(file: RegisterFile | null, path: string, origin: BackupOrigin): Promise<void> {
+    const failure = file === null ? this.#unwritable : await writeBackup(file, path, origin).then(() => null, reasonOf)
     this.#send({ type: 'backedUp', failure })
   }
 
@@ -193,6 +193,10 @@ function commit(file: RegisterFile, coming: readonly RecordPage[], steps: readon
         if (step.type === 'append') {
           file.put(unpackRecords(step.page))
           file.note(step.notes)
+        } else if (step.type === 'restore') {
+          file.put(step.plan.backup.fallbacks)
+          file.put(restoredRecords(step.plan))
+          file.note(step.plan.backup.notes)
         } else file.remove(step.keys)
     })
     return null

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ask, convergence, flagKeysOf, meshOf, startWriters } from '../support/cluster/api.ts'
@@ -51,12 +51,12 @@ test('a damaged file and a directory with data end the start with the cause, and
   const database = readFileSync(join(dataDir, 'flags.db'))
   expect(await restoreTo(dataDir)).toMatchObject(failure('already has a database'))
   expect(readFileSync(join(dataDir, 'flags.db')).equals(database)).toBe(true)
-  expect(existsSync(join(dataDir, 'flags.backup'))).toBe(false)
+  expect(readdirSync(dataDir).join()).not.toMatch(/flags\.(backup|tmp)/)
   expect(await restoreTo(':memory:')).toMatchObject({ code: 2, err: expect.stringContaining('--restore') })
 
   const whole = readFileSync(file, 'latin1')
   const damages = [
-    ['', 'is no file of flags-mesh backup'],
+    ['', 'is not a Flags backup'],
     ['{"flags": []}'.padEnd(200), 'flags-mesh import'],
     [whole.slice(0, -4_096), 'is damaged'],
     [whole.slice(0, -1), 'is damaged'],

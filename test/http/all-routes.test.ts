@@ -44,6 +44,7 @@ test('a starting node answers only requests about itself', heavy, async () => {
 
 test('every route that changes stored data takes turns, except for alerts', async () => {
   const { routes } = await listRoutes()
+  // A restore takes a turn too, but has no `ack`, because it always waits for all nodes.
   const others = routes.filter(
     ({ method, parameters = [] }) => method !== 'GET' && !parameters.some(({ name }) => name === 'ack'),
   )
@@ -58,6 +59,7 @@ test('every route that changes stored data takes turns, except for alerts', asyn
       "POST /hooks/{id}/test",
       "POST /ofrep/v1/evaluate/flags",
       "POST /ofrep/v1/evaluate/flags/{key}",
+      "POST /restore",
       "POST /sign-in/begin",
       "POST /sign-in/device",
       "POST /sign-in/device/finish",

@@ -145,6 +145,7 @@ const calls: readonly (readonly [operation: string, ...calls: Call[]])[] = [
   ['DELETE /key-patterns/{namespace}', { status: 404 }],
   ['GET /audit/export', {}],
   ['GET /backup', { status: 404 }],
+  ['POST /restore', { status: 404 }],
   ['GET /proposals/{id}', { key: 'none', status: 404 }],
   ['DELETE /proposals/{id}', { key: 'none', status: 404 }],
   ...['apply', 'approve', 'decline'].map(

@@ -339,6 +339,7 @@ export const rights: readonly Right[] = [
       'DELETE /key-patterns/:namespace': none,
       'POST /init': none,
       'GET /backup': none,
+      'POST /restore': none,
       'GET /audit/export': [...whole, 'other namespaces'],
     },
   },

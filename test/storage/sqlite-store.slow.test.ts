@@ -219,7 +219,10 @@ testWith('root on Linux', isRoot)('a disk counts as full, and as writable again,
 
   // A large append has a commit of its own. A backup after it must not hide its failure.
   const tooMany = Array.from({ length: registersAtOnceMax + 1 }, (_, i) => recordOf(`k${i}`, 2, 'v'.repeat(10_000)))
-  const results = await Promise.allSettled([store.append(tooMany, notesAt(2)), store.backUp()])
+  const results = await Promise.allSettled([
+    store.append(tooMany, notesAt(2)),
+    store.backUp({ cluster: 'flags', createdWallMs: 2 }),
+  ])
   expect(results).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }])
   expect(store.failure()).toBe('the disk is full')
   expect(readdirSync(directory)).not.toContain('flags.try')

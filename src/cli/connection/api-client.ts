@@ -11,9 +11,10 @@ export interface ApiRequest {
   readonly path: string
   readonly query?: Readonly<Record<string, string | undefined>>
   /** The request body. */
-  readonly body?: string
+  readonly body?: string | Uint8Array
   /** Default: JSON. */
   readonly contentType?: string
+  readonly contentEncoding?: string
   /** The version, or the plan of an import, that must still be current. */
   readonly ifMatch?: string
   /** The last event that a stream received. */
@@ -87,6 +88,7 @@ export function createApiClient(access: Access): ApiClient {
         ...headers,
         ...(onWrite && method !== 'GET' && { 'flags-report': 'environments' }),
         ...(body !== undefined && { 'content-type': contentType }),
+        ...(asked.contentEncoding && { 'content-encoding': asked.contentEncoding }),
         ...(ifMatch !== undefined && { 'if-match': `"${ifMatch}"` }),
         ...(lastEventId !== undefined && { 'last-event-id': lastEventId }),
       },
@@ -265,8 +267,8 @@ function parseProblem(text: string): ProblemText {
   }
 }
 
-function streamOf(body: string, onSent: (bytes: number) => void = () => {}): ReadableStream<Uint8Array> {
-  const bytes = Buffer.from(body)
+function streamOf(body: string | Uint8Array, onSent: (bytes: number) => void = () => {}): ReadableStream<Uint8Array> {
+  const bytes = typeof body === 'string' ? Buffer.from(body) : body
   let offset = 0
   return new ReadableStream({
     pull(controller) {

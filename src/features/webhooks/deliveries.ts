@@ -43,6 +43,8 @@ export interface DeliveriesDeps {
   readonly hooks: Pick<Webhooks, 'list' | 'find' | 'disable'>
   readonly log: Pick<Catalog['log'], 'definitionsOf' | 'query'>
   readonly marks: DeliveryMarks
+  /** The time of the restored backup, if any. A backup has no marks, so earlier messages count as delivered. */
+  readonly backupWallMs?: () => number
   /**
    * Returns the place of this node among the live nodes. The node at 0 delivers; the next one takes over if it stops.
    */
@@ -145,6 +147,7 @@ export class Deliveries {
   /** Queues a message, unless it is older than the webhook or was delivered. */
   tell(webhook: Webhook, { id, at, body }: News, restMs = 0): void {
     if (at < webhook.createdAt || webhook.disabledAt !== undefined || this.#deps.marks.isDone(webhook.id, id)) return
+    if (Date.parse(at) <= (this.#deps.backupWallMs?.() ?? 0)) return
     const offeredMs = nodeTime.wallMs()
     const dueMs = offeredMs + restMs + staggerMs(this.#deps.rank(), staggerStepMs)
     const queue = this.#waiting.get(webhook.id) ?? new Map<string, Delivery>()

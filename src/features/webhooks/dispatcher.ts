@@ -2,6 +2,8 @@ import type { Logger } from 'pino'
 import type { Now } from '../../base/clock.ts'
 import { deliveriesMax } from '../../base/limits.ts'
 import { forEachYielding, yieldEvery } from '../../base/pauses/yield-every.ts'
+import { wallMsOf } from '../../base/register.ts'
+import { restoreMarkerKey } from '../../base/register-keys.ts'
 import type { LogEntry } from '../../catalog/audit-log/log-entry.ts'
 import { scheduledBefore, scheduledEntry } from '../../catalog/audit-log/scheduled-entries.ts'
 import type { DueChange } from '../../catalog/model/schedule.ts'
@@ -28,7 +30,8 @@ const smallChangeMax = 50
 /** Milliseconds until the marks of earlier deliveries have arrived from the disk and from peers. */
 const settleMs = 180_000
 
-export interface WebhookDeps extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank'> {
+export interface WebhookDeps
+  extends Pick<NodeServices, 'catalog' | 'counters' | 'counting' | 'nodeId' | 'rank' | 'rules'> {
   readonly hooks: Webhooks
   readonly sources: NewsSources
   readonly allowPrivate: boolean
@@ -44,7 +47,8 @@ export function deliverWebhooks(deps: WebhookDeps) {
   const { hooks } = deps
   const { log } = catalog
   const marks = shareMarks({ counting, counters, now })
-  const deliveries = new Deliveries({ hooks, log, marks, rank, allowPrivate, pageUrl, logger })
+  const backupWallMs = () => wallMsOf(deps.rules.get(restoreMarkerKey)?.stamp ?? '')
+  const deliveries = new Deliveries({ hooks, log, marks, backupWallMs, rank, allowPrivate, pageUrl, logger })
   const startedMs = now().wallMs
 
   function offer(entry: LogEntry, webhooks = hooks.list()): void {

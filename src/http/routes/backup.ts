@@ -9,7 +9,7 @@ import type { App } from '../types.ts'
 
 const mediaType = 'application/vnd.sqlite3'
 
-/** Adds `GET /backup`, which returns a copy of the database for `serve --restore`. */
+/** Adds `GET /backup`, which returns a copy of the database for `POST /restore`. */
 export function backupRoute(
   app: App,
   { backUp, logger, node }: Pick<RouteServices, 'backUp' | 'logger' | 'node'>,

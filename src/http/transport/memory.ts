@@ -83,6 +83,11 @@ export function memoryFor(rulesetBytes: number): number {
   return nodeBytes + copiesWithClients * rulesetBytes
 }
 
+/** Returns the least memory that can hold a backup. A low estimate, because a wrong refusal prolongs an outage. */
+export function memoryToRestore(backup: { readonly rulesetBytes: number; readonly logBytes: number }): number {
+  return nodeBytes + (copiesInNode / 2) * backup.rulesetBytes + backup.logBytes
+}
+
 /** Returns the size of a ruleset that fits into this memory with any clients. With fewer clients, more fits. */
 export function rulesetBytesIn(bytes: number): number {
   return Math.max(acceptedBytesMin, Math.floor((bytes - nodeBytes) / copiesWithClients))

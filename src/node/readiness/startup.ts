@@ -65,6 +65,9 @@ export class Startup {
   /** True if a peer has begun to send its flags. */
   #isReached = false
   #isActivating = false
+  #hasChanged = false
+  /** Set while the node prepares the first flags from a peer. It may have become ready when all nodes were empty. */
+  #firstActivation: Promise<void> | undefined
   #callback = () => {}
   readonly #clock = new RunningClock(lookEveryMs)
   /** Since when the node has had no live peers in the same network, or only empty ones. */
@@ -79,7 +82,7 @@ export class Startup {
   }
 
   isStarting(): boolean {
-    return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags()
+    return this.#isJoiningLateSeed() || !this.#ready || this.#lacksFlags() || this.#firstActivation !== undefined
   }
 
   /** True if the node found no flags anywhere, but a silent seed may have them. It does not know that the mesh is new. */
@@ -126,7 +129,14 @@ export class Startup {
   onEvent(event: ReplicaEvent): void {
     // A session between two empty nodes proves nothing: others may have flags.
     if (event.type === 'synced' && !this.#deps.isEmpty()) this.#isSynced = true
-    const isFirstWrite = event.type === 'written' && this.#isUnconfirmed
+    if (event.type === 'changed' && this.#deps.knowsNothing && !this.#hasChanged) {
+      this.#hasChanged = true
+      if (!event.local)
+        this.#firstActivation = this.#deps.activation()?.then(() => {
+          this.#firstActivation = undefined
+        })
+    }
+    const isFirstWrite = (event.type === 'written' || event.type === 'restored') && this.#isUnconfirmed
     this.#hasData ||= isFirstWrite
     if (this.#isSynced || isFirstWrite) this.#becomeWhenActive()
   }

@@ -279,8 +279,8 @@ test('a backup from a time with writes restores the service after the loss of al
   await saving
 
   await Promise.all([0, 1, 2].map((index) => company.endNode(index, 'SIGKILL')))
-  await company.addNode(0, ['--restore', file])
-  await Promise.all([1, 2].map((index) => company.addNode(index)))
+  await Promise.all([0, 1, 2].map((index) => company.addNode(index)))
+  await run('restore-backup', file)
   await convergence(company.running(), company.adminKey)
   await expect.poll(async () => (await company.call('GET', '/segments/counter'))?.status).toBe(200)
   expect({ variations: await variations(), stops: (await company.call('GET', '/stops'))?.body }).toEqual(before)

@@ -48,6 +48,16 @@ export class AgingMesh {
     await this.fill(...args)
   }
 
+  /** Replaces the oldest node with one that has restored a backup in isolation, since a live mesh would reject it. */
+  async replaceWithOldCopy(backup: string): Promise<void> {
+    await this.#machines.shift()?.node.end('SIGTERM')
+    const dataDir = makeDirectory()
+    const options = { dataDir, cluster: this.#cluster, env: { ...this.time.env, ...frequentFlushes } }
+    await (await startNode({ ...options, args: ['--multicast', 'off', '--restore', backup] })).end('SIGTERM')
+    this.#machines.push({ node: await startNode(options), dataDir })
+    await convergence(this.nodes)
+  }
+
   /** Runs a command that must succeed, and returns its output. */
   async run(...words: readonly string[]): Promise<string> {
     const { terminal, output } = recordingTerminal()

@@ -91,7 +91,7 @@ test('after years of use, undo, backups, guards and reports work as on the first
     // In turns, a node joins on the oldest backup, and all nodes are lost.
     const before = await mesh.run('export')
     await mesh.run('backup', join(backups, `${quarter}`))
-    if (quarter % 2 === 1) await mesh.replace(1, '--restore', join(backups, '1'))
+    if (quarter % 2 === 1) await mesh.replaceWithOldCopy(join(backups, '1'))
     else await mesh.replace(3, '--restore', join(backups, `${quarter}`))
     await expect.poll(() => mesh.run('export')).toBe(before)
   }

@@ -35,6 +35,7 @@ export function connectWebhooks(count: number) {
   } as unknown as Counting
   const nodes = Array.from({ length: count }, (_, index) => {
     const node = deliverWebhooks({
+      rules: { get: () => undefined, peers: () => [], root: () => '' },
       catalog,
       hooks: webhooksOf(catalog),
       counting,

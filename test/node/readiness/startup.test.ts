@@ -198,3 +198,17 @@ test.each([2_000, 70_000])('an empty node whose seed answers after %i ms waits f
   })
   expect(states).toEqual([true, true, false])
 })
+
+test('a node of an empty cluster takes no traffic while it prepares restored flags', async () => {
+  const { promise, resolve } = Promise.withResolvers<void>()
+  let activation: Promise<void> | undefined
+  const startup = new Startup({ ...empty, newMesh: true, activation: () => activation })
+  startup.whenReady(() => undefined)
+  expect(startup.isStarting()).toBe(false)
+  activation = promise
+  startup.onEvent({ type: 'changed', keys: [], local: false })
+  expect(startup.isStarting()).toBe(true)
+  resolve()
+  await promise
+  expect(startup.isStarting()).toBe(false)
+})

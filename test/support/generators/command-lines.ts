@@ -346,6 +346,7 @@ const policyCommands: Generators = {
   'webhooks test': administering(['webhooks', 'test', '{{hook}}'], addHook),
   'webhooks resend': administering(['webhooks', 'resend', '{{hook}}', 'none']),
   init: administering(['init', 'staging', 'production']),
+  'restore-backup': administering(['restore-backup', 'none']),
   forget: administering(['forget', 'none']),
 }
 

@@ -379,6 +379,7 @@ const accessRequests: Generators = {
   'POST /hooks/{id}/deliveries/{message}/again': steps(administrative, ({ caller }) =>
     send(caller, 'POST /hooks/{{hook}}/deliveries/none/again'),
   ),
+  'POST /restore': steps(administrative, ({ caller }) => send(caller, 'POST /restore')),
   'DELETE /mesh/members/{id}': steps(administrative, ({ caller }) => send(caller, 'DELETE /mesh/members/none')),
 }
 

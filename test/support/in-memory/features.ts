@@ -42,7 +42,7 @@ export function createMemoryFeatures(
     keyUses,
     rank: () => 0,
     outOfReach: () => 0,
-    rules: { peers: () => [], root: catalog.root },
+    rules: { get: () => undefined, peers: () => [], root: catalog.root },
     onEvent: () => undefined,
   })
   releases.set(catalog, all.releases)

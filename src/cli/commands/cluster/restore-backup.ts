@@ -1,0 +1,61 @@
+import { createReadStream } from 'node:fs'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout as delay } from 'node:timers/promises'
+import { createGzip } from 'node:zlib'
+import type { Command } from 'commander'
+import { yieldEvery } from '../../../base/pauses/yield-every.ts'
+import type { RestoreReport } from '../../../schemas/restore.ts'
+import { verifyBackup } from '../../../storage/backup.ts'
+import { RejectedError } from '../../command-error.ts'
+import type { ApiClient } from '../../connection/api-client.ts'
+import { type Start, talking } from '../../connection/session.ts'
+import { startProgress } from '../../output/progress.ts'
+import type { Terminal } from '../../output/terminal.ts'
+
+/** Empty nodes wait a minute for a silent seed, and slow ones need longer than that to fetch a large backup. */
+const waitMsMax = 300_000
+const retryMs = 3_000
+
+/** `restore-backup FILE`. */
+export function addRestoreBackupCommand(program: Command, start: Start): void {
+  const command = program
+    .command('restore-backup')
+    .argument('<file>', 'a file from flags-mesh backup')
+    .description('restore a backup into a running, empty cluster')
+  talking(command).action(
+    start(async ({ api, print, terminal }, file: string) => {
+      // The node checks it too, but only after the upload.
+      await yieldEvery(verifyBackup(file))
+      terminal.err(`${file} is intact. Uploading it to ${api.url} and waiting for the nodes.\n`)
+      // A backup shrinks to a quarter, and proxies limit the size of bodies.
+      const report = await upload(api, terminal, await buffer(createReadStream(file).compose(createGzip())))
+      const { cluster, createdAt, flags, nodes } = report
+      const origin = cluster === null ? 'an unknown cluster' : `the cluster '${cluster}'`
+      await print(
+        report,
+        () => `Restored the backup of ${origin} from ${createdAt}. Flags: ${flags}. Nodes: ${nodes}.\n`,
+      )
+      terminal.err('It lacks all later changes, so repeat any switch-offs and key revocations since then.\n')
+    }),
+  )
+}
+
+async function upload(api: ApiClient, terminal: Terminal, body: Uint8Array): Promise<RestoreReport> {
+  const content = { body, contentType: 'application/vnd.sqlite3', contentEncoding: 'gzip' }
+  for (const deadlineMs = performance.now() + waitMsMax; ; await delay(retryMs)) {
+    const { sent, stop } = startProgress(terminal, body.length)
+    try {
+      const response = api.request({ method: 'POST', path: '/restore', ...content, onSent: sent })
+      return (await response.finally(stop)) as RestoreReport
+    } catch (error) {
+      if (!(error instanceof RejectedError) || performance.now() > deadlineMs) throw error
+      // Errors without a code come from a proxy.
+      if (error.status === 413 && !error.code)
+        throw new RejectedError(413, `A proxy rejected the upload. Raise its body limit to ${body.length} bytes.`, [])
+      // A restore is idempotent, so even an unconfirmed one is safe to retry.
+      const isTemporary = error.code ? ['NOT_READY', 'WRITE_UNCONFIRMED'].includes(error.code) : error.status > 501
+      if (!isTemporary) throw error
+      terminal.err(`Retrying: ${error.detail}\n`)
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import { writeFile } from 'node:fs/promises'
+import type { IncomingMessage } from 'node:http'
+import { finished, PassThrough } from 'node:stream'
+import { createGunzip } from 'node:zlib'
+import { z } from 'zod'
+import { FlagsError } from '../../base/errors.ts'
+import { backupBytesMax } from '../../base/limits.ts'
+import { restoreReport } from '../../schemas/restore.ts'
+import { administeringAll } from '../access/access.ts'
+import { actorOf } from '../access/guard.ts'
+import { addWarning } from '../add-warning.ts'
+import { countUnreachable, otherNodes } from '../other-nodes.ts'
+import type { NodeView } from '../ports.ts'
+import type { RouteServices } from '../services.ts'
+import type { App } from '../types.ts'
+
+/** A node that is loading a large backup can look dead for this long. */
+const loadingMsMax = 30_000
+
+/** Adds `POST /restore`, which fills an empty cluster from the file that `GET /backup` returns. */
+export function restoreRoute(
+  app: App,
+  { restore, logger, node }: Pick<RouteServices, 'restore' | 'logger' | 'node'>,
+): void {
+  app.register(async (scope: App) => {
+    // The handler streams the body to the disk.
+    scope.removeAllContentTypeParsers()
+    scope.addContentTypeParser('*', (_request, _payload, done) => done(null))
+    scope.route({
+      method: 'POST',
+      url: '/restore',
+      config: {
+        access: administeringAll,
+        operation: {
+          tag: 'Node',
+          summary: 'Restore an empty cluster from the backup file in the body',
+          headers: z.object({ 'content-encoding': z.literal('gzip').optional() }),
+          errorResponses: {
+            404: 'The node has no data directory',
+            409: 'The cluster already has data',
+            422: 'The body is not an intact backup',
+          },
+          responses: { 200: restoreReport },
+        },
+      },
+      schema: { querystring: z.strictObject({}) },
+      async handler(request, reply) {
+        if (!restore)
+          throw new FlagsError('NOT_FOUND', 'This node stores nothing, so it cannot restore. Give it a --data-dir.')
+        checkSize(Number(request.headers['content-length'] ?? 0))
+        const { warning, ...report } = await restore(
+          (path) => saveBody(request.raw, path),
+          (work) =>
+            reply.runWrite((options) => {
+              checkNoRecentLoss(node)
+              return work(options)
+            }),
+        )
+        logger.info({ actor: actorOf(request).name, nodes: report.nodes }, 'restore complete')
+        addWarning(reply, warning)
+        if (countUnreachable(node) > 0)
+          addWarning(reply, 'unreachable nodes will merge with the backup when they return')
+        return report
+      },
+    })
+  })
+}
+
+function checkNoRecentLoss(node: NodeView): void {
+  const lost = otherNodes(node).find(({ state, stateMs }) => state === 'dead' && (stateMs ?? 0) < loadingMsMax)
+  if (!lost) return
+  const message = `The node ${lost.address} has just stopped responding, and may have data. Nothing was changed. Try again.`
+  throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 5 })
+}
+
+async function saveBody(request: IncomingMessage, path: string): Promise<void> {
+  async function* read(): AsyncIterable<Buffer> {
+    // Not `pipeline`, which would close the connection before the client has the error.
+    const body = request.pipe(request.headers['content-encoding'] === 'gzip' ? createGunzip() : new PassThrough())
+    finished(request, (error) => error && body.destroy(error))
+    let bytes = 0
+    for await (const chunk of body) {
+      bytes += chunk.length
+      checkSize(bytes)
+      yield chunk
+    }
+  }
+  await writeFile(path, read(), { flag: 'wx', mode: 0o600 }).catch((error: NodeJS.ErrnoException) => {
+    request.unpipe().resume()
+    if (error instanceof FlagsError) throw error
+    const message = `This node could not receive the backup (${error.message}). Nothing was changed.`
+    throw new FlagsError(error.syscall ? 'STORAGE_UNAVAILABLE' : 'MALFORMED', message)
+  })
+}
+
+function checkSize(bytes: number): void {
+  if (bytes <= backupBytesMax) return
+  const message = `The file exceeds ${backupBytesMax} bytes. Nothing was changed. For a larger backup, use serve --restore.`
+  throw new FlagsError('TOO_LARGE', message)
+}

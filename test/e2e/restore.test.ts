@@ -1,0 +1,144 @@
+import { once } from 'node:events'
+import { linkSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { createServer, request } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { gzipSync } from 'node:zlib'
+import { expect, onTestFinished, test } from 'vitest'
+import { backupBytesMax } from '../../src/base/limits.ts'
+import { ask, convergence, flagKeysOf, meshOf } from '../support/cluster/api.ts'
+import { makeDirectory, type NodeProcess, runMain, startNode, uniqueCluster } from '../support/cluster/node-process.ts'
+
+const options = ['--multicast', 'off', '--hooks-private']
+const start = (cluster = uniqueCluster(), args: readonly string[] = [], dataDir = makeDirectory()) =>
+  startNode({ dataDir, cluster, args: [...options, ...args] })
+const run = (node: NodeProcess, ...args: readonly string[]) => runMain(args, { FLAGS_URL: node.url })
+const seedOf = async (node: NodeProcess) => ['--seeds', (await meshOf(node)).members[0]?.address ?? '']
+const failure = (cause: string) => ({ code: 1, err: expect.stringContaining(cause) })
+const upload = (node: NodeProcess, body: Buffer, headers = {}) =>
+  fetch(`${node.url}/restore`, { method: 'POST', body: new Uint8Array(body), headers }).then(({ status }) => status)
+
+async function backUp(flags = 1, webhookUrl?: string, cluster = uniqueCluster()) {
+  const dataDir = makeDirectory()
+  const original = await start(cluster, [], dataDir)
+  if (webhookUrl) await ask(original, 'POST', '/hooks', { url: webhookUrl, events: ['flag.changed'] })
+  await ask(original, 'POST', '/import', {
+    flags: Array.from({ length: flags }, (_, i) => ({ key: `f${i}`, enabled: true })),
+  })
+  const file = join(dataDir, 'flags.backup')
+  expect(await run(original, 'backup', file)).toMatchObject({ code: 0 })
+  return { cluster, dataDir, original, file }
+}
+
+async function startPair(cluster = uniqueCluster()) {
+  const first = await start(cluster)
+  const pair = [first, await start(cluster, await seedOf(first))] as const
+  await convergence(pair)
+  return pair
+}
+
+test('a restore reaches all nodes, and can be repeated until a returning node brings its switch-off', async () => {
+  const { cluster, dataDir, original, file } = await backUp(500)
+  expect(await run(original, 'restore-backup', file)).toMatchObject(failure('export --at'))
+  await run(original, 'off', 'f0')
+  await original.end('SIGKILL')
+  const [first, second] = await startPair(cluster)
+  const out = expect.stringMatching(`'${cluster}' from \\d{4}-.* Flags: 500. Nodes: 2.`)
+  for (const node of [first, second]) {
+    expect(await run(node, 'restore-backup', file)).toMatchObject({ code: 0, out })
+    expect((await flagKeysOf(second)).size).toBe(500)
+  }
+  const isOn = async () => (await ask(second, 'GET', '/flags/f0'))?.body.enabled
+  expect(await isOn()).toBe(true)
+  await start(cluster, await seedOf(first), dataDir)
+  await expect.poll(isOn).toBe(false)
+  expect(await run(second, 'restore-backup', file)).toMatchObject(failure('later changes'))
+})
+
+test('only one of two simultaneous restores takes effect', async () => {
+  const [a, b, [first, second]] = await Promise.all([backUp(1), backUp(2), startPair()])
+  const statuses = await Promise.all([upload(first, readFileSync(a.file)), upload(second, readFileSync(b.file))])
+  expect(statuses.filter((status) => status === 200)).toHaveLength(1)
+  expect((await flagKeysOf(first)).size).toBe(statuses.indexOf(200) + 1)
+})
+
+test('bad and interrupted uploads change nothing', async () => {
+  const whole = readFileSync((await backUp()).file)
+  const dataDir = makeDirectory()
+  const node = await start(uniqueCluster(), [], dataDir)
+  const damaged = (part: string) => Buffer.from(whole.toString('latin1').replaceAll(part, part.toUpperCase()), 'latin1')
+  for (const body of [
+    Buffer.alloc(0),
+    Buffer.from('{}'),
+    whole.subarray(0, -4_096),
+    damaged('|f0|'),
+    damaged('nodeId'),
+  ])
+    expect(await upload(node, body)).toBe(422)
+  expect(await upload(node, gzipSync(whole).subarray(0, -9), { 'content-encoding': 'gzip' })).toBe(400)
+
+  const announce = (bytes: number) => {
+    const headers = { 'content-length': bytes, 'content-type': 'application/vnd.sqlite3' }
+    const sending = request(`${node.url}/restore`, { method: 'POST', headers }).on('error', () => undefined)
+    sending.write(whole.subarray(0, 100))
+    return sending
+  }
+  expect(await once(announce(backupBytesMax + 1), 'response')).toMatchObject([{ statusCode: 413 }])
+  const interrupted = announce(whole.length)
+  await expect.poll(() => readdirSync(dataDir).join()).toContain('flags.tmp')
+  interrupted.destroy()
+  await expect.poll(() => readdirSync(dataDir).join()).not.toContain('flags.tmp')
+  expect((await flagKeysOf(node)).size).toBe(0)
+  expect(await upload(node, whole)).toBe(200)
+})
+
+test('--restore stays out of a live cluster, but survives restarts and shared settings', async () => {
+  const { cluster, original, file } = await backUp()
+  const [dataDir, restore] = [makeDirectory(), ['--restore', file]]
+  const drill = ['serve', '--port', '0', '--mesh-port', '0', ...options, '--cluster', cluster, '--data-dir', dataDir]
+  expect(await runMain([...drill, ...restore, ...(await seedOf(original))])).toMatchObject(failure('with other data'))
+  await original.end('SIGKILL')
+
+  const first = await start(cluster, restore, dataDir)
+  expect(first.log).toContainEqual(expect.objectContaining({ msg: 'backup restored', cluster, flags: 1 }))
+  await ask(first, 'POST', '/flags', { key: 'later' })
+  const second = await start(cluster, [...restore, ...(await seedOf(first))])
+  expect(await flagKeysOf(second)).toEqual(new Set(['f0', 'later']))
+  await Promise.all([first.end('SIGKILL'), second.end('SIGKILL')])
+  rmSync(file)
+  expect(await flagKeysOf(await start(cluster, restore, dataDir))).toEqual(new Set(['f0', 'later']))
+})
+
+test('a restored cluster calls its webhooks only for new changes, and a clone has none', async () => {
+  const keys: string[] = []
+  const receiver = createServer(async (message, response) => {
+    keys.push(JSON.parse(await text(message)).data.key)
+    response.end()
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void receiver.close())
+  // Started first, because a node delays the messages from before its start.
+  const cluster = uniqueCluster()
+  const [restored, clone] = await Promise.all([start(cluster), start()])
+  const { file } = await backUp(1, `http://127.0.0.1:${(receiver.address() as AddressInfo).port}`, cluster)
+  await expect.poll(() => keys).toEqual(['f0'])
+
+  expect((await run(clone, 'restore-backup', file)).err).toContain('the webhooks were not restored')
+  expect((await ask(clone, 'GET', '/hooks'))?.body).toMatchObject({ hooks: [] })
+  expect((await ask(clone, 'GET', '/audit/verify'))?.body).toMatchObject({ intact: true })
+  await run(restored, 'restore-backup', file)
+  await ask(restored, 'POST', '/flags', { key: 'later' })
+  await expect.poll(() => keys).toEqual(['f0', 'later'])
+})
+
+test('a backup survives empty nodes, and later backups to a hard link', async () => {
+  const { original, file } = await backUp()
+  const content = readFileSync(file)
+  const empty = await start()
+  expect(await run(empty, 'backup', file)).toMatchObject(failure('it is empty'))
+  await run(empty, 'init', 'production')
+  expect(await run(empty, 'backup', file)).toMatchObject(failure('this cluster has none'))
+  linkSync(file, `${file}.today`)
+  expect(await run(original, 'backup', `${file}.today`)).toMatchObject({ code: 0 })
+  expect(readFileSync(file).equals(content)).toBe(true)
+})
