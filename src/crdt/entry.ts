@@ -16,7 +16,7 @@ const sharedText = memoize(256, (text) => text)
  * A record in a `RegisterMap`, with its hashes. These are signed, because V8 allocates 16 bytes for each number of 2^31
  * or more.
  */
-export class Entry implements RegisterHead, RecordHashes {
+export class Entry implements RegisterRecord, RegisterHead, RecordHashes {
   readonly key: string
   readonly stamp: Stamp
   readonly position: number
@@ -24,7 +24,7 @@ export class Entry implements RegisterHead, RecordHashes {
   readonly low: number
   /** The index in its bucket. */
   slot = 0
-  readonly #seen: Stamp
+  readonly seen: Stamp
   /** The record, or after `compact` only its value, with one character per byte. */
   #content: RegisterRecord | string | null
 
@@ -34,15 +34,20 @@ export class Entry implements RegisterHead, RecordHashes {
     this.position = position | 0
     this.high = high | 0
     this.low = low | 0
-    this.#seen = record.seen
-    this.#content = record
+    this.seen = record.seen
+    this.#content = #content in record ? record.#content : record
   }
 
   /** After `compact`, each read can return a new object. */
   get record(): RegisterRecord {
     const content = this.#content
     if (content !== null && typeof content === 'object') return content
-    return { key: this.key, stamp: this.stamp, seen: this.#seen, value: content === null ? null : bytesOf(content) }
+    return { key: this.key, stamp: this.stamp, seen: this.seen, value: this.value }
+  }
+
+  get value(): Uint8Array | null {
+    const content = this.#content
+    return typeof content === 'string' ? bytesOf(content) : (content?.value ?? null)
   }
 
   get isTombstone(): boolean {

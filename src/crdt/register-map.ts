@@ -53,6 +53,14 @@ export class RegisterMap {
     return this.#entries.get(key)?.record
   }
 
+  /**
+   * Like `get`, but unpacks the value on each read, so holding all records of a transfer takes no extra memory. `value`
+   * is a getter, which spreading and cloning drop.
+   */
+  getLazy(key: string): RegisterRecord | undefined {
+    return this.#entries.get(key)
+  }
+
   /** Computes the hashes of the record if they are not `known`. */
   merge(record: RegisterRecord, known?: RecordHashes): MergeOutcome {
     const held = this.#entries.get(record.key)

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { backup, DatabaseSync, type StatementSync } from 'node:sqlite'
 import type { RegisterRecord } from '../crdt/register.ts'
-import type { Stamp } from '../crdt/stamp.ts'
+import { noStamp, type Stamp } from '../crdt/stamp.ts'
 import type { ReplicaNotes } from '../replica/ports.ts'
 import { checksumOf } from './checksums.ts'
 import { FallbackTable } from './fallback-table.ts'
@@ -222,9 +222,12 @@ export function* readRegisters(database: DatabaseSync): Generator<RegisterRecord
     const select = database.prepare('SELECT key, stamp, seen, value, checksum FROM register')
     // Rows as arrays are three times faster than objects.
     select.setReturnArrays(true)
+    let lastStamp = noStamp
     // The table is STRICT, so its columns have the declared types.
     for (const [key, stamp, seen, value, checksum] of select.iterate() as unknown as Iterable<RegisterRow>) {
-      const record = { key, stamp, seen, value }
+      // The registers of a write share one string, to save memory.
+      if (stamp !== lastStamp) lastStamp = stamp
+      const record = { key, stamp: lastStamp, seen, value }
       if (checksumOf(record) !== checksum) throw new CorruptFileError(`the register ${key} fails its checksum`)
       yield record
     }

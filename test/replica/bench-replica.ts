@@ -112,7 +112,11 @@ export class BenchReplica {
       },
       isSending: () => false,
       setTimer: (timer, afterMs) => this.timers.push({ timer, atMs: this.nowMs + afterMs }),
-      append: (records, notes) => this.appends.push({ records, notes }),
+      append: (records, notes) =>
+        this.appends.push({
+          records: records.map(({ key, stamp, seen, value }) => ({ key, stamp, seen, value })),
+          notes,
+        }),
       forget: (keys) => this.forgotten.push(...keys),
       emit: (event) => this.events.push(event),
     }

@@ -9,6 +9,7 @@ export function withoutStops(collection: Collection): Collection {
   return {
     ...collection,
     get: (key) => (isStop({ key }) ? undefined : collection.get(key)),
+    getLazy: (key) => (isStop({ key }) ? undefined : collection.getLazy(key)),
     records: () => [...collection.records()].filter((record) => !isStop(record)),
     heads: () => [...collection.heads()].filter((head) => !isStop(head)),
     write: (now, changes, options) =>

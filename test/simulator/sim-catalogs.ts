@@ -40,6 +40,7 @@ export class SimCatalogs {
     const { life, rules } = node
     const collection = {
       get: (key) => rules.get(key),
+      getLazy: (key) => rules.getLazy(key),
       records: () => rules.records(),
       heads: () => rules.heads(),
       root: () => rules.root(),

@@ -233,7 +233,7 @@ export class SimNode {
     return {
       append: (records) => {
         this.disk.append(
-          records.map((record) => ({ ...record, key: usagePrefix + record.key })),
+          records.map(({ key, stamp, seen, value }) => ({ key: usagePrefix + key, stamp, seen, value })),
           null,
         )
         this.#unsynced.push('usage')

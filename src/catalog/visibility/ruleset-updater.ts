@@ -15,7 +15,7 @@ import { resourceOf } from '../writes/write-format.ts'
 const compiledAheadMin = 300
 
 export interface RulesetUpdaterDeps extends Pick<ScheduleDeps, 'now' | 'delay'> {
-  readonly collection: Pick<Collection, 'get' | 'root'>
+  readonly collection: Pick<Collection, 'getLazy' | 'root'>
   readonly ruleset: Ruleset
   readonly yieldEvery: YieldEvery
 }
@@ -247,8 +247,8 @@ function interimRoot(root: string, passed: number): string {
   return head.toString(16).padStart(4, '0') + root.slice(4)
 }
 
-function* values(collection: Pick<Collection, 'get'>, registerKeys: readonly string[]): Iterable<RegisterValue> {
-  for (const key of registerKeys) yield collection.get(key) ?? { key, stamp: '', value: null }
+function* values(collection: Pick<Collection, 'getLazy'>, registerKeys: readonly string[]): Iterable<RegisterValue> {
+  for (const key of registerKeys) yield collection.getLazy(key) ?? { key, stamp: '', value: null }
 }
 
 /** A change, and the resulting root. */

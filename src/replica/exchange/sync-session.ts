@@ -2,6 +2,7 @@ import { packedBytesMax } from '../../crdt/delta.ts'
 import { bucketCount, fingerprintText } from '../../crdt/digest.ts'
 import type { Entry } from '../../crdt/entry.ts'
 import { bucketBits, type KeyRange, partsOf, positionBits, type RangeSummary } from '../../crdt/key-range.ts'
+import { compareRecords } from '../../crdt/merge.ts'
 import type { RegisterRecord } from '../../crdt/register.ts'
 import type { RegisterMap } from '../../crdt/register-map.ts'
 import type { RegisterSnapshot } from '../../crdt/register-snapshot.ts'
@@ -170,22 +171,26 @@ export class SyncSession {
     this.#isFilling = frame.more && frame.records.length > 0
     this.received += frame.records.length
     this.remaining = frame.remaining
-    for (const record of frame.records) this.#gather(record)
+    for (const record of frame.records) {
+      // The waiting copy is compact, and does not keep its frame in memory.
+      const waiting = this.#waiting?.getLazy(record.key)
+      this.#gather(waiting && compareRecords(waiting, record) === 0 ? waiting : record)
+    }
     for (const theirs of frame.summaries) this.#compare(theirs)
     for (const { bits, prefix, fingerprints } of frame.lists) {
       const lacking = new Set(fingerprints)
       for (const entry of this.state.entriesIn({ bits, prefix })) {
-        if (!lacking.delete(fingerprintText(entry))) this.#send(entry.record)
+        if (!lacking.delete(fingerprintText(entry))) this.#send(entry)
       }
       for (const entry of this.#waitingIn({ bits, prefix })) {
-        if (lacking.delete(fingerprintText(entry))) this.#gather(entry.record)
+        if (lacking.delete(fingerprintText(entry))) this.#gather(entry)
       }
       if (lacking.size > 0) this.#wants.push({ bits, prefix, fingerprints: [...lacking] })
     }
     for (const want of frame.wants) {
       const wanted = new Set(want.fingerprints)
       for (const entry of this.state.entriesIn(want)) {
-        if (wanted.has(fingerprintText(entry))) this.#send(entry.record)
+        if (wanted.has(fingerprintText(entry))) this.#send(entry)
       }
     }
   }
@@ -244,7 +249,7 @@ export class SyncSession {
     const ours = this.state.summarize(theirs)
     const { high, low } = theirs.fingerprint
     if (ours.count === theirs.count && ours.fingerprint.high === high && ours.fingerprint.low === low) return
-    if (theirs.count === 0) for (const { record } of this.state.entriesIn(theirs)) this.#send(record)
+    if (theirs.count === 0) for (const entry of this.state.entriesIn(theirs)) this.#send(entry)
     else if (theirs.bits === positionBits || (ours.count <= listedMax && this.#waitingIn(theirs).length === 0))
       this.#lists.push(theirs)
     // If the peer lists its records, it does not send those that wait here.
@@ -265,12 +270,11 @@ export class SyncSession {
   }
 
   /** Sends the record, unless the peer has a newer one. */
-  #send(record: RegisterRecord): void {
-    const queue = this.theyJoin && this.#isLog(record.key) ? this.#logToSend : this.#toSend
-    const theirs = this.#theirs.get(record.key)
-    if (this.#withheld) this.#withheld.push(record)
-    else if (!theirs || (theirs.stamp !== record.stamp && !this.#replaces(theirs, record)))
-      queue.set(record.key, record)
+  #send(entry: Entry): void {
+    const queue = this.theyJoin && this.#isLog(entry.key) ? this.#logToSend : this.#toSend
+    const theirs = this.#theirs.get(entry.key)
+    if (this.#withheld) this.#withheld.push(entry.record)
+    else if (!theirs || (theirs.stamp !== entry.stamp && !this.#replaces(theirs, entry))) queue.set(entry.key, entry)
   }
 
   /** True if the peer does not need the older record. */

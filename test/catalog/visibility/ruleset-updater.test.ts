@@ -31,7 +31,7 @@ test('a large change is prepared with its own values, also if the next one arriv
     feed.takeRemote(values.map(({ key }) => key))
   }
   const feed = new RulesetUpdater({
-    collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
+    collection: { getLazy: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset,
     yieldEvery: pauseWith(() => {
       if (++pauses === nextAt) merge(edition(2))

@@ -25,7 +25,7 @@ function createNode(stored: readonly RegisterValue[] = []) {
   const registers = new Map(stored.map((value) => [value.key, value]))
   let nowMs = startMs
   const feed = new RulesetUpdater({
-    collection: { get: (key) => registers.get(key) as never, root: () => `${registers.size}` },
+    collection: { getLazy: (key) => registers.get(key) as never, root: () => `${registers.size}` },
     ruleset: createRuleset(),
     yieldEvery: async (steps) => runAtOnce(steps),
     now: () => ({ monotonicMs: nowMs - startMs, wallMs: nowMs }),
