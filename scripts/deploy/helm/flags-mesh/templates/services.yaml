@@ -26,3 +26,5 @@ spec:
   selector: {{- include "flags-mesh.selector" . | nindent 4 }}
   ports:
     - { name: mesh, port: {{ .Values.settings.FLAGS_MESH_PORT | default 7946 | int }}, targetPort: mesh, protocol: UDP }
+    # With strict mTLS, Istio only lets pods call each other on listed ports.
+    - { name: tcp-transfers, port: {{ .Values.settings.FLAGS_PORT | default 8080 | int }}, targetPort: http }
