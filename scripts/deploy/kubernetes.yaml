@@ -82,6 +82,8 @@ spec:
     app.kubernetes.io/instance: flags
   ports:
     - { name: mesh, port: 7946, targetPort: mesh, protocol: UDP }
+    # With strict mTLS, Istio only lets pods call each other on listed ports.
+    - { name: tcp-transfers, port: 8080, targetPort: http }
 ---
 # Source: flags-mesh/templates/statefulset.yaml
 apiVersion: apps/v1
