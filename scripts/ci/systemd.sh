@@ -14,7 +14,7 @@ mount -t overlay overlay -o "lowerdir=/,upperdir=$work/changes,workdir=$work/wor
 
 scripts/deploy/build-deb.sh >/dev/null
 cp dist/flags-mesh_*_"$(dpkg --print-architecture)".deb "$work/root/root/flags-mesh.deb"
-cp test/e2e/deploy/inside-systemd.sh "$work/root/root/"
+cp test/e2e/deploy/inside-systemd.sh docs/guides/operations.md "$work/root/root/"
 # The container creates its own devices, and must not start the services of this machine.
 rm -rf "$work"/root/dev/* "$work"/root/etc/systemd/system/*.wants
 cat >"$work/root/etc/systemd/system/flags-test.service" <<'UNIT'

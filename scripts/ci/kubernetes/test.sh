@@ -79,7 +79,7 @@ create_control_group
 start_kubelet
 say 'cluster started'
 
-for i in {0..7}; do
+for i in {0..8}; do
   install -d -o 1000 "volumes/$i"
   printf -- '---\n{apiVersion: v1, kind: PersistentVolume, metadata: {name: pv-%s}, spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: %s}}}\n' \
     "$i" "$work/volumes/$i"
@@ -124,6 +124,32 @@ ask older 'NODE_EXTRA_CA_CERTS=/tls/tls.crt node lib/main.js get kept' >/dev/nul
 : <"/dev/tcp/$(service_of older)/8015"
 # shellcheck disable=SC2016
 [ "$(ask older 'echo "$FLAGS_LOG_ENTRIES_MAX"')" = 1000000 ]
+
+# The restore drill, with the commands from the manual.
+flags-mesh() {
+  FLAGS_URL="http://$(service_of shop):8080" FLAGS_API_KEY="$(key_of shop)" "$root/node_modules/.bin/node" current/app/lib/main.js "$@"
+}
+from_manual() { eval "$(grep -m 1 "^flags-mesh $1 " "$root/docs/guides/operations.md" || echo false)"; }
+# answer_app STATUS: tests that all three pods answer an application's evaluation with this status.
+answer_app() {
+  local statuses
+  statuses="$(pods_of shop | xargs -I POD curl -s -o /dev/null -w '%{http_code} ' -H "x-api-key: $app_key" 'POD/flags/kept/evaluate?user_id=1')"
+  say "the application gets $statuses"
+  [[ "$statuses" =~ ^(($1)\ ){3}$ ]]
+}
+app_key="$(flags-mesh keys create app --role evaluate)"
+from_manual backup
+helm --namespace shop uninstall flags --cascade foreground --wait >/dev/null
+kubectl --namespace shop delete persistentvolumeclaims --all
+helm --namespace shop install flags "$chart" --set image.tag=current >/dev/null
+rolled_out shop
+answer_app '401|503'
+curl -sf -m 2 --retry 20 --retry-delay 1 --retry-all-errors -o /dev/null "http://$(service_of shop):8080/health/ready"
+from_manual restore-backup
+answer_app 200
+kubectl --namespace shop rollout restart statefulset flags
+rolled_out shop
+answer_app 200
 
 helm --namespace shop upgrade flags "$chart" --set image.tag=current,replicas=2 >/dev/null
 kubectl --namespace shop wait --for=delete pod/flags-2 --timeout 120s

@@ -36,6 +36,30 @@ api /flags --data '{"key":"kept"}' >/dev/null
 systemctl restart flags-mesh
 api /flags/kept >/dev/null || fail 'a restart lost a flag'
 
+# The restore drill, with the commands from the manual.
+from_manual() { bash -ec "$(grep -m 1 "^flags-mesh $1 " /root/operations.md || echo false)"; }
+cd /root
+FLAGS_API_KEY="$(cat /etc/flags-mesh/admin-key)"
+export FLAGS_API_KEY
+app_key="$(flags-mesh keys create app --role evaluate)"
+evaluates() { curl --silent --fail --header "X-API-Key: $app_key" 'http://127.0.0.1:8080/flags/kept/evaluate?user_id=1' >/dev/null; }
+lose_disk() { systemctl stop flags-mesh && rm -r /var/lib/private/flags-mesh && systemctl start flags-mesh; }
+from_manual backup
+lose_disk
+within_a_minute ready 'the empty node is ready'
+! evaluates || fail 'the drill did not destroy the data'
+! from_manual backup || fail 'an empty node replaced the backup'
+from_manual restore-backup
+evaluates || fail 'the restore lost the flag or the key'
+systemctl restart flags-mesh
+evaluates || fail 'a restart lost the restored data'
+
+# --restore passes the unit's system call filter, and stays set for all restarts below.
+install -m 644 flags.backup /srv/flags.backup
+echo FLAGS_RESTORE=/srv/flags.backup >>/etc/flags-mesh/settings
+lose_disk || fail 'the node does not start with --restore'
+evaluates || fail '--restore lost the flag or the key'
+
 # The watchdog restarts a node that does not respond.
 mkdir -p /run/systemd/system/flags-mesh.service.d
 printf '[Service]\nWatchdogSec=10\nTimeoutAbortSec=1\n' >/run/systemd/system/flags-mesh.service.d/watchdog.conf
