@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto'
 import { closeSync, openSync, readSync, rmSync, statSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import { crc32 } from 'node:zlib'
@@ -85,7 +84,7 @@ export function* verifyBackup(path: string, name = path): Steps<Backup> {
     }
     if (sizes.registers === 0) throw unusable(`${name} is a backup of an empty node.`, 'Use an earlier backup.')
     const origin = readOrigin(database, node)
-    const id = hash('sha256', JSON.stringify([node, origin, sizes])).slice(0, 16)
+    const id = [node, [origin, sizes]].map((part) => crc32(JSON.stringify(part)).toString(16).padStart(8, '0')).join('')
     return { path, id, ...origin, ...sizes, notes: node.notes, fallbacks: new FallbackTable(database).records() }
   } catch (error) {
     if (error instanceof FlagsError) throw new FlagsError('INVALID', error.message)
