@@ -2,6 +2,9 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyRequest, onRequestHookHandler, RouteOptions } from 'fastify'
 import { FlagsError } from '../base/errors.ts'
+import { secretPattern } from '../catalog/access/api-keys.ts'
+import { emptyRoot } from '../crdt/digest.ts'
+import { secretOf } from './access/guard.ts'
 import { addWarning } from './add-warning.ts'
 import type { NodeView } from './ports.ts'
 import { checkReady } from './routes/health.ts'
@@ -71,9 +74,15 @@ export function mustUseOtherNode(request: FastifyRequest, deps: BehindDeps): boo
 }
 
 /** Throws NOT_READY if an unknown API key may be valid, because SDKs give up for good after 401. */
-export function checkKnowsKeys(node: NodeView): void {
+export function checkKnowsKeys(request: FastifyRequest, node: NodeView, root: string): void {
   if (node.behind() === 'starting') checkReady(node)
   if (node.isUnconfirmed()) throw unconfirmed('This node does not know the API key')
+  // An empty cluster has issued no keys, so this application is waiting for a restore.
+  const isApplication = request.routeOptions.config.access?.role === 'evaluate'
+  if (root === emptyRoot && isApplication && secretPattern.test(secretOf(request) ?? '')) {
+    const message = 'The cluster is empty, so it does not know the API key. Restore a backup, or create a new key.'
+    throw new FlagsError('NOT_READY', message, { retryAfterSeconds: 1 })
+  }
 }
 
 function unconfirmed(problem: string): FlagsError {

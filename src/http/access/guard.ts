@@ -37,7 +37,12 @@ declare module 'fastify' {
  * scope before the node parses anything but the URL. Without `callers` the node is open, and only warns about the keys
  * that it ignores. `beforeRejecting` can throw a temporary error instead of that for an unknown key.
  */
-export function guard(app: App, callers: Callers | undefined, keys: KnownKeys, beforeRejecting = () => {}): void {
+export function guard(
+  app: App,
+  callers: Callers | undefined,
+  keys: KnownKeys,
+  beforeRejecting?: (request: FastifyRequest) => void,
+): void {
   app.decorateRequest('caller', null)
   app.decorateRequest('accessEndsMs', Number.POSITIVE_INFINITY)
   app.decorateRequest('checkAccessAgain', null)
@@ -63,7 +68,7 @@ export function guard(app: App, callers: Callers | undefined, keys: KnownKeys, b
       try {
         check(request, reply)
       } catch (error) {
-        if (request.caller === null && secretOf(request) !== undefined) beforeRejecting()
+        if (request.caller === null && secretOf(request) !== undefined) beforeRejecting?.(request)
         throw error
       }
     }
