@@ -4,11 +4,12 @@ import { allNamespaces } from '../../../base/register-keys.ts'
 import { declaredEnvironments } from '../../../catalog/writes/declared-environments.ts'
 import { isOnIn } from '../../../catalog/writes/protected-effects.ts'
 import { defaultEnvironment } from '../../../evaluation/model/effective-settings.ts'
+import { keySchema } from '../../../evaluation/model/schema.ts'
 import { initReport } from '../../../schemas/environments.ts'
 import { administeringAll } from '../../access/access.ts'
 import { earlierMembersWarning } from '../../earlier-members.ts'
 import { invalid } from '../../openapi/operation.ts'
-import { ackFields, key, reason, trueOrFalse } from '../../schemas.ts'
+import { ackFields, reason, trueOrFalse } from '../../schemas.ts'
 import type { RouteServices } from '../../services.ts'
 import type { App } from '../../types.ts'
 
@@ -16,7 +17,7 @@ import type { App } from '../../types.ts'
 const declaredMax = 20
 
 const query = z.strictObject({ ...ackFields, reason, dryRun: trueOrFalse.describe('Return the plan without writing') })
-const name = key.refine((text) => text !== defaultEnvironment, 'must not be default, which always exists')
+const name = keySchema.refine((text) => text !== defaultEnvironment, 'must not be default, which always exists')
 const body = z.strictObject({ environments: z.array(name).min(1).max(declaredMax) })
 
 /** Adds `POST /init`. */
