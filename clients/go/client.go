@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"math"
 	"slices"
@@ -64,7 +65,7 @@ func Connect(ctx context.Context, options Options) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, t := newStore(), newTransport(options)
+	s, t := newStore(options.Logger), newTransport(options)
 	if options.Cache != "" {
 		if err := s.restore(options.Cache, options.scope().Encode()); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			options.Logger.Warn("cannot read the cache of flags", "path", options.Cache, "error", err)
@@ -80,8 +81,8 @@ func Connect(ctx context.Context, options Options) (*Client, error) {
 		return c, nil
 	}
 	c.running.Add(2)
-	go func() { defer c.running.Done(); f.run(background) }()
-	go func() { defer c.running.Done(); c.reporter.run(background, options.ReportInterval) }()
+	go func() { defer c.running.Done(); supervise(background, f.run, f.fail) }()
+	go func() { defer c.running.Done(); supervise(background, c.reporter.run, c.reporter.fail) }()
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, connectTimeout)
@@ -104,7 +105,7 @@ func Fixed(values map[string]any) *Client {
 		served := object{"variation": "fixed"}
 		flags = append(flags, object{"key": key, "enabled": true, "variations": object{"fixed": value}, "fallthrough": served})
 	}
-	c := &Client{store: newStore()}
+	c := &Client{store: newStore(slog.Default())}
 	encoded, err := json.Marshal(object{"root": "fixed", "flags": flags})
 	if err = cmp.Or(err, c.store.take(encoded)); err != nil {
 		panic(fmt.Errorf("flagsmesh: invalid fixed value: %w", err))
@@ -291,7 +292,9 @@ func (c *Client) Status() Status {
 	slices.Sort(status.RemoteFlags)
 	if c.follower != nil {
 		last := c.follower.published.Load()
-		status.Node, status.Warning, status.Err = c.follower.nodes.current(), last.Warning, cmp.Or(last.err, c.remote.lastError())
+		listenerFailure, _ := c.store.listenerFailure.Load().(string)
+		status.Node, status.Warning = c.follower.nodes.current(), cmp.Or(last.Warning, listenerFailure)
+		status.Err = cmp.Or(last.err, c.remote.lastError(), c.reporter.lastError())
 	}
 	return status
 }

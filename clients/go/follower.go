@@ -87,12 +87,16 @@ func (f *follower) run(ctx context.Context) {
 // refresh replaces run in a serverless client.
 func (f *follower) refresh(ctx context.Context) {
 	if err := f.nodes.atAny(ctx, func(node string) error { return f.poll(ctx, node) }); err != nil {
-		f.freshUntil = time.Time{}
-		f.report(err)
-		f.publish()
+		f.fail(err)
 	} else if f.State != Ready {
 		f.nodes.leave(f.nodes.current(), 1)
 	}
+}
+
+func (f *follower) fail(err error) {
+	f.freshUntil = time.Time{}
+	f.report(err)
+	f.publish()
 }
 
 func (f *follower) rounds() int { return min(f.failures/max(roundMin, len(f.nodes.shuffled())), 10) }

@@ -46,6 +46,7 @@ type reporter struct {
 	log       *slog.Logger
 	name      string
 	due       chan struct{}
+	err       atomic.Pointer[error]
 
 	// exposures has the hashes of recent exposures. The client reports a displaced one again, and nodes count it once.
 	exposures [16384]atomic.Uint64
@@ -122,7 +123,8 @@ func (r *reporter) sendSoon() {
 	}
 }
 
-func (r *reporter) run(ctx context.Context, interval time.Duration) {
+func (r *reporter) run(ctx context.Context) {
+	interval := r.transport.options.ReportInterval
 	for {
 		select {
 		case <-ctx.Done():
@@ -131,13 +133,20 @@ func (r *reporter) run(ctx context.Context, interval time.Duration) {
 		case <-time.After(interval - rand.N(interval/2+1)):
 		}
 		if err := r.flush(ctx); err != nil {
-			r.log.Debug("cannot send reports", "error", err)
-			if pause(ctx, cmp.Or(retryAfter(err), reportRetry)); !hasStatus(err, 401, 403, 404) {
+			if pause(ctx, cmp.Or(retryAfter(err), reportRetry)); !isRefusedKey(err) {
 				r.sendSoon()
 			}
 		}
 	}
 }
+
+func (r *reporter) fail(err error) {
+	if r.err.Swap(&err) == nil {
+		r.log.Warn("cannot send reports", "error", err)
+	}
+}
+
+func (r *reporter) lastError() error { return *cmp.Or(r.err.Load(), new(error)) }
 
 // flush sends everything that exists at its start.
 func (r *reporter) flush(ctx context.Context) error {
@@ -200,11 +209,15 @@ func (r *reporter) sendUnconfirmed(ctx context.Context) error {
 		case isRefusedContent(err):
 			r.log.Warn("dropped a report that the node rejects", "error", err)
 		case err != nil:
+			if ctx.Err() == nil {
+				r.fail(err)
+			}
 			return err
 		case len(result.Errors) > 0:
 			r.log.Warn("the node rejected invalid events", "errors", result.Errors)
 		}
 		r.unconfirmed = slices.Delete(r.unconfirmed, 0, 1)
 	}
+	r.err.Store(nil)
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -46,10 +47,13 @@ type store struct {
 	current   atomic.Pointer[snapshot]
 	tallies   engine.Tallies
 	listeners sync.Map // The keys have the type *func([]string).
+	log       *slog.Logger
+	// listenerFailure is a string that describes a failure during the last change.
+	listenerFailure atomic.Value
 }
 
-func newStore() *store {
-	s := new(store)
+func newStore(log *slog.Logger) *store {
+	s := &store{log: log}
 	s.current.Store(&snapshot{Ruleset: engine.NewRuleset(&s.tallies, func() int64 { return time.Now().UnixMilli() })})
 	return s
 }
@@ -70,8 +74,12 @@ func (s *store) take(content []byte) error {
 	ruleset, keys := held.With(d.appliedTo(held.Definitions))
 	s.current.Store(&snapshot{ruleset, d.origin})
 	if len(keys) > 0 {
+		s.listenerFailure.Store("")
 		for listener := range s.listeners.Range {
-			(*listener.(*func([]string)))(slices.Clone(keys))
+			if err := isolate(func() { (*listener.(*func([]string)))(slices.Clone(keys)) }); err != nil {
+				s.listenerFailure.Store("A listener failed: " + err.Error())
+				s.log.Warn("a listener failed", "error", err)
+			}
 		}
 	}
 	return nil

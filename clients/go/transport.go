@@ -145,7 +145,7 @@ func (t *transport) open(ctx context.Context, node string, r request) (*response
 		cancel(nil)
 		return nil, err
 	}
-	if opened.StatusCode < 300 || opened.StatusCode == http.StatusNotModified {
+	if opened.StatusCode < 300 || (opened.StatusCode == http.StatusNotModified && r.body == nil) {
 		return opened, nil
 	}
 	defer opened.Close()

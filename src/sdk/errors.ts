@@ -18,7 +18,7 @@ export type ClientErrorCode =
   | 'CACHE'
   /** The client had to drop events, or a node rejected them. */
   | 'DROPPED'
-  /** Only in `warning`: no flag has the environment of the client, or a bootstrap has an unknown property. */
+  /** Only in `warning`: no flag has the client's environment, a bootstrap has an unknown property, or a listener fails. */
   | 'WARNING'
 
 export class FlagsClientError extends Error {

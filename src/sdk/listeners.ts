@@ -1,11 +1,12 @@
+import { FlagsClientError } from './errors.ts'
+
 type Listener<Args extends readonly unknown[]> = (...args: Args) => void
 
-/**
- * Typed event listeners. An error in one listener does not affect the others. It is thrown again asynchronously, so
- * that the program notices it.
- */
+/** Typed event listeners. An error in one affects neither the others nor the process. */
 export class Listeners<Events extends Readonly<Record<keyof Events, readonly unknown[]>>> {
   readonly #listeners: { [Name in keyof Events]?: Set<Listener<Events[Name]>> } = {}
+  /** The failure of a listener since the last change. */
+  failure: FlagsClientError | undefined
 
   /** Returns a function that removes the listener. */
   on<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): () => void {
@@ -22,14 +23,17 @@ export class Listeners<Events extends Readonly<Record<keyof Events, readonly unk
   }
 
   emit<Name extends keyof Events>(name: Name, ...args: Events[Name]): void {
-    for (const listener of this.#listeners[name] ?? []) {
-      try {
-        listener(...args)
-      } catch (error) {
-        queueMicrotask(() => {
-          throw error
-        })
-      }
+    if (name === 'change') this.failure = undefined
+    for (const listener of this.#listeners[name] ?? []) void this.call(() => listener(...args))
+  }
+
+  /** Calls a listener synchronously, and also catches the rejection of an async one. */
+  async call(listener: () => unknown): Promise<void> {
+    try {
+      await listener()
+    } catch (error) {
+      this.failure = new FlagsClientError('WARNING', 'A listener failed.')
+      console.error(this.failure.message, error)
     }
   }
 }

@@ -48,7 +48,7 @@ try:
     for _ in range(WORKERS):
         await_change()
         assert flags.is_enabled(counted)
-        if (pid := os.fork() if mode == "with-hooks" else fork_as_uwsgi()) == 0:
+        if (pid := fork_as_uwsgi() if mode == "without-hooks" else os.fork()) == 0:
             await_change()
             assert flags.is_enabled(counted)
             # A normal exit sends the reports, and frees the objects of the parent.

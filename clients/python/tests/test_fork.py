@@ -19,11 +19,13 @@ def call(method: str, path: str, body: object = None) -> dict[str, object]:
 
 
 @pytest.mark.skipif(not URL, reason="needs a node in FLAGS_URL")
-@pytest.mark.parametrize("fork", ["with-hooks", "without-hooks"])
+@pytest.mark.parametrize("fork", ["with-hooks", "without-hooks", "gevent"])
 def test_each_forked_process_follows_changes_and_reports_only_its_own_evaluations(fork: str, tmp_path: Path) -> None:
     key = f"{fork}-{os.getpid()}"
     call("PUT", f"/flags/{key}", {"enabled": True})
     program = [sys.executable, str(Path(__file__).with_name("forking_program.py")), URL, fork, key, str(tmp_path)]
+    if fork == "gevent":
+        program[1:1] = ["-m", "gevent.monkey"]
     environment = os.environ | {"PYTHONPATH": str(Path(__file__).parents[1] / "src")}
     ended = subprocess.run(program, env=environment, capture_output=True, text=True, timeout=240)
     assert ended.returncode == 0, ended.stderr

@@ -68,6 +68,8 @@ export abstract class Connection implements Content {
       node: () => this.#node,
       atAnyNode: (send) => this.#atAnyNode(send),
       onFailure: (failure) => this.fail(failure),
+      // During an outage, the follower has already reported the cause.
+      onDelay: (failure) => this.#error || this.#report('error', failure),
       onAttempt: () => this.cache?.reported(),
     })
   }
@@ -103,7 +105,8 @@ export abstract class Connection implements Content {
   get status(): ClientStatus {
     const ageMs = this.freshAtMs === undefined ? undefined : Math.max(0, Date.now() - this.freshAtMs)
     const state = this.#isOverdue(ageMs) ? 'stale' : this.#state
-    return { state, root: this.root, node: this.#node, ageMs, error: this.#error, warning: this.warning }
+    const error = this.#error ?? this.reporter?.outboxes.find(({ failure }) => failure)?.failure
+    return { state, root: this.root, node: this.#node, ageMs, error, warning: this.warning ?? this.listeners.failure }
   }
 
   /**

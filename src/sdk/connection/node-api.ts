@@ -20,8 +20,8 @@ const serverlessResponseMs = 2_000
 const greetingMs = 5_000
 /** Milliseconds without data after which a stream counts as dead. Nodes send a comment every 15 s. */
 const silenceMs = 40_000
-/** Maximum milliseconds to wait before a retry, even if the node asks for more. */
-const busyMsMax = 3_600_000
+/** Maximum milliseconds to wait before a retry, even if a node or a proxy asks for more. */
+export const retryMsMax = 120_000
 /** Maximum bytes of a ruleset, equal to the limit of an import. */
 const rulesetBytesMax = 64 * 1024 * 1024
 
@@ -200,7 +200,7 @@ export async function rejection(node: string, response: Response): Promise<Flags
   if (status !== 429 && status !== 503) return new FlagsClientError('MALFORMED', message)
   // It can also be a date.
   const seconds = Number(response.headers.get('retry-after')) || 1
-  return new FlagsClientError('BUSY', message, Math.min(seconds * 1_000, busyMsMax))
+  return new FlagsClientError('BUSY', message, Math.min(seconds * 1_000, retryMsMax))
 }
 
 /** Returns the detail of a problem document (RFC 9457) or of an error in OFREP, or '' for any other text. */

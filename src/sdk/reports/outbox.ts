@@ -1,9 +1,6 @@
-import { type NodeApi, rejection } from '../connection/node-api.ts'
+import { type NodeApi, rejection, retryMsMax } from '../connection/node-api.ts'
 import { objectIn } from '../connection/response-body.ts'
 import { FlagsClientError, toClientError } from '../errors.ts'
-
-/** Milliseconds until the next report to a node that does not support them. */
-const unknownMs = 3_600_000
 
 /** A report as an object or as JSON. */
 export type Report = object | string
@@ -13,6 +10,7 @@ export interface OutboxDeps {
   readonly next: () => Report | undefined
   /** Called after each confirmation. */
   readonly onDone?: () => void
+  readonly onDelay: (failure: FlagsClientError) => void
   /** Receives the reason if a node rejects the content of a report. */
   readonly onRejected: (reason: FlagsClientError) => void
 }
@@ -23,6 +21,8 @@ export class Outbox {
   readonly #deps: OutboxDeps
   /** Reports without confirmation, the oldest first. The first one can be in transit. */
   readonly reports: Report[] = []
+  /** Why the first report is still waiting. */
+  failure: FlagsClientError | undefined
   #failures = 0
   #restsUntilMs = 0
 
@@ -50,16 +50,13 @@ export class Outbox {
     { everyMs, isUrgent }: { readonly everyMs: number; readonly isUrgent: boolean },
   ): Promise<FlagsClientError | undefined> {
     if (!isUrgent && Date.now() < this.#restsUntilMs) return undefined
-    const { onDone, onRejected } = this.#deps
+    const { onDone, onDelay, onRejected } = this.#deps
     try {
       for (let [report] = this.fill(1); report; [report] = this.fill(1)) {
         const rejection = await send(api, node, this.#path, report)
-        if (rejection === 'all') {
-          this.#rest(unknownMs)
-          return new FlagsClientError('REFUSED', `${node} rejects the reports of this client.`)
-        }
         this.reports.shift()
         this.#failures = 0
+        this.failure = undefined
         onDone?.()
         if (rejection) onRejected(new FlagsClientError('DROPPED', rejection))
       }
@@ -67,31 +64,26 @@ export class Outbox {
     } catch (error) {
       const failure = toClientError(error, '')
       const { retryAfterMs = everyMs * 2 ** this.#failures++ } = failure
-      this.#rest(Math.min(retryAfterMs, unknownMs))
+      this.#restsUntilMs = Date.now() + Math.min(retryAfterMs, retryMsMax)
+      if (!this.failure) onDelay(failure)
+      this.failure = failure
       return failure
     }
-  }
-
-  #rest(ms: number): void {
-    this.#restsUntilMs = Date.now() + ms
   }
 }
 
 /**
- * Sends a report. Returns `all` if the node does not support such reports or does not accept them from this key.
- * Returns the reason if the node rejects the content, because a retry would fail too.
+ * Sends a report. Returns the reason if the node rejects the content, because a retry would fail too. Throws for any
+ * other failure, which may come from a proxy.
  */
 function send(api: NodeApi, node: string, path: string, body: Report): Promise<string | undefined> {
   return api.ask(node, { path, body }, async (response) => {
     const { status } = response
-    if (status === 429 || status >= 500) throw await rejection(node, response)
-    if ([401, 403, 404, 405].includes(status)) {
-      // Reading the response frees the connection for the next request.
-      await response.text()
-      return 'all'
-    }
-    if (!response.ok) return `Reports are lost: ${(await rejection(node, response)).message}`
-    const { malformed = 0, errors = [] }: ReceivedResponse = objectIn(await response.text())
+    if ([400, 413, 422].includes(status)) return `Reports are lost: ${(await rejection(node, response)).message}`
+    if (!response.ok) throw await rejection(node, response)
+    const text = await response.text()
+    if (status !== 202 && text[0] !== '{') throw new FlagsClientError('MALFORMED', `${node} is not a node.`)
+    const { malformed = 0, errors = [] }: ReceivedResponse = objectIn(text)
     return malformed > 0 ? `${malformed} events are invalid: ${JSON.stringify(errors[0])}.` : undefined
   })
 }

@@ -26,6 +26,8 @@ export interface ReporterDeps {
   readonly atAnyNode: (send: (node: string) => Promise<void>) => Promise<void>
   /** Receives failures that lose data. */
   readonly onFailure: (failure: FlagsClientError) => void
+  /** Receives the first of consecutive failures after which the client retries. */
+  readonly onDelay: (failure: FlagsClientError) => void
   /** Called after each attempt to send reports. */
   readonly onAttempt: () => void
 }
@@ -56,15 +58,15 @@ export class Reporter {
   constructor(deps: ReporterDeps) {
     this.#deps = deps
     this.usage = deps.usage
-    const { onFailure } = deps
+    const { onFailure, onDelay } = deps
     const onDropped = (count: number) =>
       onFailure(new FlagsClientError('DROPPED', `The client dropped ${count} events.`))
     this.#exposures = deps.usage?.createQueue(onDropped)
     this.#events = this.#exposures ?? new EventQueue(onDropped)
     const onDone = () => void this.#confirmed++
     this.outboxes = [
-      new Outbox('/usage', { next: () => this.#counted(), onDone, onRejected: onFailure }),
-      new Outbox('/track', { next: () => this.#tracked(), onDone, onRejected: onFailure }),
+      new Outbox('/usage', { next: () => this.#counted(), onDone, onDelay, onRejected: onFailure }),
+      new Outbox('/track', { next: () => this.#tracked(), onDone, onDelay, onRejected: onFailure }),
     ]
     // The user may leave the page next, and most visits are shorter than the interval.
     this.#forget = onVisibility(() => {
@@ -135,7 +137,7 @@ export class Reporter {
 
   /** Sends reports in sequence. With an `urgent` API, it tries all nodes without delay. Resolves with the failure. */
   #send(urgent?: NodeApi): Promise<FlagsClientError | undefined> {
-    const { api, everyMs, node, atAnyNode, onFailure } = this.#deps
+    const { api, everyMs, node, atAnyNode } = this.#deps
     const sendTo = async (to: string | undefined) => {
       if (to === undefined) {
         for (const outbox of this.outboxes) outbox.fill(1)
@@ -149,10 +151,7 @@ export class Reporter {
       .then(() => (urgent ? atAnyNode(sendTo) : sendTo(node())))
       .then(
         () => undefined,
-        (failure: FlagsClientError) => {
-          if (failure.code === 'REFUSED') onFailure(failure)
-          return failure
-        },
+        (failure: FlagsClientError) => failure,
       )
     this.#sending = sent
     void sent.then(this.#deps.onAttempt)

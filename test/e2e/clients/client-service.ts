@@ -11,7 +11,14 @@ const gunicorn = '--preload --worker-class uvicorn_worker.UvicornWorker --timeou
 const commands: Record<string, readonly string[]> = {
   python: [join(folder, 'venv/bin/gunicorn'), ...gunicorn.split(' '), '--bind'],
   go: [join(folder, 'go-service')],
-  java: ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', `@${folder}/java-options`, 'service.ClientService'],
+  java: [
+    'java',
+    '-XX:TieredStopAtLevel=1',
+    '-XX:+UseSerialGC',
+    '-Xmx128m',
+    `@${folder}/java-options`,
+    'service.ClientService',
+  ],
   typescript: [...node, 'local'],
   remote: [...node, 'remote'],
   custom: ['sh', '-c', `${process.env.CLIENT_SERVICE} "$0"`],
@@ -48,6 +55,8 @@ export interface ClientService {
   /** Returns the different values that the listeners have seen since `forgetValues`. */
   valuesOf(key: string): string[]
   forgetValues(): void
+  /** Returns everything that the service has printed. */
+  log(): string
   signal(name: NodeJS.Signals): void
   stop(): void
 }
@@ -82,6 +91,7 @@ export async function startService(
   const seen = new Map<string, Map<string, string>>()
   const values = new Map<string, Set<string>>()
   createInterface({ input: child.stdout }).on('line', (line) => {
+    errors += `${line}\n`
     const [pid = '', key = '', value = ''] = line.split(' ')
     seen.getOrInsert(key, new Map()).set(pid, value)
     values.getOrInsert(key, new Set()).add(value)
@@ -101,6 +111,7 @@ export async function startService(
     language,
     clients: language === 'python' ? workers + 1 : 1,
     post,
+    log: () => errors,
     valuesOf: (key) => [...(values.get(key) ?? [])],
     forgetValues: () => values.clear(),
     signal: (name) => process.kill(-(child.pid as number), name),

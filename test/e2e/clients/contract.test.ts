@@ -213,6 +213,59 @@ describe('a client', () => {
     await expect.poll(experiment).toEqual({ subjects: users, outcomes: users })
   })
 
+  test('keeps following and reporting after each kind of failure', async () => {
+    const { balancer, send, client, run, experiment } = await startBalanced()
+    await send('PUT', '/flags/half', half)
+    // Python runs in a forked worker.
+    const group = await ClientGroup.start(client)
+    let outcomes = 0
+    const buy = () =>
+      group.each(async (service) => {
+        const user = { targetingKey: `user-${outcomes++}` }
+        await service.evaluate('half', user)
+        await service.track('buy', user, 1)
+      })
+    async function expectRecovery(fault: string) {
+      await send('PATCH', '/flags/pay', on)
+      await group.expectSoon(flag('pay'), { value: true })
+      expect(await run('off', 'pay', '--wait'), fault).toMatchObject({ code: 0 })
+      await group.expectNow(flag('pay'), { value: false })
+      await buy()
+      await expect.poll(experiment, { message: fault }).toMatchObject({ outcomes })
+    }
+
+    await group.each(route('/fault/listener'))
+    await expectRecovery('listener')
+    await group.expectNow(status, { warning: expect.stringContaining('listener failed') })
+    await group.expectNow(({ log }) => log(), expect.stringMatching(/listener.* failed/))
+
+    // Go and JavaScript have no interrupts, and exit when they run out of memory.
+    const threaded = new ClientGroup(group.services.filter(({ language }) => ['python', 'java'].includes(language)))
+    await threaded.each(route('/fault/interrupt'))
+    await expectRecovery('interrupt')
+    await threaded.each(route('/fault/memory'))
+    await threaded.expectSoon(({ log }) => log(), expect.stringMatching(/\bMemoryError|memory is back/))
+    await expectRecovery('memory')
+
+    for (const [code, page] of [
+      [404, '<html>'],
+      [200, '<html>'],
+      [200, '[]'],
+      [304, ''],
+      [403, ''],
+    ] as const) {
+      const hasError = async (service: ClientService) => /\/\/127/.test((await service.status()).error)
+      balancer.intercepts = ({ url = '' }, response) => url.startsWith('/track') && !!response.writeHead(code).end(page)
+      await buy()
+      await group.expectSoon(hasError, true)
+      let streams = 0
+      balancer.intercepts = ({ url = '' }, response) =>
+        url.startsWith('/stream') && streams++ < group.clients && !!response.writeHead(code).end(page)
+      balancer.closeConnections()
+      await expectRecovery(`${code} ${page}`)
+    }
+  })
+
   test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
     const { mesh, send, client } = await startBalanced()
     const forPlan = (plan: string) =>

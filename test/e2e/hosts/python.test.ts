@@ -34,7 +34,9 @@ async function encrypted(url: string): Promise<string> {
 async function startShop(command: string, { env }: Awaited<ReturnType<typeof startFlags>>) {
   const address = `127.0.0.1:${await freeTcpPort()}`
   const variables = { ...python, ...env, FLAGS_URL: await encrypted(env.FLAGS_URL) }
-  const host = startHost([...command.split(' '), address], makeDirectory(), variables)
+  const folder = makeDirectory()
+  writeFileSync(join(folder, 'patched.py'), 'from gevent import monkey\nmonkey.patch_all()\nfrom wsgi_shop import *')
+  const host = startHost([...command.split(' '), address], folder, variables)
   const served: { readonly worker: string | null; readonly value: string }[] = []
   async function visit(): Promise<string> {
     const response = await fetch(`http://${address}/${crypto.randomUUID()}`, { headers: { connection: 'close' } })
@@ -48,6 +50,7 @@ async function startShop(command: string, { env }: Awaited<ReturnType<typeof sta
 test.each([
   `gunicorn --preload --workers ${workers} --threads 2 wsgi_shop --bind`,
   `gunicorn --preload --workers ${workers} --worker-class gevent wsgi_shop --bind`,
+  `gunicorn --preload --workers ${workers} --worker-class gevent patched --bind`,
   `gunicorn --workers ${workers} --worker-class gevent wsgi_shop --bind`,
   `uwsgi --master --processes ${workers} --module wsgi_shop --http-socket`,
   `uwsgi --processes ${workers} --threads 2 --module wsgi_shop --http-socket`,

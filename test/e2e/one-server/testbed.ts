@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createServer, type IncomingMessage, request } from 'node:http'
+import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { onTestFinished } from 'vitest'
@@ -33,6 +33,8 @@ export async function startService({
     url: '',
     holdsStreams: false,
     refuses: (_request: IncomingMessage): boolean => false,
+    /** Returns true if it has answered instead of a node. */
+    intercepts: (_request: IncomingMessage, _response: ServerResponse): boolean => false,
     choose: (_request: IncomingMessage) => requests++,
     closeConnections: (): void => server.closeAllConnections(),
     /** Ignores further requests on the open connections, as a gateway does after a long pause. */
@@ -46,6 +48,7 @@ export async function startService({
     used.add(socket)
     const body = await buffer(incoming).catch(() => '')
     if (balancer.refuses(incoming)) return void outgoing.writeHead(503).end('{"code":"NOT_READY"}')
+    if (balancer.intercepts(incoming, outgoing)) return
     const headers = { ...incoming.headers, 'x-forwarded-for': '127.0.0.1' }
     const first = balancer.choose(incoming)
     for (const attempt of mesh.nodes.keys()) {

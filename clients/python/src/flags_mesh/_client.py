@@ -191,8 +191,9 @@ class FlagsClient:
         remote_flags = tuple(sorted(key for key, flag in self._store.ruleset.flags.items() if flag.needs_node))
         if session is None:
             return Status(state, root, None, None, None, remote_flags)
-        error = session.follower.error or session.remote.error
-        return Status(state, root, session.nodes.current, error, self._store.warning, remote_flags)
+        error = session.follower.error or session.remote.error or session.reporter.error
+        warning = self._store.warning or self._store.listener_failure
+        return Status(state, root, session.nodes.current, error, warning, remote_flags)
 
     def refresh(self) -> None:
         """Asks a node for changes. Only a `serverless` client needs this. Reports a failure in `status` and the log."""
@@ -207,7 +208,7 @@ class FlagsClient:
             except NodeError as error:
                 if not session.settings.serverless:
                     raise
-                session.follower.report(error)
+                session.reporter.fail(error)
 
     def close(self) -> None:
         """Sends the last reports and disconnects. Later evaluations use the last flags. Also runs at a normal exit."""

@@ -49,19 +49,20 @@ class Follower:
         self._stopped.set()
         self.settled.set()
 
-    def run(self) -> None:
-        while not self._stopped.is_set() and not self._transport.is_abandoned:
-            node = self._nodes.current
-            try:
-                # A proxy can hold streams back.
-                if not self._store.has_contact or self._rounds > 0:
-                    self._poll(node)
-                self._follow(node)
-            except Exception as error:
-                self._save()
-                if not self._stopped.is_set():
-                    self._fail_over(node, error if isinstance(error, NodeError) else NodeError(f"{node}: {error!r}"))
-        self._save()
+    def step(self) -> float:
+        """Follows one node for as long as possible. Returns the seconds until the next attempt."""
+        node = self._nodes.current
+        try:
+            # A proxy can hold streams back.
+            if not self._store.has_contact or self._rounds > 0:
+                self._poll(node)
+            self._follow(node)
+        except Exception as error:
+            if not self._stopped.is_set() and not self._transport.is_abandoned:
+                return self._fail_over(node, _node_error(node, error))
+        finally:
+            self._save()
+        return 0
 
     def refresh(self) -> None:
         """Asks the nodes once. Receipts do not wait for this request."""
@@ -69,12 +70,15 @@ class Follower:
             state = self._nodes.at_any(lambda node: self._poll(node, ";transient=true"))
             if state["state"] != "ready":
                 self._nodes.leave(self._nodes.current)
-        except NodeError as error:
-            self.fresh_until = -math.inf
-            self.report(error)
-            self._store.on_contact()
+        except Exception as error:
+            self.fail(_node_error(self._nodes.current, error))
 
-    def report(self, error: NodeError) -> None:
+    def fail(self, error: NodeError) -> None:
+        self.fresh_until = -math.inf
+        self._report(error)
+        self._store.on_contact()
+
+    def _report(self, error: NodeError) -> None:
         if self.error is None or self.error.status != error.status:
             log.warning("cannot follow the changes of flags: %s", error)
         self.error = error
@@ -86,20 +90,20 @@ class Follower:
     def _patience(self, factor: float = 1) -> float:
         return min(factor * _PATIENCE * 2.0**self._rounds, _PATIENCE_MAX)
 
-    def _fail_over(self, node: str, error: NodeError) -> None:
+    def _fail_over(self, node: str, error: NodeError) -> float:
         is_refused = error.status in (401, 403)
         self._failures += 1
         self.fresh_until = min(self.fresh_until, time.monotonic() + _STALE_AFTER)
         # The end of one stream is normal.
         if is_refused or self._rounds > 0 or not self._store.has_contact:
-            self.report(error)
+            self._report(error)
         if is_refused or (self._store.root is not None and self._failures >= len(self._nodes.failed_at)):
             self.settled.set()
         self._nodes.leave(node, self._failures)
         self._store.on_contact()
-        delay = _DELAY_MAX if is_refused else min(0.15 * 2**self._rounds, _DELAY_MAX)
+        delay = _DELAY_MAX if is_refused else min(0.15 * 2.0**self._rounds, _DELAY_MAX)
         requested = min(error.retry_after, 60) if self._rounds > 0 else 0
-        self._stopped.wait(requested + delay * random.uniform(0.2, 1))
+        return requested + delay * random.uniform(0.2, 1)
 
     def _poll(self, node: str, parameters: str = "") -> dict[str, Any]:
         """Returns the state according to the node."""
@@ -183,3 +187,7 @@ class Follower:
             if self._settings.cache and self._saved is not self._store.ruleset:
                 self._saved, self._save_at = self._store.ruleset, time.monotonic() + 1
                 self._store.save(self._settings.cache, self._settings.scope)
+
+
+def _node_error(node: str, error: Exception) -> NodeError:
+    return error if isinstance(error, NodeError) else NodeError(f"{node}: {error!r}")

@@ -17,6 +17,16 @@ def forks_without_hooks() -> bool:
     return uwsgi.worker_id() == 0 and uwsgi.masterpid() in (0, os.getpid())
 
 
+def detach_event_loop() -> bool:
+    """Call it first after a fork. Returns true if threads are gevent's greenlets, which survive the fork."""
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is None or not monkey.is_module_patched("threading"):
+        return False
+    # gevent does this only after Python's fork hooks. Until then, the child would consume its parent's socket events.
+    import_module("gevent").reinit()
+    return True
+
+
 def after_patches(start: Callable[[], object]) -> None:
     """Calls `start` now, or when gevent has patched the process. Earlier threads and locks would fail afterwards."""
     monkey = sys.modules.get("gevent.monkey")

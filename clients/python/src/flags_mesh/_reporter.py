@@ -40,6 +40,7 @@ class Reporter:
         self._unconfirmed: Request | None = None
         self._sending = threading.Lock()
         self._due, self._stopped = threading.Event(), threading.Event()
+        self.error: NodeError | None = None
 
     def expose(self, flag: str, variation: str | None, subject: object, context: Context) -> None:
         name = (flag, variation, subject)
@@ -65,20 +66,24 @@ class Reporter:
         if len(self._events) >= _EVENTS_PER_REPORT and not self._due.is_set():
             self._due.set()
 
-    def run(self) -> None:
-        while not self._stopped.is_set():
-            self._due.wait(self._interval * random.uniform(0.5, 1))
-            self._due.clear()
-            # The threads of gevent survive a fork.
-            if self._stopped.is_set() or self._transport.is_abandoned:
-                return
-            try:
+    def step(self) -> float:
+        """Waits for a full report or for the interval, and sends everything. Returns the seconds until a retry."""
+        self._due.wait(self._interval * random.uniform(0.5, 1))
+        self._due.clear()
+        try:
+            if not self._stopped.is_set() and not self._transport.is_abandoned:
                 self.flush()
-            except NodeError as error:
-                log.debug("cannot send reports: %s", error)
-                self._stopped.wait(min(error.retry_after, 60) or _RETRY_SECONDS)
-                if error.status not in (401, 403, 404):
-                    self._due.set()
+        except NodeError as error:
+            self.fail(error)
+            if error.status not in (401, 403):
+                self._due.set()
+            return min(error.retry_after, 60) or _RETRY_SECONDS
+        return 0
+
+    def fail(self, error: NodeError) -> None:
+        earlier, self.error = self.error, error
+        if earlier is None:
+            log.warning("cannot send reports: %s", error)
 
     def stop(self) -> None:
         self._stopped.set()
@@ -100,7 +105,7 @@ class Reporter:
             while remaining > 0 and (events := self._take_events()):
                 remaining -= len(events)
                 self._send("/track", f'{{"batch":"{self._name}-{self._sequence}","events":[{",".join(events)}]}}')
-            self._is_overflowing = False
+            self._is_overflowing, self.error = False, None
 
     def _take_events(self) -> list[str]:
         events: list[str] = []
@@ -121,7 +126,7 @@ class Reporter:
             return
         try:
             _, response = self._nodes.at_any(lambda node: self._transport.send(node, report))
-            if isinstance(response, dict) and response.get("malformed"):
+            if response.get("malformed"):
                 log.warning("the node rejected invalid events: %s", response.get("errors"))
         except NodeError as error:
             if error.status not in (400, 413, 422):

@@ -1,5 +1,8 @@
 import os
 import threading
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Final
 
 from ._follower import Follower
 from ._hosts import forks_without_hooks
@@ -10,6 +13,8 @@ from ._settings import Settings
 from ._store import Store, log
 from ._transport import NodeError, Transport
 
+_RESTART_SECONDS: Final = 1
+
 
 class Session:
     """The threads, locks and sockets of a client. They belong to one process, and a forked one creates its own."""
@@ -17,6 +22,7 @@ class Session:
     def __init__(self, settings: Settings, store: Store, earlier: "Session | None" = None) -> None:
         self.pid = os.getpid()
         self.settings = settings
+        self._closed = threading.Event()
         self.transport = Transport(settings)
         self.nodes: Nodes = earlier.nodes if earlier else Nodes(settings)
         self.follower: Follower = Follower(settings, store, self.transport, self.nodes)
@@ -24,7 +30,7 @@ class Session:
             self.follower.fresh_until = earlier.follower.fresh_until
         self.reporter = Reporter(self.transport, store.tallies, self.nodes, settings.report_interval)
         self.remote = RemoteEvaluator(self.transport, lambda: self.nodes.current, settings.remote_timeout)
-        self._following = threading.Thread(target=self.follower.run, name="flags-mesh follower", daemon=True)
+        self._following = self._supervised("follower", self.follower.step, self.follower.fail)
         self._started = threading.Lock()
 
     def start(self) -> bool:
@@ -34,14 +40,36 @@ class Session:
         if self._started.acquire(blocking=False):
             self.follower.settled.clear()
             self._following.start()
-            threading.Thread(target=self.reporter.run, name="flags-mesh reporter", daemon=True).start()
+            self._supervised("reporter", self.reporter.step, self.reporter.fail).start()
         return True
+
+    def _supervised(self, name: str, step: Callable[[], float], fail: Callable[[NodeError], None]) -> threading.Thread:
+        """Returns a thread that repeats a step until `close`, whatever it raises. A step returns its next delay."""
+
+        def repeat() -> None:
+            failure: BaseException | None = None
+            while not self._closed.is_set():
+                try:
+                    if self.transport.is_abandoned:
+                        # gevent's threads survive a fork, but `threading` forgets them and raises if they exit.
+                        threading.Event().wait()
+                    if failure:
+                        with suppress(Exception):
+                            fail(NodeError(f"The {name} failed: {failure!r}"))
+                    self._closed.wait(_RESTART_SECONDS if failure else step())
+                    failure = None
+                except BaseException as error:
+                    # Without memory, even logging raises, so all handling happens inside the try block.
+                    failure = error
+
+        return threading.Thread(target=repeat, name=f"flags-mesh {name}", daemon=True)
 
     @property
     def is_in_listener(self) -> bool:
         return self._following is threading.current_thread()
 
     def close(self) -> None:
+        self._closed.set()
         self.reporter.stop()
         try:
             self.reporter.flush()
@@ -50,5 +78,5 @@ class Session:
         self.follower.stop()
         self.transport.close()
         if self._following.is_alive() and not self.is_in_listener:
-            # The follower writes the cache before it ends.
+            # The follower writes the cache when its stream ends.
             self._following.join(timeout=2)

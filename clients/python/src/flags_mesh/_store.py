@@ -1,6 +1,7 @@
 import json
 import logging
 import os
+import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Final
@@ -25,6 +26,7 @@ class Store:
         self.root: str | None = None
         self.position = _NO_POSITION
         self.warning: str | None = None
+        self.listener_failure: str | None = None
         self.has_contact = False
         """False while the flags are only those of the cache."""
         self.listeners: list[Callable[[list[str]], object]] = []
@@ -40,16 +42,25 @@ class Store:
         self.ruleset = Ruleset(self._definitions_after(document), self.tallies, self.ruleset)
         self._scope = [document.get("namespace"), document.get("environment")]
         self.root, self.position = document["root"], document.get("position", _NO_POSITION)
-        for listener in list(self.listeners) if self.ruleset.changed_flags else ():
-            try:
-                listener(list(self.ruleset.changed_flags))
-            except Exception:
-                log.exception("a listener for changes of flags failed")
+        if changed := self.ruleset.changed_flags:
+            self.listener_failure = None
+            for listener in list(self.listeners):
+                self._call(listener, list(changed))
 
     def on_contact(self) -> None:
         """Call it after each success and failure of a node, which can change the status."""
         for listener in list(self.contact_listeners):
-            listener()
+            self._call(listener)
+
+    def _call(self, listener: Callable[..., object], *arguments: object) -> None:
+        try:
+            listener(*arguments)
+        except BaseException as error:
+            # During `refresh`, Ctrl-C and `sys.exit` are meant for the caller.
+            if not isinstance(error, Exception) and threading.current_thread() is threading.main_thread():
+                raise
+            self.listener_failure = f"A listener failed: {error!r}"
+            log.exception("a listener for changes of flags failed")
 
     def _definitions_after(self, document: dict[str, Any]) -> Definitions:
         held, removed, ahead = self.ruleset.definitions, document.get("removed"), document.get("ahead")

@@ -16,6 +16,7 @@ from typing import Any, Final, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlencode, urlsplit
 from urllib.request import getproxies_environment, proxy_bypass
 
+from ._hosts import detach_event_loop
 from ._settings import VERSION, Settings
 
 _CHUNK_BYTES: Final = 65_536
@@ -117,7 +118,7 @@ class Transport:
         self._sockets: set[socket.socket] = set()
 
     def send(self, node: str, request: Request) -> tuple[HTTPMessage, Any]:
-        """Returns the headers and the JSON of the response, or None if it has no body. Raises NodeError."""
+        """Returns the headers and the JSON of the response, or None for the status 304. Raises NodeError."""
         with self._failures_of(node):
             while connection := self._take_idle(node):
                 # The node may have closed it. Requests of the client are safe to repeat.
@@ -147,8 +148,14 @@ class Transport:
     def abandon(self) -> None:
         """Closes the copies of the connections in a forked process. The parent continues to use them."""
         self.is_abandoned = True
+        has_greenlets = detach_event_loop()
         while self._sockets:
-            if (descriptor := self._sockets.pop().detach()) >= 0:
+            descriptor = self._sockets.pop().detach()
+            if descriptor >= 0 and has_greenlets:
+                # A greenlet still watches this number, so a new connection must not get it.
+                with socket.socket() as unconnected:
+                    os.dup2(unconnected.fileno(), descriptor, inheritable=False)
+            elif descriptor >= 0:
                 os.close(descriptor)
 
     def _take_idle(self, node: str) -> HTTPConnection | None:
@@ -192,6 +199,9 @@ class Transport:
             # The proxy of a company often cannot reach its internal servers, so it comes second.
             self._proxies[node] = _proxy_for(url)
             raise
+        if self.is_abandoned:
+            connection.close()
+            raise NodeError("The connection belongs to the parent process.")
         self._sockets.add(connection.sock)
         return connection
 
@@ -202,7 +212,11 @@ class Transport:
             with self._begin(node, connection, request) as response:
                 body = _body_of(response)
             is_reusable = not response.will_close and len(self._idle) < _IDLE_CONNECTIONS_MAX
-            return response.headers, loads(body) if body else None
+            if response.status == 304:
+                return response.headers, None
+            if not isinstance(content := loads(body), dict):
+                raise ValueError("the response is not a JSON object")
+            return response.headers, content
         finally:
             if is_reusable:
                 self._idle.append((node, connection, time.time()))
@@ -218,7 +232,7 @@ class Transport:
         body = request.body.encode() if request.body else None
         connection.request("POST" if body else "GET", target, body, headers)
         response = connection.getresponse()
-        if response.status < 300 or response.status == 304:
+        if response.status < 300 or (response.status == 304 and not body):
             return response
         detail, retry_after = "", response.headers.get("retry-after", "")
         with response, suppress(ValueError, KeyError, TypeError):

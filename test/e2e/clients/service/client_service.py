@@ -1,7 +1,10 @@
 """The service of the contract, with FastAPI. See ../README.md."""
 
+import ctypes
 import json
 import os
+import sys
+import threading
 from copy import deepcopy
 from typing import Any
 
@@ -65,6 +68,19 @@ async def call(body: dict[str, Any]) -> Any:
         return await evaluate(body)
     finally:
         flags.flush()
+
+
+@app.post("/fault/listener")
+def add_failing_listener() -> None:
+    flags.on_change(lambda _: sys.exit("The database is down."))
+
+
+@app.post("/fault/{kind}")
+def raise_in_threads(kind: str) -> None:
+    error = ctypes.py_object({"interrupt": KeyboardInterrupt, "memory": MemoryError}[kind])
+    for thread in threading.enumerate():
+        if thread.name.startswith("flags-mesh"):
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread.ident or 0), error)
 
 
 @app.post("/provider/start")

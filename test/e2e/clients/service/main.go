@@ -8,6 +8,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"runtime"
 	"strings"
 	"time"
 
@@ -68,6 +69,11 @@ func main() {
 		return evaluate(ctx, b)
 	})
 	providerRoutes(flags)
+	route("/fault/listener", func(context.Context, body) any {
+		flags.OnChange(func([]string) { panic("the database is down") })
+		flags.OnChange(func([]string) { runtime.Goexit() })
+		return nil
+	})
 	route("/track", func(_ context.Context, b body) any {
 		flags.TrackValue(b.Event, b.Context, b.Value)
 		return nil

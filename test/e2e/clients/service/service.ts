@@ -61,6 +61,10 @@ const routes: Record<string, (body: Body) => unknown> = {
     await flags.flush()
     return response
   },
+  '/fault/listener'() {
+    flags.on('change', () => JSON.parse(''))
+    flags.on('change', () => Promise.reject(new Error('The database is down.')))
+  },
   '/provider/start': () =>
     startProvider().then(
       () => ({ started: true }),

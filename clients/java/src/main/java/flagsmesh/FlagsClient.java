@@ -206,7 +206,7 @@ public final class FlagsClient implements AutoCloseable {
                 held.root(),
                 session.nodes.current,
                 session.error(),
-                session.follower.warning,
+                session.follower.warning == null ? store.listeners.failure : session.follower.warning,
                 remoteFlags);
     }
 

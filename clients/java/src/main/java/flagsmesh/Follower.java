@@ -44,6 +44,7 @@ final class Follower {
     private final Nodes nodes;
     private final String accepted;
     private volatile long freshUntilMs;
+    private Transport.Response lastStream;
     private boolean hasContact;
     private int failures;
     private long saveAtMs;
@@ -82,10 +83,14 @@ final class Follower {
         try {
             if (!nodes.atAny(this::poll).isReady) nodes.leave(nodes.current, 1);
         } catch (NodeException cause) {
-            freshUntilMs = 0;
-            report(cause);
-            contactListeners.call(state());
+            fail(cause);
         }
+    }
+
+    void fail(NodeException cause) {
+        freshUntilMs = 0;
+        report(cause);
+        contactListeners.call(state());
     }
 
     private void report(NodeException cause) {
@@ -139,7 +144,10 @@ final class Follower {
 
     /** Returns if the client has found a better node. Throws at the end of the stream. */
     private void follow(String node, long timeoutMs) throws IOException {
+        // Closing fails on a full heap, and receipts would wait forever for a stream that nobody reads.
+        if (lastStream != null) lastStream.close();
         try (var stream = transport.open(node, request("/stream", "text/event-stream", timeoutMs))) {
+            lastStream = stream;
             nodes.learn(node, stream.headers());
             long heartbeatMs =
                     stream.headers().firstValueAsLong("flags-heartbeat").orElse(0);

@@ -7,6 +7,8 @@ import java.util.function.Consumer;
 /** Listeners of the application. The failure of one affects neither the others nor the client. */
 final class Listeners<T> {
     private final List<Consumer<T>> all = new CopyOnWriteArrayList<>();
+    /** Describes a failure during the last call, or is null. */
+    volatile String failure;
 
     Runnable add(Consumer<T> listener) {
         all.add(listener);
@@ -14,10 +16,12 @@ final class Listeners<T> {
     }
 
     void call(T news) {
+        failure = null;
         for (Consumer<T> listener : all) {
             try {
                 listener.accept(news);
-            } catch (RuntimeException | AssertionError | LinkageError error) {
+            } catch (Throwable error) {
+                failure = "A listener failed: " + error;
                 Log.warn("a listener failed", error);
             }
         }

@@ -7,6 +7,10 @@ final class Log {
     private Log() {}
 
     static void warn(String message, Object cause) {
-        LOGGER.log(System.Logger.Level.WARNING, message + ": " + cause);
+        try {
+            LOGGER.log(System.Logger.Level.WARNING, message + ": " + cause);
+        } catch (RuntimeException ignored) {
+            // The application's log handler is broken. The status still shows the failure.
+        }
     }
 }

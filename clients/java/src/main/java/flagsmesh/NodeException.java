@@ -15,7 +15,7 @@ public final class NodeException extends IOException {
         this.retryAfterMs = retryAfterMs;
     }
 
-    static NodeException of(String node, Exception cause) {
+    static NodeException of(String node, Throwable cause) {
         if (cause instanceof NodeException known) return known;
         var error = new NodeException("Cannot use " + node + ": " + cause, 0, 0);
         error.initCause(cause);

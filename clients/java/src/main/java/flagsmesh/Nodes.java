@@ -59,7 +59,9 @@ final class Nodes {
             try {
                 return call.at(node);
             } catch (NodeException error) {
-                if (attempt == ROUND_MIN || error.status() / 100 == 4) throw error;
+                if (attempt == ROUND_MIN
+                        || error.status() / 100 == 4
+                        || Thread.currentThread().isInterrupted()) throw error;
                 leave(node, attempt);
             }
         }

@@ -93,9 +93,14 @@ final class Reporter {
             sendUnconfirmed();
             error = null;
         } catch (NodeException cause) {
-            error = cause;
+            fail(cause);
         }
         return error;
+    }
+
+    void fail(NodeException cause) {
+        if (error == null) Log.warn("cannot send reports", cause.getMessage());
+        error = cause;
     }
 
     /** Chosen with the first report, because functions can start from one snapshot of the memory. */

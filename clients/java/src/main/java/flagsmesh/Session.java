@@ -2,10 +2,13 @@ package flagsmesh;
 
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The connections and threads of a client. */
 final class Session {
+    private static final long RESTART_MS = 1_000;
+
     private interface Step {
         void run() throws InterruptedException;
     }
@@ -29,8 +32,8 @@ final class Session {
     void start(long timeoutMs) {
         refresh();
         if (settings.serverless()) return;
-        repeat(() -> follower.step(threads.executor::isShutdown));
-        repeat(() -> reporter.step(settings.reportIntervalMs()));
+        supervise(() -> follower.step(threads.executor::isShutdown), follower::fail);
+        supervise(() -> reporter.step(settings.reportIntervalMs()), reporter::fail);
         try {
             if (!follower.settled.await(timeoutMs, TimeUnit.MILLISECONDS) && timeoutMs > 0) {
                 Log.warn("no node has sent the flags yet", settings.urls());
@@ -61,15 +64,30 @@ final class Session {
         if (wasInterrupted) Thread.currentThread().interrupt();
     }
 
-    private void repeat(Step step) {
+    /** Repeats a step until the client closes, whatever it throws. */
+    private void supervise(Step step, Consumer<NodeException> onFailure) {
         threads.executor.execute(() -> {
+            Throwable failure = null;
             while (!threads.executor.isShutdown()) {
                 try {
-                    step.run();
-                } catch (InterruptedException ignored) {
-                    // Only `close` ends the loop. A listener can also interrupt this thread.
+                    Throwable last = failure;
+                    failure = null;
+                    if (last == null) step.run();
+                    else recover(last, onFailure);
+                } catch (Throwable error) {
+                    // On a full heap, even logging throws, so all handling happens inside the try block.
+                    failure = error;
                 }
             }
         });
+    }
+
+    private void recover(Throwable failure, Consumer<NodeException> onFailure) throws InterruptedException {
+        if (failure instanceof InterruptedException) return;
+        try {
+            onFailure.accept(NodeException.of(nodes.current, failure));
+        } finally {
+            Thread.sleep(RESTART_MS);
+        }
     }
 }

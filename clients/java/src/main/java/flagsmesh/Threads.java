@@ -4,9 +4,9 @@ import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -14,6 +14,13 @@ import java.util.concurrent.Executors;
 final class Threads {
     private static final long END_MS = 2_000;
     private static final long START_NANOS = System.nanoTime();
+
+    /** An HttpClient is useless once its thread has died, as it does after an interrupt or on a full heap. */
+    record Http(HttpClient client, List<Thread> selectors) {
+        boolean isAlive() {
+            return selectors.stream().allMatch(Thread::isAlive);
+        }
+    }
 
     @SuppressWarnings("PMD.AvoidThreadGroup") // See `build`.
     private final ThreadGroup group = new ThreadGroup("flags-mesh");
@@ -31,14 +38,26 @@ final class Threads {
         return (System.nanoTime() - START_NANOS) / 1_000_000 + 1;
     }
 
-    /** Java 17 cannot close an HttpClient. Its thread joins the group of its creator, and ends at an interrupt. */
-    HttpClient build(HttpClient.Builder builder) {
-        HttpClient client = CompletableFuture.supplyAsync(builder.executor(executor)::build, executor)
-                .join();
-        // Later members of the group can be threads that listeners of the application have started.
+    /**
+     * Call it on the executor. Java 17 cannot close an HttpClient, but its thread joins the group of its creator, and
+     * exits when interrupted.
+     */
+    Http build(HttpClient.Builder builder) {
+        List<Thread> earlier = selectors();
+        HttpClient client = builder.executor(executor).build();
+        var started =
+                selectors().stream().filter(thread -> !earlier.contains(thread)).toList();
+        own.addAll(started);
+        if (executor.isShutdown()) started.forEach(Thread::interrupt);
+        return new Http(client, started);
+    }
+
+    /** The group also contains the threads that the application's listeners have started. */
+    private List<Thread> selectors() {
         var members = new Thread[2 * group.activeCount()];
-        own.addAll(Arrays.asList(members).subList(0, group.enumerate(members)));
-        return client;
+        return Arrays.stream(members, 0, group.enumerate(members))
+                .filter(thread -> thread.getName().endsWith("SelectorManager"))
+                .toList();
     }
 
     void end() {

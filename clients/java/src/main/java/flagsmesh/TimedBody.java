@@ -2,6 +2,7 @@ package flagsmesh;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -10,12 +11,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** The body of a response. Reading fails after a time without data, for which HttpClient has no option. */
-final class TimedBody extends InputStream implements Flow.Subscriber<List<ByteBuffer>> {
+final class TimedBody extends InputStream implements HttpResponse.BodySubscriber<TimedBody> {
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
     /** An empty item stands for the end. */
     private final BlockingQueue<Optional<List<ByteBuffer>>> arrived = new LinkedBlockingQueue<>();
@@ -27,6 +29,11 @@ final class TimedBody extends InputStream implements Flow.Subscriber<List<ByteBu
 
     TimedBody(long timeoutMs) {
         this.timeoutMs = timeoutMs;
+    }
+
+    @Override
+    public CompletionStage<TimedBody> getBody() {
+        return CompletableFuture.completedFuture(this);
     }
 
     @Override

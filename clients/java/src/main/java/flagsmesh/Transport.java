@@ -7,16 +7,25 @@ import flagsmesh.internal.engine.Values;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.zip.GZIPInputStream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
 
 /** Sends requests to nodes. It follows no redirects, which could send the key to another host. */
 final class Transport {
@@ -54,17 +63,23 @@ final class Transport {
     }
 
     private final Settings settings;
-    private final HttpClient client;
+    private final Threads threads;
+    private final ProxySelector proxies =
+            Objects.requireNonNullElse(ProxySelector.getDefault(), HttpClient.Builder.NO_PROXY);
+    private final Addresses addresses = new Addresses(proxies);
+    /** By the host name that TLS verifies, which is empty if the URL contains it. */
+    private final Map<String, Threads.Http> clients = new HashMap<>();
+
     private final String instance;
 
     Transport(Settings settings, Threads threads) {
         this.settings = settings;
-        // With HTTP/2, a new stream would reuse the connection to a node that hangs.
-        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        client = threads.build(settings.sslContext() == null ? builder : builder.sslContext(settings.sslContext()));
+        this.threads = threads;
         String name = URLEncoder.encode(settings.instance(), StandardCharsets.UTF_8);
         instance = name.substring(0, Math.min(name.length(), INSTANCE_CHARACTERS_MAX)) + ":"
                 + ProcessHandle.current().pid();
+        // Loading the trust store is slow, and must not count toward the first request's timeout.
+        CompletableFuture.runAsync(() -> client(""), threads.executor).join();
     }
 
     static InterruptedIOException interrupted() {
@@ -80,21 +95,64 @@ final class Transport {
         }
     }
 
+    /** Enforces the timeout itself: HttpClient's timer dies with its thread, and cuts streams off since Java 26. */
     Response open(String node, Request request) throws IOException {
+        var body = new TimedBody(request.timeoutMs);
+        var pending = threads.executor.submit(() -> exchange(node, request, body));
+        Response response = null;
         try {
-            var received = client.send(prepare(node, request), HttpResponse.BodyHandlers.ofPublisher());
-            var response = new Response(received.statusCode(), received.headers(), new TimedBody(request.timeoutMs));
-            received.body().subscribe(response.body);
-            if (response.status >= 300 && response.status != 304) throw rejection(node, response);
+            response = pending.get(request.timeoutMs, TimeUnit.MILLISECONDS);
             return response;
+        } catch (ExecutionException failure) {
+            throw NodeException.of(node, failure.getCause());
+        } catch (TimeoutException timeout) {
+            throw new HttpTimeoutException("the node does not respond in time");
         } catch (InterruptedException interrupt) {
             throw interrupted();
+        } finally {
+            if (response == null) {
+                pending.cancel(true);
+                body.close();
+            }
         }
     }
 
-    private HttpRequest prepare(String node, Request request) {
-        var builder = HttpRequest.newBuilder(URI.create(node + request.path + "?" + settings.query()))
-                .timeout(Duration.ofMillis(request.timeoutMs))
+    private Response exchange(String node, Request request, TimedBody body) throws IOException, InterruptedException {
+        URI named = URI.create(node + request.path + "?" + settings.query());
+        URI target = addresses.resolve(named);
+        try {
+            String serverName = target.equals(named) ? "" : named.getHost().replaceFirst("\\.$", "");
+            var received = client(serverName).send(prepare(target, request), head -> body);
+            var response = new Response(received.statusCode(), received.headers(), body);
+            if (response.status < 300 || response.status == 304 && request.body == null) return response;
+            throw rejection(node, response);
+        } catch (IOException | InterruptedException failure) {
+            boolean isReachable = failure instanceof NodeException && target.equals(named);
+            if (!isReachable && !threads.executor.isShutdown()) addresses.probe(named);
+            throw failure;
+        }
+    }
+
+    private synchronized HttpClient client(String serverName) {
+        Threads.Http http = clients.get(serverName);
+        if (http != null && http.isAlive()) return http.client();
+        if (http != null) Log.warn("replacing the HTTP client, because its thread died", http.selectors());
+        // With HTTP/2, a new stream would reuse the connection to a node that hangs.
+        var builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(proxies);
+        if (settings.sslContext() != null) builder.sslContext(settings.sslContext());
+        if (!serverName.isEmpty()) {
+            var parameters = new SSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(serverName)));
+            builder.sslParameters(parameters);
+        }
+        http = threads.build(builder);
+        clients.put(serverName, http);
+        return http.client();
+    }
+
+    private HttpRequest prepare(URI target, Request request) {
+        var builder = HttpRequest.newBuilder(target)
                 .header("user-agent", "flags-mesh-java/" + Settings.VERSION)
                 .header("flags-instance", instance)
                 .header("content-type", "application/json")

@@ -12,14 +12,17 @@ import flagsmesh.Status;
 import flagsmesh.openfeature.FlagsMeshProvider;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -39,10 +42,12 @@ public class ClientService {
     }
 
     private final FlagsClient flags;
+    private final ConfigurableApplicationContext spring;
     private final OpenFeatureAPI api = OpenFeatureAPI.getInstance();
     private final List<String> changed = new CopyOnWriteArrayList<>();
 
-    ClientService(FlagsClient flags) {
+    ClientService(FlagsClient flags, ConfigurableApplicationContext spring) {
+        this.spring = spring;
         this.flags = flags;
         flags.onChange(
                 keys -> keys.stream().filter(key -> key.endsWith("-export")).forEach(this::print));
@@ -113,6 +118,49 @@ public class ClientService {
             return evaluate(body);
         } finally {
             flags.flush();
+        }
+    }
+
+    @PostMapping("/fault/listener")
+    void addFailingListener() {
+        flags.onChange(keys -> throwUnchecked(new SQLException("The database is down.")));
+    }
+
+    /** Throws a checked exception without declaring it, as Kotlin does. */
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwUnchecked(Throwable error) throws T {
+        throw (T) error;
+    }
+
+    @PostMapping("/fault/interrupt")
+    void interruptThreads() {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().matches("flags-mesh|HttpClient.*")) thread.interrupt();
+        }
+    }
+
+    /** Stops Tomcat meanwhile, because its own threads do not survive a full heap. */
+    @PostMapping("/fault/memory")
+    void runOutOfMemory() {
+        CompletableFuture.runAsync(() -> {
+            spring.stop();
+            fillHeap();
+            spring.start();
+            System.out.println("memory is back");
+        });
+    }
+
+    /** Keeps the heap full for several heartbeats and reports. */
+    private static void fillHeap() {
+        Object[] chain = null;
+        int size = 1 << 16;
+        long endNanos = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+        while (size > 0 || System.nanoTime() < endNanos) {
+            try {
+                chain = new Object[] {chain, new byte[size]};
+            } catch (OutOfMemoryError full) {
+                size /= 64;
+            }
         }
     }
 
