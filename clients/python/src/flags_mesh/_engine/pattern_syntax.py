@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from importlib import import_module
 from typing import Final, NamedTuple, TypeAlias
 from unicodedata import category
 
@@ -51,7 +52,7 @@ _ASSERTIONS: Final = {
 
 
 def parse(source: str, ignores_case: bool) -> Expression:
-    """Raises ValueError for the scripts of Unicode, such as `\\p{Greek}`, and for octal escapes."""
+    """Raises ValueError for syntax that only a node reads."""
     return _Parser(source, {"i"} if ignores_case else set()).choice()
 
 
@@ -123,11 +124,17 @@ class _Parser:
         if general := self._take(r"\\([pP])(?:([LMNPSZ])|\{([LMNPSZ][a-z]?)\})"):
             name = general[2] or general[3]
             return self._in_any_case(lambda character: category(character).startswith(name), general[1] == "P")
+        if script := self._take(r"\\([pP])\{(\^?)(\w\w+|[LMNPSZ])\}"):
+            # `unicodedata` has no scripts. Few flags need them, so the package loads on demand.
+            holds = import_module("regex").compile(rf"\p{{{script[3]}}}").match
+            return self._in_any_case(holds, (script[1] == "P") != bool(script[2]))
         return None
 
     def _literal(self) -> str:
         if number := self._take(r"\\x(?:\{(\w+)\}|(\w\w))"):
             return chr(int(number[1] or number[2], 16))
+        if octal := self._take(r"\\([0-7]{1,3})"):
+            return chr(int(octal[1], 8))
         if control := self._take(r"\\([afnrtv])"):
             return _CONTROLS[control[1]]
         if plain := self._take(r"\\[\W_]|[^\\]"):
