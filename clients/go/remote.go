@@ -15,6 +15,8 @@ const (
 	remoteFreshFor = 5 * time.Second
 	// remotePause is the time without requests to a node that has failed, so that few evaluations wait for the timeout.
 	remotePause = 2 * time.Second
+	// remoteFailuresMax is the number of consecutive failures before a pause. One slow response says nothing about the next.
+	remoteFailuresMax = 3
 	// remoteRetries limits the retries after 503. A load balancer usually passes each to another node.
 	remoteRetries = 3
 )
@@ -35,6 +37,7 @@ type remoteEvaluator struct {
 	mutex       sync.Mutex
 	results     map[string]remoteResult
 	err         error
+	failures    int
 	pausedNode  string
 	pausedUntil time.Time
 }
@@ -50,6 +53,7 @@ func (r *remoteEvaluator) evaluate(ctx context.Context, flag *engine.Flag, c Con
 	node, now := r.node(), time.Now()
 	r.mutex.Lock()
 	last, isKnown := r.results[string(body)]
+	earlierFailures := r.failures
 	isPaused := node == r.pausedNode && now.Before(r.pausedUntil)
 	r.mutex.Unlock()
 	if isFresh := last.flag == flag && now.Before(last.freshUntil); !isFresh && !isPaused {
@@ -66,7 +70,7 @@ func (r *remoteEvaluator) evaluate(ctx context.Context, flag *engine.Flag, c Con
 		case isRefusedContent(err):
 			return engine.Failure("INVALID_CONTEXT", err.Error())
 		case ctx.Err() == nil:
-			r.noteFailure(node, err)
+			r.noteFailure(node, err, earlierFailures)
 		}
 	}
 	if !isKnown {
@@ -87,16 +91,22 @@ func (r *remoteEvaluator) remember(question string, result remoteResult) {
 		}
 		delete(r.results, other)
 	}
-	r.results[question], r.err = result, nil
+	r.results[question], r.err, r.failures = result, nil, 0
 }
 
-func (r *remoteEvaluator) noteFailure(node string, err error) {
+func (r *remoteEvaluator) noteFailure(node string, err error, earlierFailures int) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if r.err == nil {
 		r.transport.options.Logger.Warn("cannot evaluate a flag at a node", "error", err)
 	}
-	r.err, r.pausedNode, r.pausedUntil = err, node, time.Now().Add(remotePause)
+	// Concurrent requests fail together, and count as one failure.
+	if r.err = err; r.failures == earlierFailures {
+		r.failures++
+	}
+	if r.failures >= remoteFailuresMax {
+		r.pausedNode, r.pausedUntil = node, time.Now().Add(remotePause)
+	}
 }
 
 func (r *remoteEvaluator) lastError() error {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 )
@@ -106,6 +107,10 @@ func (t *transport) proxyFor(sent *http.Request) (*url.URL, error) {
 func (t *transport) do(sent *http.Request) (*http.Response, error) {
 	_, isProxied := t.proxied.Load(sent.URL.Host)
 	received, err := t.client.Do(sent)
+	if sent.Context().Err() != nil && strings.HasSuffix(sent.URL.Path, "/evaluate") {
+		// One caller has run out of time, which is no reason to reroute the others.
+		return received, err
+	}
 	if err != nil {
 		t.proxied.Store(sent.URL.Host, nil)
 		t.client.CloseIdleConnections()

@@ -16,6 +16,8 @@ _RESULTS_MAX: Final = 10_000
 _RETRIES: Final = 3
 _FRESH_SECONDS: Final = 5
 """Time for which a result of an unchanged flag needs no request. Results can depend on the clock."""
+_FAILURES_MAX: Final = 3
+"""Consecutive failures before a pause. One slow response says nothing about the next."""
 _PAUSE_SECONDS: Final = 2
 """Time without requests to a node that has failed, so that few evaluations wait for the timeout."""
 
@@ -34,6 +36,7 @@ class RemoteEvaluator:
         self._node = node
         self._timeout = timeout
         self._results: OrderedDict[str, _Result] = OrderedDict()
+        self._failures = 0
         self._paused = ("", 0.0)
         self.error: NodeError | None = None
 
@@ -43,6 +46,7 @@ class RemoteEvaluator:
         is_fresh = last is not None and last.flag is flag and now < last.fresh_until
         is_paused = node == self._paused[0] and now < self._paused[1]
         if not is_fresh and not is_paused:
+            earlier_failures = self._failures
             try:
                 return self._ask_with_retries(node, flag, body)
             except NodeError as error:
@@ -50,7 +54,12 @@ class RemoteEvaluator:
                     return failure("INVALID_CONTEXT", str(error))
                 if self.error is None:
                     log.warning("cannot evaluate a flag at a node: %s", error)
-                self.error, self._paused = error, (node, time.monotonic() + _PAUSE_SECONDS)
+                self.error = error
+                # Concurrent requests fail together, and count as one failure.
+                if self._failures == earlier_failures:
+                    self._failures += 1
+                if self._failures >= _FAILURES_MAX:
+                    self._paused = (node, time.monotonic() + _PAUSE_SECONDS)
         evaluation = last.evaluation if last else failure("GENERAL", f"The flag needs a node. {self.error}")
         # The node counts only the evaluations that it answers.
         flag.tallies.of(flag.key, evaluation).count += 1
@@ -70,7 +79,7 @@ class RemoteEvaluator:
         _, response = self._transport.send(node, Request("/evaluate", self._timeout, body))
         names = ("value", "variation", "reason", "ruleId", "errorCode", "errorDetails")
         evaluation = replace(Evaluation(*map(response.get, names)), subject_missing="subjectMissing" in response)
-        self.error = None
+        self.error, self._failures = None, 0
         self._results.pop(body, None)
         self._results[body] = _Result(evaluation, flag, time.monotonic() + _FRESH_SECONDS)
         if len(self._results) > _RESULTS_MAX:

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Asks a node for the results that the client cannot compute. Serves the last results while no node responds. */
 final class RemoteEvaluator {
@@ -16,6 +17,9 @@ final class RemoteEvaluator {
     private static final long FRESH_MS = 5_000;
     /** Time without requests to a node that has failed, so that few evaluations wait for the timeout. */
     private static final long PAUSE_MS = 2_000;
+
+    /** Consecutive failures before a pause. One slow response says nothing about the next. */
+    private static final int FAILURES_MAX = 3;
 
     private static final int RETRIES = 3;
 
@@ -31,6 +35,7 @@ final class RemoteEvaluator {
     private final long timeoutMs;
     private final Map<Question, Result> results = new ConcurrentHashMap<>();
     private final Queue<Question> oldestFirst = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger failures = new AtomicInteger();
     private volatile Pause pause = new Pause("", 0);
     volatile NodeException error;
 
@@ -47,13 +52,12 @@ final class RemoteEvaluator {
         String node = nodes.current;
         boolean isFresh = last != null && last.flag.equals(flag) && Threads.nowMs() < last.freshUntilMs;
         boolean isPaused = pause.node.equals(node) && Threads.nowMs() < pause.untilMs;
+        int earlierFailures = failures.get();
         try {
             if (!isFresh && !isPaused) return askWithRetries(node, question, flag);
         } catch (NodeException cause) {
             if (cause.isRefusedContent()) return Evaluation.failure("INVALID_CONTEXT", cause.getMessage());
-            if (error == null) Log.warn("cannot evaluate a flag at a node", cause.getMessage());
-            error = cause;
-            pause = new Pause(node, Threads.nowMs() + PAUSE_MS);
+            if (!Thread.currentThread().isInterrupted()) noteFailure(node, cause, earlierFailures);
         }
         var evaluation = last == null
                 ? Evaluation.failure("GENERAL", "The flag needs a node, and none has responded.")
@@ -61,6 +65,14 @@ final class RemoteEvaluator {
         // The node counts only the evaluations that it answers.
         tallies.of(key, evaluation).increment();
         return evaluation;
+    }
+
+    /** Concurrent requests fail together, and count as one failure. */
+    private void noteFailure(String node, NodeException cause, int earlierFailures) {
+        if (error == null) Log.warn("cannot evaluate a flag at a node", cause.getMessage());
+        error = cause;
+        if (failures.compareAndSet(earlierFailures, earlierFailures + 1) && earlierFailures + 1 >= FAILURES_MAX)
+            pause = new Pause(node, Threads.nowMs() + PAUSE_MS);
     }
 
     /** Retries after 503, because a load balancer usually passes the next request to another node. */
@@ -80,6 +92,7 @@ final class RemoteEvaluator {
                 .send(node, new Transport.Request("/evaluate", timeoutMs, body))
                 .json());
         error = null;
+        failures.set(0);
         if (results.put(question, new Result(evaluation, flag, Threads.nowMs() + FRESH_MS)) == null)
             oldestFirst.add(question);
         if (results.size() > RESULTS_MAX) results.remove(oldestFirst.remove());
