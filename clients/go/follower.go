@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	accepted = "schema=3;protocol=2"
+	accepted = "schema=3;protocol=2;portable=true"
 	// firstPatience is the timeout for the start of a stream. It doubles with each round in which all nodes fail.
 	firstPatience = 500 * time.Millisecond
 	patienceMax   = 10 * time.Second

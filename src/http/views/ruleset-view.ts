@@ -4,6 +4,7 @@ import { type InEnvironment, inEnvironment } from '../../evaluation/model/enviro
 import type { Flag, Provenance, Segment } from '../../evaluation/model/model.ts'
 import type { Ruleset } from '../../evaluation/ruleset/ruleset.ts'
 import type { ChangedVersions, Versions } from '../../evaluation/ruleset/versions.ts'
+import { portableFlag, portableSegment } from '../../formats/portable/portable-definitions.ts'
 import { readableFlag, schemaIn } from './older-clients.ts'
 import {
   hiddenCondition,
@@ -24,6 +25,8 @@ export interface ViewedScope extends Scope {
   readonly forPage: boolean
   /** The newest schema that the client reads. See `older-clients.ts`. */
   readonly schema: number
+  /** Set for clients that only implement our own operators. */
+  readonly portable?: true | undefined
   /** Only these flags, and all that they refer to. */
   readonly selection?: Selection | undefined
 }
@@ -54,6 +57,7 @@ export function viewedBy(
     authors: view.authors,
     forPage: caller?.browser === true,
     schema: schemaIn(headers),
+    portable: headers.accept?.includes(';portable=true') || undefined,
     selection: selectionOf(query),
   }
 }
@@ -118,6 +122,11 @@ function viewed(flags: readonly Flag[], segments: readonly Segment[], scope: Vie
     return shown as T
   }
   const own = (flag: Flag) => authored(readableFlag(inEnvironment(flag, scope.environment), scope.schema))
+  if (!scope.private && scope.portable)
+    return {
+      flags: flags.values().map(own).map(portableFlag),
+      segments: segments.values().map(authored).map(portableSegment),
+    }
   if (!scope.private) return { flags: flags.values().map(own), segments: segments.values().map(authored) }
   return {
     flags: flags.values().map(own).map(privateFlag),

@@ -19,6 +19,8 @@ const onlyIf = (condition: object) => ({
   rules: [{ if: condition, serve: { variation: 'on' } }],
   fallthrough: { variation: 'off' },
 })
+/** A rule that only nodes and the TypeScript client can evaluate. */
+const computedPlan = (plan: string) => onlyIf({ jsonLogic: { '==': [{ cat: [{ var: 'plan' }] }, plan] } })
 const ids = (count: number) => Array.from({ length: count }, () => crypto.randomUUID())
 
 const flag =
@@ -268,8 +270,7 @@ describe('a client', () => {
 
   test('evaluates JsonLogic, keeps its results without a node, and shares no object between callers', async () => {
     const { mesh, send, client } = await startBalanced()
-    const forPlan = (plan: string) =>
-      send('PUT', '/flags/menu', onlyIf({ jsonLogic: { '==': [{ var: 'plan' }, plan] } }))
+    const forPlan = (plan: string) => send('PUT', '/flags/menu', computedPlan(plan))
     await forPlan('free')
     await send('PUT', '/flags/theme', {
       ...on,
@@ -287,9 +288,16 @@ describe('a client', () => {
     await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
   })
 
-  test('starts and evaluates behind a balancer that passes refusals on', async () => {
-    const { balancer, send, client } = await startBalanced()
-    await send('PUT', '/flags/menu', onlyIf({ jsonLogic: { '==': [{ var: 'plan' }, 'pro'] } }))
+  test('evaluates despite refusals and a failed request, and runs imported rules without a node', async () => {
+    const { mesh, balancer, send, client } = await startBalanced()
+    await send('PUT', '/flags/menu', computedPlan('pro'))
+    const all = [
+      { jsonLogic: { and: [{ '==': [{ var: 'plan' }, 'pro'] }, { '>': [{ var: 'account.seats' }, 5] }] } },
+      { attribute: 'plan', op: 'goff:eq', values: ['PRO'] },
+      ...['flagd:in', 'unleash:IN', 'launchdarkly:in'].map((op) => ({ attribute: 'plan', op, values: ['pro'] })),
+      { attribute: 'name', op: 'matches', values: ['^\\p{Cyrillic}+$'] },
+    ]
+    await send('PUT', '/flags/imported', onlyIf({ all }))
     const seen = new Set<string>()
     balancer.refuses = ({ headers, url }) => seen.size < seen.add(`${headers['user-agent']} ${url}`).size
     const group = await ClientGroup.start(
@@ -298,6 +306,13 @@ describe('a client', () => {
     )
     await group.expectSoon(status, { state: 'ready' })
     await group.expectNow(flag('menu', { plan: 'pro' }), { value: true })
+    balancer.intercepts = ({ url = '' }, response) => url.startsWith('/evaluate') && !!response.writeHead(504).end()
+    await group.each(flag('menu', { plan: 'free' }))
+    balancer.intercepts = () => false
+    await group.expectNow(flag('menu', { plan: 'pro', ...ann }), { value: true })
+    await mesh.node(0).end('SIGKILL')
+    await group.expectNow(flag('imported', { plan: 'pro', account: { seats: 6 }, name: 'Аня' }), { value: true })
+    await group.expectNow(flag('imported'), { value: false })
   })
 
   test('takes its environment from its key, and warns until that exists', async () => {

@@ -11,7 +11,7 @@ from ._settings import Settings
 from ._store import Store, log
 from ._transport import NodeError, Request, Transport
 
-_ACCEPTED: Final = "schema=3;protocol=2"
+_ACCEPTED: Final = "schema=3;protocol=2;portable=true"
 
 # Durations are in seconds.
 _PATIENCE: Final = 0.5

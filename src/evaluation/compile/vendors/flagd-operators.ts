@@ -51,7 +51,7 @@ function semVer(operands: unknown): boolean | null {
 }
 
 /** Parses a semantic version. Accepts a leading v and missing last numbers. */
-function lenientVersion(value: unknown): SemVer | null {
+export function lenientVersion(value: unknown): SemVer | null {
   const text = String(value).replace(/^[vV]/, '')
   return parse(text) ?? (/^\d+(\.\d+)?$/.test(text) ? coerce(text) : null)
 }

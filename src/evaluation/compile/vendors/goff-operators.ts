@@ -75,7 +75,7 @@ const ascii = /^\p{ASCII}*$/u
  * Converts each character separately, as Go does. JavaScript considers the context of a sigma, and converts a dotted I
  * to two characters.
  */
-function fold(text: string): string {
+export function fold(text: string): string {
   if (ascii.test(text)) return text.toLowerCase()
   let folded = ''
   for (const character of text) folded += character === '\u0130' ? 'i' : character.toLowerCase()

@@ -47,14 +47,14 @@ function toNumber(value: unknown): number | undefined {
 const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
 
 /** Reads epoch milliseconds or RFC 3339. */
-function toInstant(value: unknown): number | undefined {
+export function toInstant(value: unknown): number | undefined {
   if (typeof value !== 'string') return toNumber(value)
   const instantMs = rfc3339.test(value) ? Date.parse(value) : Number.NaN
   return Number.isNaN(instantMs) ? undefined : instantMs
 }
 
 /** Missing last numbers count as 0. */
-function toVersion(value: unknown): SemVer | undefined {
+export function toVersion(value: unknown): SemVer | undefined {
   if (typeof value !== 'string' || value.startsWith('v')) return undefined
   const { parse } = library('semver')
   const strict = parse(value)

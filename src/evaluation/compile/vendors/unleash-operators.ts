@@ -39,7 +39,7 @@ function textOf(value: unknown): string | undefined {
 }
 
 /** Trims values and drops empty ones. */
-function wantedTexts(values: readonly Json[]): string[] {
+export function wantedTexts(values: readonly Json[]): string[] {
   return values.filter((value) => Boolean(value)).map((value) => String(value).trim())
 }
 
@@ -109,7 +109,7 @@ function regex([source]: readonly Json[], caseInsensitive: boolean): Compare {
   }
 }
 
-function compilePattern(source: string, caseInsensitive: boolean): RE2JS | undefined {
+export function compilePattern(source: string, caseInsensitive: boolean): RE2JS | undefined {
   const { RE2JS: re2 } = library('re2')
   try {
     return re2.compile(source, caseInsensitive ? re2.CASE_INSENSITIVE : 0)

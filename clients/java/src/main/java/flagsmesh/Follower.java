@@ -55,7 +55,7 @@ final class Follower {
         this.transport = transport;
         this.nodes = nodes;
         cache = new DiskCache(settings, store);
-        accepted = ";schema=3;protocol=2;transient=" + settings.serverless();
+        accepted = ";schema=3;protocol=2;portable=true;transient=" + settings.serverless();
     }
 
     State state() {

@@ -1,0 +1,141 @@
+import { isObject } from '../../base/is-object.ts'
+import { newCompilation, permissiveResolver } from '../../evaluation/compile/compilation.ts'
+import { library } from '../../evaluation/compile/libraries.ts'
+import { lenientVersion } from '../../evaluation/compile/vendors/flagd-operators.ts'
+import type { Condition, Json, Operator } from '../../evaluation/model/model.ts'
+import { always, never } from '../join-conditions.ts'
+import { attributeOf } from '../json-logic/attribute-of.ts'
+import { type Attribute, and, attributeNamed, exactly, negated, not, or, type Rewrite, unknown } from './rewrite.ts'
+
+/** Returns the operator and operands of an expression. The operator is empty for a constant. */
+export function operationOf(expression: Json | undefined): [string, Json[]] {
+  const [only, other] = isObject(expression) ? Object.entries(expression) : []
+  if (!only || other) return ['', []]
+  const [operator, operands] = only
+  return [
+    operator,
+    Array.isArray(operands) ? operands : ['var', '!', '!!'].includes(operator) ? [operands as Json] : [],
+  ]
+}
+
+/** Rewrites whether an expression is truthy, if it only compares attributes with constants. */
+export function rewriteJsonLogic(expression: Json): Rewrite {
+  const [operator, operands] = operationOf(expression)
+  const [first = null, second = null, third = null] = operands
+  if (typeof expression === 'boolean') return exactly(expression ? always : never)
+  if ((operator === 'and' || operator === 'or') && operands.length > 0) {
+    const parts = operands.map(rewriteJsonLogic)
+    const join = operator === 'and' ? and : or
+    return { known: and(...parts.map(({ known }) => known)), holds: join(...parts.map(({ holds }) => holds)) }
+  }
+  if (operator === '!' && operands.length === 1) return negated(rewriteJsonLogic(first))
+  if (operator === '!!' && operands.length === 1) return rewriteJsonLogic(first)
+  if ((operator === '!=' || operator === '!==') && operands.length === 2)
+    return negated(rewriteJsonLogic({ [operator.replace('!', '=')]: operands }))
+  if (operator === 'var') return onVariable(expression, expression, isTruthy)
+  if (operands.length === 2) {
+    const isSwapped = operationOf(second)[0] === 'var'
+    const [variable, value] = isSwapped ? [second, first] : [first, second]
+    if ([value].flat().some((item) => typeof item === 'object')) return unknown
+    return onVariable(expression, variable, (actual) =>
+      comparison(actual, isSwapped ? swapped.get(operator) : operator, value),
+    )
+  }
+  if (operands.length !== 3 || typeof third === 'object') return unknown
+  if (operator === 'sem_ver') return onVariable(expression, first, (actual) => version(actual, second, third))
+  const isRange = orders.has(operator) && typeof first === 'number' && typeof third === 'number'
+  return isRange
+    ? rewriteJsonLogic({ and: [{ [operator]: [first, second] }, { [operator]: [second, third] }] })
+    : unknown
+}
+
+/** `compare` handles an attribute that is present, and must not match a missing one, for which the engine decides. */
+function onVariable(expression: Json, variable: Json, compare: (actual: Attribute) => Rewrite): Rewrite {
+  const [operator, [path, fallback]] = operationOf(variable)
+  if (operator !== 'var' || typeof path !== 'string' || typeof fallback === 'object') return unknown
+  const steps = path.split('.')
+  // JsonLogic also reads the items and length of lists and strings, and we read a numeric `targetingKey` as a string.
+  if (!steps.every((step) => attributeOf({ var: step })) || /\.(\d|length\b|targetingKey)/.test(path)) return unknown
+  const actual = attributeNamed(steps.at(-1) as string)
+  const present = compare(actual)
+  const ifMissing = present.known === never ? undefined : resultIfMissing(expression, steps)
+  if (ifMissing === undefined) return unknown
+  // A dotted name would also match an attribute of exactly that name.
+  const within = (inner: Condition) =>
+    steps
+      .slice(0, -1)
+      .reduceRight(
+        (part, some) => (part === never ? never : and(attributeNamed(some).is('object'), { some, if: part })),
+        inner,
+      )
+  const withinOrMissing = (inner: Condition) => not(within(not(or(inner, actual.isMissing))))
+  return { known: withinOrMissing(present.known), holds: (ifMissing ? withinOrMissing : within)(present.holds) }
+}
+
+/** Returns undefined if the expression fails, or if it tells null from an absent attribute, which we cannot. */
+function resultIfMissing(expression: Json, steps: readonly string[]): boolean | undefined {
+  try {
+    const { holds } = library('jsonLogic').compile(expression, '', newCompilation(permissiveResolver))
+    const withNull = steps.reduceRight<Record<string, Json> | null>((inner, step) => ({ [step]: inner }), null)
+    return holds({}, 0) === holds(withNull ?? {}, 0) ? holds({}, 0) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function isTruthy(actual: Attribute): Rewrite {
+  // `!` negates a list's first item.
+  return { known: not(actual.is('array', 'object')), holds: not(or(actual.isMissing, actual.isOneOf(['', 0, false]))) }
+}
+
+const swapped = new Map(
+  Object.entries({ '==': '==', '===': '===', '<': '>', '<=': '>=', '>': '<', '>=': '<=', in: 'has' }),
+)
+
+type Order = readonly [number: Operator, text: Operator, version: Operator, signs: readonly number[]]
+const orders = new Map<unknown, Order>([
+  ['==', ['between', 'eq', 'semverEq', [0]]],
+  ['<', ['lt', 'textLt', 'semverLt', [-1]]],
+  ['<=', ['lte', 'textLte', 'semverLte', [-1, 0]]],
+  ['>', ['gt', 'textGt', 'semverGt', [1]]],
+  ['>=', ['gte', 'textGte', 'semverGte', [0, 1]]],
+])
+
+function comparison(actual: Attribute, operator: string | undefined, value: Json): Rewrite {
+  if (Array.isArray(value)) return operator === 'in' ? exactly(actual.isOneOf(value)) : unknown
+  if (operator === '===') return exactly(actual.isOneOf([value]))
+  const order = orders.get(operator)
+  if (order) return looseComparison(actual, order, value)
+  if (typeof value !== 'string') return unknown
+  if (operator === 'starts_with') return exactly(actual.text('startsWith', [value]))
+  if (operator === 'ends_with') return exactly(actual.text('endsWith', [value]))
+  return operator === 'has' ? exactly(or(actual.text('contains', [value]), actual.test('in', [value]))) : unknown
+}
+
+/** JsonLogic compares two strings as strings, and anything else as numbers. */
+function looseComparison(actual: Attribute, [numberOp, textOp, , signs]: Order, value: Json): Rewrite {
+  const number = Number(value)
+  if (Math.abs(number) === Number.POSITIVE_INFINITY) return unknown
+  const asNumber = Number.isNaN(number)
+    ? never
+    : actual.test(numberOp, numberOp === 'between' ? [number, number] : [number])
+  const asBoolean = actual.isOneOf([false, true].filter((one) => signs.includes(Math.sign(Number(one) - number))))
+  if (typeof value === 'string')
+    return exactly(or(actual.text(textOp, [value]), and(actual.is('number'), asNumber), asBoolean))
+  // Unlike us, JavaScript reads "", "0x10" and "Infinity" as numbers.
+  const known = or(not(actual.is('string')), actual.isNumeric, actual.test('matches', ['^[A-HJ-Za-z]']))
+  return { known, holds: or(and(actual.is('number', 'string'), asNumber), asBoolean) }
+}
+
+function version(actual: Attribute, operator: Json, value: Json): Rewrite {
+  const wanted = lenientVersion(value)
+  if (!wanted || operator === '==') return unknown
+  const { major, minor } = wanted
+  const between = (low: string, high: string) =>
+    and(actual.test('semverGte', [`${low}.0-0`]), actual.test('semverLt', [`${high}.0-0`]))
+  const known = actual.isVersion
+  if (operator === '^') return { known, holds: between(`${major}.0`, `${major + 1}.0`) }
+  if (operator === '~') return { known, holds: between(`${major}.${minor}`, `${major}.${minor + 1}`) }
+  const op = operator === '!=' ? 'semverNeq' : orders.get(operator === '=' ? '==' : operator)?.[2]
+  return op ? { known, holds: actual.text(op, [wanted.version]) } : unknown
+}
