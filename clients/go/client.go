@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"maps"
 	"math"
+	"reflect"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -50,6 +51,7 @@ type Client struct {
 	reporter *reporter
 	remote   *remoteEvaluator
 
+	mistypedKeys     sync.Map
 	unknownKeys      sync.Map
 	unknownKeysCount atomic.Int64
 	isClosed         atomic.Bool
@@ -135,8 +137,12 @@ func (c *Client) Float(key string, attributes Context, fallback float64) float64
 
 // Int returns the value of a flag if it is a whole number.
 func (c *Client) Int(key string, attributes Context, fallback int) int {
-	if number := c.Float(key, attributes, math.NaN()); number == float64(int(number)) {
+	number := c.Float(key, attributes, math.NaN())
+	if number == float64(int(number)) {
 		return int(number)
+	}
+	if !math.IsNaN(number) {
+		c.warnOfType(key, "not an int")
 	}
 	return fallback
 }
@@ -144,18 +150,34 @@ func (c *Client) Int(key string, attributes Context, fallback int) int {
 // Decode returns the value of a flag as json.Unmarshal reads it into a T, or fallback if there is none that fits.
 func Decode[T any](c *Client, key string, attributes Context, fallback T) T {
 	value := c.evaluate(context.Background(), key, attributes).Value
+	if value == nil {
+		return fallback
+	}
 	var decoded T
-	if encoded, err := json.Marshal(value); value == nil || err != nil || json.Unmarshal(encoded, &decoded) != nil {
+	encoded, err := json.Marshal(value)
+	if err = cmp.Or(err, json.Unmarshal(encoded, &decoded)); err != nil {
+		c.warnOfType(key, err)
 		return fallback
 	}
 	return decoded
 }
 
 func valueOr[T any](c *Client, key string, attributes Context, fallback T) T {
-	if value, ok := c.evaluate(context.Background(), key, attributes).Value.(T); ok {
-		return value
+	value := c.evaluate(context.Background(), key, attributes).Value
+	if typed, ok := value.(T); ok {
+		return typed
+	}
+	if value != nil {
+		c.warnOfType(key, reflect.TypeOf(value))
 	}
 	return fallback
+}
+
+func (c *Client) warnOfType(key string, cause any) {
+	if _, isKnown := c.mistypedKeys.Load(key); !isKnown {
+		c.mistypedKeys.Store(key, nil)
+		c.store.log.Warn("a flag's value does not fit the requested type, so its default applies", "flag", key, "cause", fmt.Sprint(cause))
+	}
 }
 
 // Evaluate returns the value with its variation and reason. Only Status.RemoteFlags use ctx.

@@ -39,9 +39,11 @@ export function createAttributeCheck(source: ResultSource, report: (text: string
       for (const item of value.slice(0, valuesLeft)) check(item, typeof item === 'object' ? '' : attribute)
     } else if (!('toJSON' in value)) {
       const entries = Object.entries(value)
-      if (entries.length === 0 && Symbol.toStringTag in value) {
+      // Rules do not see the getters of a class.
+      const kind = Symbol.toStringTag in value ? value[Symbol.toStringTag] : (value.constructor?.name ?? 'Object')
+      if (entries.length === 0 && kind !== 'Object') {
         const place = attribute === '' ? 'the context' : `the attribute ${attribute}`
-        report(`Rules cannot read the ${value[Symbol.toStringTag]} in ${place}. Use an array or a plain object.`)
+        report(`Rules cannot read the ${kind} in ${place}. Use an array or a plain object.`)
       }
       for (const [name, inner] of entries)
         check(withoutCollection(inner), attribute === '' ? name : `${attribute}.${name}`)

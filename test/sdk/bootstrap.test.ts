@@ -129,3 +129,9 @@ test.for([
     warning: { message: expect.stringContaining(reason as string) },
   })
 })
+
+test('rules read a subclass of String', async () => {
+  const rules = [{ if: { attribute: 'plan', op: 'in', values: ['pro'] }, serve: { variation: 'off' } }] as const
+  const client = await connect({ bootstrap: { flags: [{ key: 'ads', enabled: true, rules }] } })
+  expect(client.getVariation('ads', { plan: new (class extends String {})('pro') })).toBe('off')
+})

@@ -2,6 +2,7 @@ import asyncio
 import time
 from collections import UserString
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from datetime import date, datetime, timezone
 from decimal import Decimal
 from enum import Enum, IntEnum
@@ -27,13 +28,14 @@ def client_with(condition: dict[str, Any]) -> FlagsClient:
     return FlagsClient(store, None)
 
 
-def test_getters_return_the_default_without_a_value_of_their_type() -> None:
+def test_getters_return_the_default_without_a_value_of_their_type(caplog: pytest.LogCaptureFixture) -> None:
     flags = FlagsClient.fixed({"on": True, "limit": 3, "share": 0.5, "color": "blue"})
     assert [flags.is_enabled(key) for key in ("on", "limit", "missing")] == [True, False, False]
     assert [flags.get_int(key, None, 9) for key in ("limit", "on", "share")] == [3, 9, 9]
     assert [flags.get_float(key, None, 9) for key in ("limit", "share", "on")] == [3, 0.5, 9]
     assert [flags.get_string(key, None, "red") for key in ("color", "limit")] == ["blue", "red"]
     assert flags.evaluate("missing").error_code == "FLAG_NOT_FOUND"
+    assert caplog.text.count("'limit' has a value of type int") == 1
 
 
 def test_a_caller_cannot_change_the_value_of_a_flag() -> None:
@@ -45,6 +47,16 @@ def test_a_caller_cannot_change_the_value_of_a_flag() -> None:
 
 class Plan(Enum):
     PRO = "pro"
+
+
+class SafeString(str):
+    def __str__(self) -> str:
+        return self
+
+
+@dataclass
+class Account:
+    plan: Plan
 
 
 class Level(IntEnum):
@@ -66,6 +78,8 @@ class Level(IntEnum):
         ({"a": 1}.keys(), "in", "a"),
         (range(3), "in", 2),
         (UserString("pro"), "eq", "pro"),
+        (SafeString("pro"), "in", "pro"),
+        (Account(Plan.PRO), "eqJson", {"plan": "pro"}),
         (Fraction(1, 2), "eq", 0.5),
         (ip_address("10.0.0.1"), "cidr", "10.0.0.0/8"),
         ((Plan.PRO,), "in", "pro"),

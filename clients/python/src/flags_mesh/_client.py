@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from os import getpid
 from pathlib import Path
 from typing import Any, Final, Literal, SupportsFloat, TypeAlias, TypeVar
@@ -21,6 +22,7 @@ from ._store import Store, log
 from ._transport import NodeError
 
 _Structure = TypeVar("_Structure", dict[str, Any], list[Any])
+_Value = TypeVar("_Value")
 _State: TypeAlias = Literal["starting", "ready", "stale", "closed"]
 
 _NO_CONTEXT: Final[Context] = {}
@@ -136,24 +138,32 @@ class FlagsClient:
     def is_enabled(self, key: str, context: Context | None = None, default: bool = False) -> bool:
         """Returns the value of a boolean flag. Like all getters, it returns `default` without a value of its type."""
         value = self._evaluate(key, context).value
-        return value if type(value) is bool else default
+        return value if type(value) is bool else _default(key, value, default)
 
     def get_string(self, key: str, context: Context | None, default: str) -> str:
         value = self._evaluate(key, context).value
-        return value if type(value) is str else default
+        return value if type(value) is str else _default(key, value, default)
 
     def get_int(self, key: str, context: Context | None, default: int) -> int:
         value = self._evaluate(key, context).value
-        return int(value) if type(value) is int or (type(value) is float and value.is_integer()) else default
+        return (
+            int(value)
+            if type(value) is int or (type(value) is float and value.is_integer())
+            else _default(key, value, default)
+        )
 
     def get_float(self, key: str, context: Context | None, default: float) -> float:
         value = self._evaluate(key, context).value
-        return float(value) if type(value) is int or type(value) is float else default
+        return float(value) if type(value) is int or type(value) is float else _default(key, value, default)
 
     def get_object(self, key: str, context: Context | None, default: _Structure) -> _Structure:
         """Returns a copy of a JSON object or list."""
         value: Any = self._evaluate(key, context).value
-        return deepcopy(value) if isinstance(value, list if isinstance(default, list) else dict) else default
+        return (
+            deepcopy(value)
+            if isinstance(value, list if isinstance(default, list) else dict)
+            else _default(key, value, default)
+        )
 
     def evaluate(self, key: str, context: Context | None = None) -> Evaluation:
         """Returns the value with its variation and reason."""
@@ -311,6 +321,17 @@ class FlagsClient:
             self._session, self._forked = session, {pid: session}
             session.start()
         return session
+
+
+def _default(key: str, value: Json, default: _Value) -> _Value:
+    if value is not None:
+        _warn_of_type(key, type(value).__name__)
+    return default
+
+
+@lru_cache(maxsize=1000)
+def _warn_of_type(key: str, type_name: str) -> None:
+    log.warning("the flag %r has a value of type %s, which does not fit, so its default applies", key, type_name)
 
 
 _open_clients: Final[set[FlagsClient]] = set()

@@ -34,12 +34,13 @@ function readTargetingKey({ targetingKey }: EvaluationContext): unknown {
 }
 
 /**
- * Returns what a request contains for a `bigint`, a Date or another value with `toJSON`. Programs that evaluate
+ * Returns what a request contains for a `bigint`, a String object, or a value with `toJSON`. Programs that evaluate
  * themselves get the same result.
  */
 export function asSent(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
-  return isObject(value) && typeof value.toJSON === 'function' ? value.toJSON() : value
+  if (!isObject(value)) return value
+  return typeof value.toJSON === 'function' ? value.toJSON() : value instanceof String ? String(value) : value
 }
 
 /** Compiles the subject of a rollout: the first of the attributes with a value. */

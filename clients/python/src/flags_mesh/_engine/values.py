@@ -4,6 +4,8 @@ import logging
 import math
 import re
 from collections.abc import Callable, Iterable, Mapping, Sized
+from contextlib import suppress
+from dataclasses import asdict, is_dataclass
 from datetime import date, datetime
 from decimal import Decimal
 from enum import Enum
@@ -50,7 +52,8 @@ def to_json(value: Any) -> Any:
         return (value if value.tzinfo else value.astimezone()).isoformat()
     # The lazy strings of Django have the methods of a string.
     if isinstance(value, str | date | Decimal | UUID | IPv4Address | IPv6Address) or hasattr(kind, "casefold"):
-        return str(value)
+        # `str` alone keeps a subclass whose `__str__` returns itself, such as Django's SafeString.
+        return str.__str__(str(value))
     # The arrays and scalars of NumPy.
     if hasattr(kind, "tolist"):
         return to_json(value.tolist())
@@ -60,8 +63,21 @@ def to_json(value: Any) -> Any:
     wrapped = value.__class__
     if issubclass(wrapped, Sized) and issubclass(wrapped, Iterable) and not issubclass(wrapped, bytes | bytearray):
         return [to_json(item) for item in value]
+    if is_dataclass(wrapped):
+        # The models of an ORM can refer to each other, or hold values that cannot be copied.
+        with suppress(RecursionError, TypeError):
+            return to_json(asdict(value))
     _warn_of(wrapped.__qualname__)
     return None
+
+
+def _key_json(value: Any) -> Any:
+    """A dataclass is an object, and nodes reject that as a `targetingKey`."""
+    converted = to_json(value)
+    if type(converted) is dict and is_dataclass(value):
+        _warn_of(type(value).__qualname__)
+        return None
+    return converted
 
 
 @lru_cache(maxsize=1000)
@@ -73,7 +89,8 @@ def _warn_of(type_name: str) -> None:
 
 def context_json(context: Context) -> dict[str, Any]:
     """Returns a context for a request. Omits missing attributes, because nodes reject a `targetingKey` of null."""
-    return {name: value for name, value in to_json(context).items() if value is not None}
+    converted = to_json(context) | {"targetingKey": _key_json(context.get("targetingKey"))}
+    return {name: value for name, value in converted.items() if value is not None}
 
 
 def compile_attribute(name: str) -> Read:
@@ -84,7 +101,7 @@ def compile_attribute(name: str) -> Read:
         value = context.get(name)
         if type(value) is str:
             return value
-        value = to_json(value)
+        value = _key_json(value)
         return number_text(value) if is_number(value) else value
 
     def read_plain(context: Context) -> Any:
@@ -97,9 +114,11 @@ def compile_attribute(name: str) -> Read:
         value: Any = context
         for step in steps:
             if type(value) is not dict and not isinstance(value, Mapping):
-                # Warns of an object whose attributes the path cannot read.
-                to_json(value)
-                return None
+                # A named tuple is a list in JSON.
+                if hasattr(type(value), "_fields"):
+                    _warn_of(type(value).__qualname__)
+                if type(value := to_json(value)) is not dict:
+                    return None
             value = value.get(step)
         return to_json(value)
 

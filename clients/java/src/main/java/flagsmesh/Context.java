@@ -7,7 +7,7 @@ import java.util.Map;
  * The attributes of a user or another subject. A context is immutable, so threads can share it.
  *
  * <p>Values can be strings, numbers, booleans, enums, UUIDs, the types of {@code java.time}, and collections, arrays,
- * maps and optionals of them. A time without a zone is in UTC. Other values count as missing, with a warning.
+ * maps, records and optionals of them. A time without a zone is in UTC. Other values count as missing, with a warning.
  */
 public final class Context {
     private static final String KEY = "targetingKey";
@@ -32,15 +32,22 @@ public final class Context {
     /** Returns a context with these attributes, of which {@code targetingKey} identifies the user. */
     public static Context of(Map<String, ?> attributes) {
         var converted = new HashMap<String, Object>();
-        if (attributes != null) attributes.forEach((name, value) -> converted.put(name, JsonValues.of(value)));
+        if (attributes != null) attributes.forEach((name, value) -> converted.put(name, convert(name, value)));
         return new Context(converted);
     }
 
     /** Returns a copy with a further attribute. */
     public Context with(String name, Object value) {
         var copy = new HashMap<>(attributes);
-        copy.put(name, JsonValues.of(value));
+        copy.put(name, convert(name, value));
         return new Context(copy);
+    }
+
+    private static Object convert(String name, Object value) {
+        Object converted = JsonValues.of(value);
+        return value instanceof Record && converted instanceof Map && KEY.equals(name)
+                ? JsonValues.missing(value, "not an id")
+                : converted;
     }
 
     /** Nodes reject a {@code targetingKey} of null. */

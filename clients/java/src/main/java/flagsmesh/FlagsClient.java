@@ -81,39 +81,43 @@ public final class FlagsClient implements AutoCloseable {
 
     /** Returns the value of a flag. */
     public boolean getBoolean(String key, Context context, boolean fallback) {
-        return evaluate(key, context).value() instanceof Boolean value ? value : fallback;
+        return valueOr(key, context, Boolean.class, fallback);
     }
 
     /** Returns the value of a flag. */
     public String getString(String key, Context context, String fallback) {
-        return evaluate(key, context).value() instanceof String value ? value : fallback;
+        return valueOr(key, context, String.class, fallback);
     }
 
     /** Returns the value of a flag. */
     public double getDouble(String key, Context context, double fallback) {
-        return evaluate(key, context).value() instanceof Double value ? value : fallback;
+        Double value = valueOr(key, context, Double.class, null);
+        return value == null ? fallback : value;
     }
 
     /** Returns the value of a flag if it is a whole number. */
     public long getLong(String key, Context context, long fallback) {
         double value = getDouble(key, context, Double.NaN);
-        return value == (long) value ? (long) value : fallback;
+        if (Double.isNaN(value)) return fallback;
+        return value == (long) value ? (long) value : ObjectDecoder.mismatch(key, "not a long", fallback);
     }
 
     /** Returns the value of a flag if an int can hold it. */
     public int getInt(String key, Context context, int fallback) {
         long value = getLong(key, context, fallback);
-        return value == (int) value ? (int) value : fallback;
+        return value == (int) value ? (int) value : ObjectDecoder.mismatch(key, "not an int", fallback);
     }
 
     /** Returns the JSON of a flag as a new object of this type, such as a record. */
     public <T> T getObject(String key, Context context, Class<T> type, T fallback) {
         Object value = evaluate(key, context).value();
-        try {
-            return value == null ? fallback : Json.GSON.fromJson(Json.GSON.toJson(value), type);
-        } catch (RuntimeException otherType) {
-            return fallback;
-        }
+        return value == null ? fallback : ObjectDecoder.decode(key, value, type, fallback);
+    }
+
+    private <T> T valueOr(String key, Context context, Class<T> type, T fallback) {
+        Object value = evaluate(key, context).value();
+        if (type.isInstance(value)) return type.cast(value);
+        return value == null ? fallback : ObjectDecoder.mismatch(key, type, fallback);
     }
 
     /** Returns the value with its variation and reason. */

@@ -2,6 +2,7 @@ package flagsmesh;
 
 import flagsmesh.internal.engine.Values;
 import java.lang.reflect.Array;
+import java.lang.reflect.InaccessibleObjectException;
 import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.URI;
@@ -23,9 +24,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /** Converts what programs hold to the values of JSON. */
@@ -41,7 +40,6 @@ final class JsonValues {
             Currency.class,
             ZoneId.class,
             TemporalAmount.class);
-    private static final Set<String> UNREADABLE_TYPES = ConcurrentHashMap.newKeySet();
 
     private JsonValues() {}
 
@@ -50,7 +48,7 @@ final class JsonValues {
         try {
             return convert(value, 0);
         } catch (RuntimeException error) {
-            return missing(value, " (" + error + ")");
+            return missing(value, error);
         }
     }
 
@@ -66,11 +64,26 @@ final class JsonValues {
                     .mapToObj(index -> convert(Array.get(value, index), depth + 1))
                     .toList();
         }
+        if (value instanceof Record && !(value instanceof CharSequence)) return components(value, depth);
         if (!(value instanceof Map<?, ?> map)) return scalar(value);
         var converted = new HashMap<String, Object>();
         map.forEach((name, item) -> converted.put(
                 name instanceof Enum<?> constant ? constant.name() : String.valueOf(name), convert(item, depth + 1)));
         return converted;
+    }
+
+    private static Object components(Object value, int depth) {
+        var converted = new HashMap<String, Object>();
+        try {
+            for (var component : value.getClass().getRecordComponents()) {
+                var accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                converted.put(component.getName(), convert(accessor.invoke(value), depth + 1));
+            }
+            return converted;
+        } catch (ReflectiveOperationException | InaccessibleObjectException error) {
+            return missing(value, error);
+        }
     }
 
     private static Object scalar(Object value) {
@@ -87,7 +100,9 @@ final class JsonValues {
             return Instant.ofEpochMilli(date.getTime()).toString();
         if (value instanceof Locale locale) return locale.toLanguageTag();
         if (value instanceof InetAddress address) return address.getHostAddress();
-        return TEXTS.stream().anyMatch(type -> type.isInstance(value)) ? value.toString() : missing(value, "");
+        return TEXTS.stream().anyMatch(type -> type.isInstance(value))
+                ? value.toString()
+                : missing(value, "unsupported type");
     }
 
     /** Keeps the digits of a large id, which a double would round. */
@@ -102,11 +117,11 @@ final class JsonValues {
                 : number.toString();
     }
 
-    private static Object missing(Object value, String cause) {
-        String type = value.getClass().getName();
-        if (!UNREADABLE_TYPES.contains(type) && UNREADABLE_TYPES.add(type)) {
-            Log.warn("a value has no form in JSON, and counts as missing", type + cause);
-        }
+    static Object missing(Object value, Object cause) {
+        Log.warnOnce(
+                "a value has no form in JSON, and counts as missing",
+                value.getClass().getName(),
+                cause);
         return null;
     }
 }

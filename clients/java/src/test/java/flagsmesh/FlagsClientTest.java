@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.openfeature.sdk.ErrorCode;
+import dev.openfeature.sdk.ImmutableContext;
+import dev.openfeature.sdk.Value;
 import flagsmesh.internal.engine.Json;
 import flagsmesh.internal.engine.Values;
 import flagsmesh.openfeature.FlagsMeshProvider;
@@ -80,6 +82,20 @@ class FlagsClientTest {
                         .keySet());
     }
 
+    @Test
+    void getObjectReadsDurationsAndKeepsDigits() {
+        record Job(Duration timeout, String id) {}
+        var flags = FlagsClient.fixed(Map.of("job", Map.of("timeout", "PT5S", "id", 12_345_678)));
+        assertEquals(new Job(Duration.ofSeconds(5), "12345678"), flags.getObject("job", ANN, Job.class, null));
+    }
+
+    @Test
+    void theProviderAcceptsALong() throws InstantiationException {
+        var user = new ImmutableContext("ann", Map.of("org", new Value((Object) 42L)));
+        var provider = new FlagsMeshProvider(FlagsClient.fixed(Map.of("pay", true)));
+        assertTrue(provider.getBooleanEvaluation("pay", false, user).getValue());
+    }
+
     static Stream<Arguments> values() {
         return Stream.of(
                 Arguments.of(new UUID(0, 1), "endsWith", "-000000000001"),
@@ -95,6 +111,7 @@ class FlagsClientTest {
                 Arguments.of(new int[] {1, 2}, "in", 2),
                 Arguments.of(OptionalLong.of(2), "gt", 1),
                 Arguments.of(Map.of("a", List.of(1)), "eqJson", Map.of("a", List.of(1))),
+                Arguments.of(new Menu(List.of(), 2), "eqJson", Map.of("items", List.of(), "columns", 2)),
                 Arguments.of(Locale.GERMANY, "eq", "de-DE"));
     }
 

@@ -7,6 +7,7 @@ import dev.openfeature.sdk.ImmutableMetadata;
 import dev.openfeature.sdk.Metadata;
 import dev.openfeature.sdk.ProviderEvaluation;
 import dev.openfeature.sdk.ProviderEventDetails;
+import dev.openfeature.sdk.Structure;
 import dev.openfeature.sdk.TrackingEventDetails;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.FatalError;
@@ -17,7 +18,9 @@ import flagsmesh.FlagsClient;
 import flagsmesh.NodeException;
 import flagsmesh.State;
 import flagsmesh.Status;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** A provider for OpenFeature. It evaluates with a client, which its caller closes. */
@@ -148,6 +151,21 @@ public final class FlagsMeshProvider extends EventProvider {
     }
 
     private static Context contextOf(EvaluationContext context) {
-        return context == null ? Context.empty() : Context.of(context.asObjectMap());
+        return context == null ? Context.empty() : Context.of(unwrap(context));
+    }
+
+    /** Replaces {@code asObjectMap}, which throws for a Long. */
+    private static Map<String, Object> unwrap(Structure structure) {
+        var attributes = new HashMap<String, Object>();
+        structure.asUnmodifiableMap().forEach((name, value) -> attributes.put(name, unwrap(value)));
+        return attributes;
+    }
+
+    private static Object unwrap(Value value) {
+        if (value == null) return null;
+        if (value.isStructure()) return unwrap(value.asStructure());
+        return value.isList()
+                ? value.asList().stream().map(FlagsMeshProvider::unwrap).toList()
+                : value.asObject();
     }
 }
