@@ -10,26 +10,31 @@ import (
 type cacheFile struct {
 	document
 	Requested string `json:"requested"`
+	KeyDigest string `json:"keyDigest"`
 }
 
-// restore reads the cache of an earlier process. The argument requested identifies the scope of the client.
-func (s *store) restore(path, requested string) error {
+// restore reads the cache of an earlier process.
+func (s *store) restore(path string, options Options) error {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	var saved struct{ Requested string }
+	var saved struct{ Requested, KeyDigest string }
 	if err := json.Unmarshal(content, &saved); err != nil {
 		return err
 	}
-	if saved.Requested != requested {
+	if saved.Requested != options.scope().Encode() {
 		return errors.New("the file belongs to another namespace or environment")
+	}
+	// Caches from earlier releases have no digest.
+	if saved.KeyDigest != "" && saved.KeyDigest != options.keyDigest() {
+		return errors.New("it was written with another API key, which may select another environment")
 	}
 	return s.take(content)
 }
 
 // save replaces the cache in one step, so that several processes can share it.
-func (s *store) save(path, requested string) error {
+func (s *store) save(path string, options Options) error {
 	held := s.current.Load()
 	whole := document{Format: rulesetFormat, origin: held.origin}
 	for name, definition := range held.Definitions {
@@ -49,7 +54,7 @@ func (s *store) save(path, requested string) error {
 	defer os.Remove(file.Name())
 	encoder := json.NewEncoder(file)
 	encoder.SetEscapeHTML(false)
-	if err := errors.Join(encoder.Encode(cacheFile{whole, requested}), file.Close()); err != nil {
+	if err := errors.Join(encoder.Encode(cacheFile{whole, options.scope().Encode(), options.keyDigest()}), file.Close()); err != nil {
 		return err
 	}
 	return os.Rename(file.Name(), path)

@@ -69,7 +69,7 @@ func Connect(ctx context.Context, options Options) (*Client, error) {
 	}
 	s, t := newStore(options.Logger), newTransport(options)
 	if options.Cache != "" {
-		if err := s.restore(options.Cache, options.scope().Encode()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := s.restore(options.Cache, options); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			options.Logger.Warn("cannot read the cache of flags", "path", options.Cache, "error", err)
 		}
 	}

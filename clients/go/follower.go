@@ -246,7 +246,7 @@ func (f *follower) noteState(state contact, timeout time.Duration) {
 func (f *follower) save() {
 	if held := f.store.current.Load(); f.options.Cache != "" && held != f.saved {
 		f.saved, f.saveAt = held, time.Now().Add(time.Second)
-		if err := f.store.save(f.options.Cache, f.options.scope().Encode()); err != nil {
+		if err := f.store.save(f.options.Cache, f.options); err != nil {
 			f.options.Logger.Warn("cannot write the cache of flags", "error", err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -72,6 +73,14 @@ func (o Options) scope() url.Values {
 		}
 	}
 	return query
+}
+
+// keyDigest identifies the API key in the cache. It is empty if the options leave nothing for the key to select.
+func (o Options) keyDigest() string {
+	if o.Namespace != "" && o.Environment != "" {
+		return ""
+	}
+	return fmt.Sprintf("%x", crc32.ChecksumIEEE([]byte(o.APIKey)))
 }
 
 func isNodeURL(text string) bool {

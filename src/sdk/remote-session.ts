@@ -2,6 +2,7 @@ import { isObject } from '../base/is-object.ts'
 import { assignedAttribute } from '../evaluation/model/existing-users.ts'
 import type { Evaluation, EvaluationContext, FlagDefinition } from '../evaluation/model/model.ts'
 import { digitsOf } from '../evaluation/model/values/whole-numbers.ts'
+import { checksum } from './checksum.ts'
 import { Connection } from './connection/connection.ts'
 import type { NodeRequest } from './connection/node-api.ts'
 import { objectIn } from './connection/response-body.ts'
@@ -96,8 +97,7 @@ export class RemoteSession extends Connection implements ResultSource {
 
   /** Returns FNV-1a of the context and the scope. A shared device must not show the values of the user before. */
   #identity(): number {
-    const text = JSON.stringify([this.context, this.namespace, this.environment, this.#selection], digitsOf)
-    return [...text].reduce((hash, one) => Math.imul(hash ^ one.charCodeAt(0), 0x01000193), 0x811c9dc5)
+    return checksum(JSON.stringify([this.context, this.namespace, this.environment, this.#selection], digitsOf))
   }
 
   setContext(context: EvaluationContext): void {

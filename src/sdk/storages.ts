@@ -1,4 +1,5 @@
 import { Assignments } from './assignments.ts'
+import { checksum } from './checksum.ts'
 import type { Scope } from './connection/node-api.ts'
 import type { Settings } from './options.ts'
 import { remembering } from './remembering.ts'
@@ -15,11 +16,16 @@ interface Storages {
  * load this module only with these options.
  */
 export async function openStorages(
-  { cache, assignments }: Pick<Settings, 'cache' | 'assignments'>,
+  { cache, assignments, requestedScope, apiKey }: Settings,
   scope: Scope,
-  { use, ...deps }: Omit<CacheDeps, 'cache'> & { readonly use: (saved: SavedContent) => unknown },
+  { use, ...deps }: Omit<CacheDeps, 'cache' | 'owner'> & { readonly use: (saved: SavedContent) => unknown },
 ): Promise<Storages> {
-  const keeper = cache && new CacheKeeper({ ...deps, cache })
+  const { namespace, environment } = requestedScope
+  // The key selects whatever the options leave open.
+  const owner = checksum(
+    JSON.stringify([namespace ?? 'default', environment ?? 'default', namespace && environment ? null : apiKey]),
+  )
+  const keeper = cache && new CacheKeeper({ ...deps, cache, owner })
   await keeper?.load(use)
   return { assignments: assignments && new Assignments(assignments, scope, deps.onFailure), cache: keeper, remembering }
 }

@@ -114,8 +114,8 @@ test('a key for one environment determines the environment, also after a start f
     return (made.json as { secret: string }).secret
   }
   const cache = diskCache(join(await mkdtemp(join(tmpdir(), 'flags-')), 'ruleset.json'))
-  const options = { urls: [bed.url], cache, overrides: { new: 'off' } }
-  const client = await connect({ ...options, apiKey: await keyFor('production') })
+  const options = { urls: [bed.url], apiKey: await keyFor('production'), cache, overrides: { new: 'off' } }
+  const client = await connect(options)
   expect(client.status.state).toBe('ready')
   // Overrides have no effect in production.
   expect(client.isEnabled('new')).toBe(true)
@@ -127,7 +127,7 @@ test('a key for one environment determines the environment, also after a start f
   const rejected = await connect({ urls: [bed.url], apiKey: await keyFor('qa', 'production') })
   expect(rejected.status.error?.message).toContain('Set `environment` to one of them.')
   await bed.app.close()
-  const restarted = await connect({ ...options, apiKey: 'any', timeoutMs: 100 })
+  const restarted = await connect({ ...options, timeoutMs: 100 })
   expect(restarted.snapshot()).toMatchObject({ environment: 'production', flags: { new: { variation: 'off' } } })
   expect(restarted.evaluate('new')).not.toHaveProperty('forced')
 })

@@ -11,6 +11,8 @@ export type SavedContent = Readonly<Record<string, unknown>>
 
 export interface CacheDeps {
   readonly cache: RulesetCache
+  /** Identifies the environment to which the content and the reports belong. */
+  readonly owner: number
   /** undefined if reports are disabled. */
   readonly reporter: Reporter | undefined
   /** Returns the content to save, or undefined if no node has sent any. */
@@ -35,9 +37,11 @@ export class CacheKeeper {
 
   /** Passes the saved content to `use`, and the saved reports to the reporter. */
   async load(use: (content: SavedContent) => unknown): Promise<void> {
-    const { cache, reporter } = this.#deps
+    const { cache, owner, reporter } = this.#deps
     try {
-      const { reports, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      // Caches from earlier releases have no owner.
+      const { reports, owner: writer = owner, ...content } = JSON.parse((await cache.load()) ?? '{}')
+      if (writer !== owner) throw new Error('it was written for another environment, namespace or API key')
       // Nodes know the reports by name, and count each once.
       for (const [index, outbox] of reporter?.outboxes.entries() ?? [])
         outbox.reports.unshift(...(reports?.[index] ?? []))
@@ -75,10 +79,10 @@ export class CacheKeeper {
   #save(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
-    const { cache, reporter, content } = this.#deps
+    const { cache, owner, reporter, content } = this.#deps
     const reports = reporter?.isWaiting ? reporter.outboxes.map((outbox) => outbox.fill(reportsMax)) : undefined
     this.#hasSavedReports = reports !== undefined
-    const text = JSON.stringify({ ...content(), reports })
+    const text = JSON.stringify({ ...content(), owner, reports })
     this.#saving = this.#saving.then(() => cache.save(text)).catch((error) => this.#fail(error))
   }
 

@@ -315,14 +315,20 @@ describe('a client', () => {
     await group.expectNow(flag('imported'), { value: false })
   })
 
-  test('takes its environment from its key, and warns until that exists', async () => {
-    const { send, client } = await startBalanced()
+  test('takes its environment from its key, warns until that exists, and ignores the cache of another', async () => {
+    const { balancer, send, client } = await startBalanced()
+    const cache = join(makeDirectory(), 'flags')
     const { secret } = await send('POST', '/keys', { name: 'shop', role: 'evaluate', environments: ['qa'] })
-    const group = await ClientGroup.start({ ...client, apiKey: secret })
+    const group = await ClientGroup.start({ ...client, cache, apiKey: secret })
     await group.expectSoon(status, { state: 'ready', warning: expect.stringContaining('environment qa') })
     await send('PATCH', '/flags/pay?environment=qa', { enabled: false })
     await group.expectSoon(flag('pay'), { value: false })
     await group.expectSoon(async (service) => (await service.status()).warning || '', '')
+    await group.expectSoon(({ language }) => readFileSync(`${cache}.${language}`, 'utf8').includes('pay'), true)
+    await group.each(({ stop }) => stop())
+    balancer.refuses = () => true
+    const other = await ClientGroup.start({ ...client, cache, serverless: true })
+    await other.expectNow(flag('pay'), { errorCode: 'PROVIDER_NOT_READY' })
   })
 
   test('in a function that is frozen between calls is current, reports, and survives the loss of nodes', async () => {

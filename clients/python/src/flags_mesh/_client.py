@@ -115,7 +115,7 @@ class FlagsClient:
         )
         store = Store()
         if settings.cache:
-            store.restore(settings.cache, settings.scope)
+            store.restore(settings.cache, settings)
         session = Session(settings, store)
         client = cls(store, session)
         _open_clients.add(client)

@@ -186,7 +186,7 @@ class Follower:
         with self._applying:
             if self._settings.cache and self._saved is not self._store.ruleset:
                 self._saved, self._save_at = self._store.ruleset, time.monotonic() + 1
-                self._store.save(self._settings.cache, self._settings.scope)
+                self._store.save(self._settings.cache, self._settings)
 
 
 def _node_error(node: str, error: Exception) -> NodeError:

@@ -1,4 +1,5 @@
 import ssl
+import zlib
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -39,6 +40,11 @@ class Settings:
         """The query parameters of all requests. The node takes missing ones from the key."""
         names = {"namespace": self.namespace, "environment": self.environment}
         return {name: value for name, value in names.items() if value}
+
+    @property
+    def key_digest(self) -> str:
+        """Identifies the API key in the cache, or is empty if the options leave nothing for the key to select."""
+        return "" if self.namespace and self.environment else f"{zlib.crc32((self.api_key or '').encode()):x}"
 
 
 def is_node_url(url: str) -> bool:

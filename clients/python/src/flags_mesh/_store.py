@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from ._engine.outcomes import Tallies
 from ._engine.ruleset import Definitions, Ruleset, definitions_in
+from ._settings import Settings
 from ._transport import NodeError
 
 log: Final = logging.getLogger("flags_mesh")
@@ -76,22 +77,26 @@ class Store:
                 definitions[name] = own if own == new else new
         return definitions
 
-    def restore(self, path: Path, requested: dict[str, str]) -> None:
+    def restore(self, path: Path, settings: Settings) -> None:
         """Reads the cache of an earlier process, if there is one for this namespace and environment."""
         try:
             document = json.loads(path.read_bytes())
-            if document["requested"] != requested:
+            if document["requested"] != settings.scope:
                 raise ValueError("it belongs to another namespace or environment")
+            # Caches from earlier releases have no digest.
+            if document.get("keyDigest", settings.key_digest) != settings.key_digest:
+                raise ValueError("it was written with another API key, which may select another environment")
             self.take(document)
         except FileNotFoundError:
             pass
         except Exception as error:
             log.warning("cannot read the cache of flags %s: %s", path, error)
 
-    def save(self, path: Path, requested: dict[str, str]) -> None:
+    def save(self, path: Path, settings: Settings) -> None:
         """Replaces the cache in one step, so that several processes can share it."""
         namespace, environment = self._scope
-        document: dict[str, Any] = {"namespace": namespace, "environment": environment, "requested": requested}
+        document: dict[str, Any] = {"namespace": namespace, "environment": environment, "requested": settings.scope}
+        document["keyDigest"] = settings.key_digest
         # Released clients, which can share the file, expect `deleted`.
         document |= {"root": self.root, "position": self.position, "deleted": {}}
         for wanted in ("flag", "segment"):

@@ -15,12 +15,14 @@ import java.util.Map;
 final class DiskCache {
     private final Path path;
     private final String scope;
+    private final String keyDigest;
     private final Store store;
     private Store.Snapshot saved;
 
     DiskCache(Settings settings, Store store) {
         path = settings.cache();
         scope = settings.query();
+        keyDigest = settings.keyDigest();
         this.store = store;
         if (path != null && Files.exists(path)) restore();
         saved = store.current;
@@ -31,6 +33,9 @@ final class DiskCache {
             JsonObject document = JsonParser.parseString(Files.readString(path)).getAsJsonObject();
             if (!scope.equals(Json.text(document, "requested", null)))
                 throw new IOException("it belongs to another namespace or environment");
+            // Caches from earlier releases have no digest.
+            if (!keyDigest.equals(Json.text(document, "keyDigest", keyDigest)))
+                throw new IOException("it was written with another API key, which may select another environment");
             store.take(document);
         } catch (IOException | RuntimeException error) {
             Log.warn("cannot read the cache of flags " + path, error);
@@ -48,6 +53,8 @@ final class DiskCache {
         var document = Map.of(
                 "requested",
                 scope,
+                "keyDigest",
+                keyDigest,
                 "root",
                 held.root(),
                 "position",

@@ -1,8 +1,10 @@
 package flagsmesh;
 
+import flagsmesh.internal.engine.Values;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.zip.CRC32;
 import javax.net.ssl.SSLContext;
 
 /** The valid options of a client. {@code query} names the namespace and the environment. */
@@ -28,6 +30,14 @@ record Settings(
         if (remoteTimeoutMs <= 0 || reportIntervalMs <= 0) {
             throw new IllegalArgumentException("remoteTimeout and reportInterval must be at least one millisecond.");
         }
+    }
+
+    /** Identifies the API key in the cache, or is empty if the options leave nothing for the key to select. */
+    String keyDigest() {
+        if (query.contains("namespace=") && query.contains("environment=")) return "";
+        var checksum = new CRC32();
+        checksum.update(Values.utf8(apiKey));
+        return Long.toHexString(checksum.getValue());
     }
 
     static boolean isNodeUrl(String url) {
