@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"reflect"
 	"sync/atomic"
 	"time"
 
@@ -140,9 +141,16 @@ var resolutionErrors = map[string]func(string) of.ResolutionError{
 	"PARSE_ERROR":           func(details string) of.ResolutionError { return of.NewParseErrorResolutionError(details) },
 }
 
+func isStructure(value any) bool {
+	kind := reflect.ValueOf(value).Kind()
+	return kind == reflect.Map || kind == reflect.Slice || kind == reflect.Struct || kind == reflect.Pointer
+}
+
 func resolve[T any](p *Provider, key string, e flagsmesh.Evaluation, fallback T) of.GenericResolutionDetail[T] {
 	result := of.GenericResolutionDetail[T]{Value: fallback}
 	value, fits := e.Value.(T)
+	// Any value fits ObjectEvaluation, so the fallback shows what the caller expects.
+	fits = fits && (isStructure(e.Value) || !isStructure(fallback))
 	if e.SubjectMissing {
 		e.ErrorCode, e.ErrorDetails = "TARGETING_KEY_MISSING", "The context lacks the subject of the rollout."
 	}

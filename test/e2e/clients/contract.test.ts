@@ -357,7 +357,28 @@ describe('a client', () => {
 
 describe('a provider of OpenFeature', () => {
   const providerStatus = route('/provider/status')
-  const pay = route('/provider/evaluate', { flag: 'pay', context: ann })
+  const resolve = (key: string, context: object = ann, type = 'Boolean', fallback: unknown = true) =>
+    route('/provider/evaluate', { flag: key, context, type, fallback })
+  const pay = resolve('pay')
+
+  test('resolves each type, and a flag at 0% or 100% without a user', async () => {
+    const { send, client } = await startBalanced()
+    const values = Object.entries({ Boolean: false, String: '', Integer: 0, Float: 0.5, Object: { columns: 2 } })
+    const metadata = { team: 'shop', tier: 2, share: 0.1, core: true }
+    for (const [type, only] of values)
+      await send('PUT', `/flags/${type}`, { ...on, metadata, variations: { only }, fallthrough: { variation: 'only' } })
+    for (const share of [0, 100]) await send('PUT', `/flags/at-${share}`, { ...on, rolloutPercentage: share })
+    const group = await ClientGroup.start(client)
+    await group.expectSoon(status, { state: 'ready' })
+    await group.expectNow(route('/provider/start'), { started: true })
+    for (const [type, value] of values) {
+      await group.expectNow(resolve(type, ann, type, value), { value, variant: 'only', flagMetadata: metadata })
+      const other = type === 'String' ? 'Boolean' : 'String'
+      await group.expectNow(resolve(other, ann, type, value), { value, errorCode: 'TYPE_MISMATCH' })
+    }
+    await group.expectNow(resolve('at-0', {}), { value: false, variant: 'off' })
+    await group.expectNow(resolve('at-100', {}), { value: true, variant: 'on' })
+  })
 
   test('fails to start with a rejected key, which the client names', async () => {
     const { client } = await startBalanced()
@@ -392,11 +413,11 @@ describe('a provider of OpenFeature', () => {
     await send('PUT', '/flags/half', half)
     const group = await ClientGroup.start({ ...client, serverless: true })
     await group.expectNow(route('/provider/start'), { started: true })
-    const anonymous = route('/provider/evaluate', { flag: 'half', context: {} })
+    const anonymous = resolve('half', {})
     await group.expectNow(anonymous, { value: true, errorCode: 'TARGETING_KEY_MISSING' })
     await group.each(async ({ language, post }) => {
       const context = { targetingKey: language }
-      await post('/provider/evaluate', { flag: 'half', context })
+      await post('/provider/evaluate', { flag: 'half', context, type: 'Boolean', fallback: true })
       await post('/provider/track', { event: 'buy', context, value: 9.5 })
       await post('/provider/stop', {})
     })

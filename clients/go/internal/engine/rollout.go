@@ -2,7 +2,10 @@ package engine
 
 import "math"
 
-const coverageSeed = 1
+const (
+	coverageSeed = 1
+	lastBucket   = 9999.9
+)
 
 // timeline is the list of the instants of a schedule in milliseconds, in ascending order.
 type timeline []int64
@@ -26,6 +29,7 @@ type share struct {
 	end     float64 // The first bucket after the range.
 	split   *Outcome
 	unsplit *Outcome // For contexts without a subject.
+	forAll  *Outcome // The same while the share has all the weight.
 }
 
 // schedule has the shares of a rollout before its first step, and after each step.
@@ -58,6 +62,15 @@ func (s *schedule) shareOf(bucket float64) *share {
 	return &shares[len(shares)-1]
 }
 
+// withoutSubject does not miss the subject if every subject gets the same share, as at 0%.
+func (s *schedule) withoutSubject(bucket float64) *Outcome {
+	served := s.shareOf(bucket)
+	if served == s.shareOf(0) && served == s.shareOf(lastBucket) {
+		return served.forAll
+	}
+	return served.unsplit
+}
+
 func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 	b := compileBuckets(r.bucketing, fc.Key, fc.builder.clock)
 	if b == nil {
@@ -73,7 +86,7 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 			}
 			unsplit := fc.fixed(w.Variation, "DEFAULT", ruleID)
 			unsplit.SubjectMissing = unsplit.ErrorCode == ""
-			shares = append(shares, share{end, split, unsplit})
+			shares = append(shares, share{end, split, unsplit, fc.fixed(w.Variation, "DEFAULT", ruleID)})
 		}
 		return shares
 	}
@@ -86,9 +99,9 @@ func (fc *flagCompiler) rollout(r *rollout, ruleID string) step {
 		case ok:
 			return s.shareOf(b.bucket(subject)).split
 		case b.withoutSubject == firstWeight:
-			return s.shareOf(0).unsplit
+			return s.withoutSubject(0)
 		case b.withoutSubject == lastWeight:
-			return s.shareOf(math.Inf(1)).unsplit
+			return s.withoutSubject(math.Inf(1))
 		}
 		return nil
 	}

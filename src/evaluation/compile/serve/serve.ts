@@ -109,6 +109,8 @@ interface Share {
   readonly fail: (() => never) | undefined
   /** The result for contexts without a subject. Created on first use, because most rollouts never need it. */
   subjectMissing: Evaluation | undefined
+  /** The same while the share has all the weight. */
+  forAll?: Evaluation
 }
 
 function compileShare(
@@ -132,6 +134,12 @@ function withoutSubject(share: Share): Evaluation {
   return share.subjectMissing
 }
 
+function forAll(share: Share): Evaluation {
+  share.forAll ??= { ...inRange(share), reason: 'DEFAULT' }
+  return share.forAll
+}
+
+const lastBucket = 9_999.9
 const coverageSeed = 1
 
 /** For explanations. */
@@ -214,8 +222,12 @@ function servingShares(
         trace.push({ kind: 'rollout', at, subject: attributesText(bucketBy), outcome: null, details })
       }
       if (buckets.withoutSubject === 'fallthrough') return undefined
-      const share = buckets.withoutSubject === 'firstWeight' ? shareAt(allocation, next, 0, nowMs) : -1
-      return withoutSubject(allocation.shares.at(share) as Share)
+      const first = shareAt(allocation, next, 0, nowMs)
+      const served = buckets.withoutSubject === 'firstWeight' ? first : allocation.shares.length - 1
+      const share = allocation.shares[served] as Share
+      // If every subject gets this share, as at 0%, then none is needed.
+      const isForAll = served === first && served === shareAt(allocation, next, lastBucket, nowMs)
+      return isForAll ? forAll(share) : withoutSubject(share)
     }
     const bucket = buckets.bucket(subject)
     const share = shareAt(allocation, next, bucket, nowMs)

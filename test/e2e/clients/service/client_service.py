@@ -6,6 +6,7 @@ import os
 import sys
 import threading
 from copy import deepcopy
+from dataclasses import asdict
 from typing import Any
 
 from fastapi import FastAPI
@@ -102,8 +103,11 @@ def provider_status() -> Any:
 
 @app.post("/provider/evaluate")
 def provider_evaluate(body: dict[str, Any]) -> Any:
-    details = api.get_client().get_boolean_details(body["flag"], True, user_in(body))
-    return {"value": details.value, "errorCode": details.error_code}
+    get_details = getattr(api.get_client(), f"get_{body['type'].lower()}_details")
+    details = get_details(
+        body["flag"], float(body["fallback"]) if body["type"] == "Float" else body["fallback"], user_in(body)
+    )
+    return {**asdict(details), "errorCode": details.error_code, "flagMetadata": details.flag_metadata}
 
 
 @app.post("/provider/track")
@@ -117,4 +121,4 @@ def stop_provider() -> None:
 
 
 def user_in(body: dict[str, Any]) -> EvaluationContext:
-    return EvaluationContext(body["context"].get("targetingKey"))
+    return EvaluationContext(body["context"].get("targetingKey"), body["context"])

@@ -16,9 +16,10 @@ import (
 )
 
 type body struct {
-	Flag, Event string
-	Context     flagsmesh.Context
-	Value       float64
+	Flag, Event, Type string
+	Fallback          any
+	Context           flagsmesh.Context
+	Value             float64
 }
 
 func route(path string, handle func(context.Context, body) any) {

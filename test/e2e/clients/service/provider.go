@@ -23,7 +23,7 @@ func providerRoutes(flags *flagsmesh.Client) {
 	client := of.NewDefaultClient()
 	userIn := func(b body) of.EvaluationContext {
 		key, _ := b.Context["targetingKey"].(string)
-		return of.NewEvaluationContext(key, nil)
+		return of.NewEvaluationContext(key, b.Context)
 	}
 	route("/provider/start", func(context.Context, body) any {
 		return map[string]bool{"started": of.SetProviderAndWait(openfeature.NewProvider(flags)) == nil}
@@ -34,8 +34,17 @@ func providerRoutes(flags *flagsmesh.Client) {
 		return map[string]any{"status": client.State(), "changed": slices.Clone(changed)}
 	})
 	route("/provider/evaluate", func(ctx context.Context, b body) any {
-		details, _ := client.BooleanValueDetails(ctx, b.Flag, true, userIn(b))
-		return map[string]any{"value": details.Value, "errorCode": details.ErrorCode}
+		switch b.Type {
+		case "String":
+			return describe(client.StringValueDetails(ctx, b.Flag, b.Fallback.(string), userIn(b)))
+		case "Integer":
+			return describe(client.IntValueDetails(ctx, b.Flag, int64(b.Fallback.(float64)), userIn(b)))
+		case "Float":
+			return describe(client.FloatValueDetails(ctx, b.Flag, b.Fallback.(float64), userIn(b)))
+		case "Object":
+			return describe(client.ObjectValueDetails(ctx, b.Flag, b.Fallback, userIn(b)))
+		}
+		return describe(client.BooleanValueDetails(ctx, b.Flag, b.Fallback.(bool), userIn(b)))
 	})
 	route("/provider/track", func(ctx context.Context, b body) any {
 		client.Track(ctx, b.Event, userIn(b), of.NewTrackingEventDetails(b.Value))
@@ -45,4 +54,8 @@ func providerRoutes(flags *flagsmesh.Client) {
 		of.Shutdown()
 		return nil
 	})
+}
+
+func describe[T any](d of.GenericEvaluationDetails[T], _ error) any {
+	return map[string]any{"value": d.Value, "variant": d.Variant, "reason": d.Reason, "errorCode": d.ErrorCode, "flagMetadata": d.FlagMetadata}
 }

@@ -15,6 +15,8 @@ interface Body {
   readonly event: string
   readonly context: Record<string, string>
   readonly value: number
+  readonly type: 'Boolean' | 'String' | 'Integer' | 'Float' | 'Object'
+  readonly fallback: unknown
 }
 
 const [kind, address = ''] = process.argv.slice(2)
@@ -71,7 +73,12 @@ const routes: Record<string, (body: Body) => unknown> = {
       () => ({ started: false }),
     ),
   '/provider/status': () => ({ status: client.providerStatus, changed: changed.flat() }),
-  '/provider/evaluate': ({ flag, context }) => client.getBooleanDetails(flag, true, context),
+  '/provider/evaluate': ({ flag, context, type, fallback }) =>
+    Reflect.apply(client[`get${type === 'Integer' || type === 'Float' ? 'Number' : type}Details`], client, [
+      flag,
+      fallback,
+      context,
+    ]),
   '/provider/track': ({ event, context, value }) =>
     flags instanceof RemoteFlagsClient
       ? webSdk.OpenFeature.getClient().track(event, { value })

@@ -19,6 +19,7 @@ _NEWER_SCHEMA: Final = {"variation": "requires a newer client"}
 """The default rule that a node sends instead of rules that this client would misread."""
 
 _TARGET_PRIORITY: Final = {"version": 1, "group": 2, "targetingKey": 3}
+_LAST_BUCKET: Final = 9999.9
 _COVERAGE_SEED: Final = 1
 
 
@@ -193,6 +194,7 @@ class FlagCompiler(ConditionCompiler):
                 ends=[round(end, 1) for end in accumulate(weight["weight"] for weight in step["weights"])][:-1],
                 split=self._shares(step["weights"], "SPLIT", rule_id, subject if is_compared else None),
                 unsplit=[_without_subject(share) for share in self._shares(step["weights"], "DEFAULT", rule_id, None)],
+                for_all=self._shares(step["weights"], "DEFAULT", rule_id, None),
             )
             for step in [rollout, *rollout.get("schedule", ())]
         ]
@@ -205,7 +207,11 @@ class FlagCompiler(ConditionCompiler):
                 return stage.split[bisect_right(stage.ends, bucket(text))](context, memo)
             if without_subject == "fallthrough":
                 return None
-            return stage.unsplit[bisect_right(stage.ends, 0) if without_subject == "first" else -1](context, memo)
+            first = bisect_right(stage.ends, 0)
+            served = first if without_subject == "first" else len(stage.ends)
+            # If every subject gets this share, as at 0%, then none is needed.
+            is_for_all = served == first == bisect_right(stage.ends, _LAST_BUCKET)
+            return (stage.for_all if is_for_all else stage.unsplit)[served](context, memo)
 
         return serve
 
@@ -240,6 +246,8 @@ class _Stage:
     split: list[Decide]
     unsplit: list[Decide]
     """The shares for contexts without a subject."""
+    for_all: list[Decide]
+    """The same while a share has all the weight."""
 
 
 def _without_subject(share: Decide) -> Decide:
@@ -264,6 +272,6 @@ def _schedule(stages: list[_Stage], starts: list[float], is_linear: bool, clock:
             return stage
         progress = (now_ms - starts[index]) / (starts[index + 1] - starts[index])
         ends = [end + (later - end) * progress for end, later in zip(stage.ends, stages[index + 1].ends, strict=True)]
-        return _Stage(ends, stage.split, stage.unsplit)
+        return _Stage(ends, stage.split, stage.unsplit, stage.for_all)
 
     return current

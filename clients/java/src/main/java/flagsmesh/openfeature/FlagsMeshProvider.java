@@ -104,7 +104,15 @@ public final class FlagsMeshProvider extends EventProvider {
 
     @Override
     public ProviderEvaluation<Value> getObjectEvaluation(String key, Value fallback, EvaluationContext context) {
-        return resolve(key, fallback, context, Value::objectToValue);
+        // A Value can also hold a scalar, so the fallback shows what the caller expects.
+        boolean acceptsScalar = fallback == null || !fallback.isStructure() && !fallback.isList();
+        return resolve(
+                key,
+                fallback,
+                context,
+                value -> acceptsScalar || value instanceof Map || value instanceof List
+                        ? Value.objectToValue(value)
+                        : null);
     }
 
     /** {@code convert} returns null for a value of another type. */
@@ -134,7 +142,9 @@ public final class FlagsMeshProvider extends EventProvider {
         var metadata = ImmutableMetadata.builder();
         client.metadata(key).forEach((name, value) -> {
             if (value instanceof String text) metadata.addString(name, text);
-            if (value instanceof Double number) metadata.addDouble(name, number);
+            if (value instanceof Double number && number == number.intValue())
+                metadata.addInteger(name, number.intValue());
+            else if (value instanceof Double number) metadata.addDouble(name, number);
             if (value instanceof Boolean truth) metadata.addBoolean(name, truth);
         });
         if (evaluation.ruleId() != null) metadata.addString("ruleId", evaluation.ruleId());

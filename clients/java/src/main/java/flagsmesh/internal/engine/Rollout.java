@@ -9,8 +9,10 @@ import java.util.stream.Stream;
 
 /** Serves variations by percentage. */
 final class Rollout implements Flag.Step {
-    /** The buckets of a variation up to {@code end}. {@code unsplit} is for contexts without a subject. */
-    private record Share(double end, Outcome split, Outcome unsplit) {}
+    private static final double LAST_BUCKET = 9_999.9;
+
+    /** The buckets of a variation up to {@code end}. The last two outcomes are for contexts without a subject. */
+    private record Share(double end, Outcome split, Outcome unsplit, Outcome forAll) {}
 
     private final Buckets buckets;
     private final Timeline timeline;
@@ -39,8 +41,9 @@ final class Rollout implements Flag.Step {
             String variation = weight.get("variation").getAsString();
             var served = outcomes.evaluation(variation, "SPLIT", ruleId, false);
             var split = outcomes.of(served, isCompared && served.errorCode() == null ? buckets.subject() : null);
-            shares.add(
-                    new Share(end, split, outcomes.of(outcomes.evaluation(variation, "DEFAULT", ruleId, true), null)));
+            var unsplit = outcomes.of(outcomes.evaluation(variation, "DEFAULT", ruleId, true), null);
+            var forAll = outcomes.of(outcomes.evaluation(variation, "DEFAULT", ruleId, false), null);
+            shares.add(new Share(end, split, unsplit, forAll));
         }
         return shares.toArray(Share[]::new);
     }
@@ -50,10 +53,16 @@ final class Rollout implements Flag.Step {
         String subject = buckets.subject().apply(context);
         if (subject != null) return shareOf(buckets.bucket().applyAsDouble(subject)).split;
         return switch (buckets.withoutSubject()) {
-            case FIRST_WEIGHT -> shareOf(0).unsplit;
-            case LAST_WEIGHT -> shareOf(Double.POSITIVE_INFINITY).unsplit;
+            case FIRST_WEIGHT -> withoutSubject(shareOf(0));
+            case LAST_WEIGHT -> withoutSubject(shareOf(Double.POSITIVE_INFINITY));
             case FALLTHROUGH -> null;
         };
+    }
+
+    /** If every subject gets this share, as at 0%, then none is needed. */
+    @SuppressWarnings("PMD.CompareObjectsWithEquals") // Two shares can be equal.
+    private Outcome withoutSubject(Share served) {
+        return served == shareOf(0) && served == shareOf(LAST_BUCKET) ? served.forAll : served.unsplit;
     }
 
     private Share shareOf(double bucket) {

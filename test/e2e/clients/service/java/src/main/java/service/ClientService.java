@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import dev.openfeature.sdk.ImmutableContext;
 import dev.openfeature.sdk.MutableTrackingEventDetails;
 import dev.openfeature.sdk.OpenFeatureAPI;
+import dev.openfeature.sdk.Structure;
+import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
 import flagsmesh.Context;
 import flagsmesh.Evaluation;
@@ -35,9 +37,10 @@ public class ClientService {
     record Options(
             String[] urls, String apiKey, String cache, Boolean discover, boolean serverless, long remoteTimeoutMs) {}
 
-    record Body(String flag, String event, Map<String, Object> context, BigDecimal value) {
+    record Body(
+            String flag, String event, Map<String, Object> context, BigDecimal value, String type, Object fallback) {
         ImmutableContext user() {
-            return new ImmutableContext((String) context.get("targetingKey"));
+            return new ImmutableContext(Structure.mapToStructure(context).asMap());
         }
     }
 
@@ -181,8 +184,23 @@ public class ClientService {
 
     @PostMapping("/provider/evaluate")
     Map<String, Object> providerEvaluate(@RequestBody Body body) {
-        var details = api.getClient().getBooleanDetails(body.flag, true, body.user());
-        return Map.of("value", details.getValue(), "errorCode", Objects.toString(details.getErrorCode(), ""));
+        var client = api.getClient();
+        var fallback = Value.objectToValue(body.fallback);
+        var details =
+                switch (body.type) {
+                    case "String" -> client.getStringDetails(body.flag, fallback.asString(), body.user());
+                    case "Integer" -> client.getIntegerDetails(body.flag, fallback.asInteger(), body.user());
+                    case "Float" -> client.getDoubleDetails(body.flag, fallback.asDouble(), body.user());
+                    case "Object" -> client.getObjectDetails(body.flag, fallback, body.user());
+                    default -> client.getBooleanDetails(body.flag, fallback.asBoolean(), body.user());
+                };
+        Object value = details.getValue();
+        return Map.of(
+                "value", value instanceof Value object ? object.asStructure().asObjectMap() : value,
+                "variant", Objects.toString(details.getVariant(), ""),
+                "reason", details.getReason(),
+                "errorCode", Objects.toString(details.getErrorCode(), ""),
+                "flagMetadata", details.getFlagMetadata().asUnmodifiableMap());
     }
 
     @PostMapping("/provider/track")
