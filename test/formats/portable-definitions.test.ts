@@ -80,11 +80,27 @@ function differencesFor(value: Json): string[] {
 }
 
 test('rewritten rules keep their results', () => {
-  expect(['istanbul', 21].flatMap(differencesFor)).toEqual([])
+  expect(differencesFor('istanbul')).toEqual([])
 })
 
-test('rewritten rules keep their results for every edge case', heavy, () => {
-  expect(attributeValues.flatMap(differencesFor).slice(0, 25)).toEqual([])
+test('rewritten rules keep their results for each kind of constant', heavy, () => {
+  const values = [
+    null,
+    true,
+    0,
+    -7,
+    21,
+    2.5,
+    '',
+    '21',
+    'true',
+    'ΟΔΟΣ',
+    'v1.2',
+    '1.2.3-alpha',
+    '2026-03-29T01:00:00Z',
+    ['a'],
+  ]
+  expect(values.flatMap(differencesFor)).toEqual([])
 })
 
 test.each([

@@ -24,9 +24,10 @@ export type DefinitionsDeps = Pick<RouteServices, 'catalog' | 'documents' | 'rec
 type ViewDeps = Pick<RouteServices, 'catalog' | 'meter' | 'recent'>
 
 /** The flags of one kind of client. */
-export interface DefinitionsView extends Required<Content>, Pick<StreamedContent, 'warning'> {
+export interface DefinitionsView extends Content, Pick<StreamedContent, 'warning'> {
   /** Properties of each document. */
   readonly scope: Partial<Scope>
+  readonly changesSince: NonNullable<Content['changesSince']>
   whole(): RulesetView
   changed(changes: ChangedVersions): RulesetChangeView
 }
@@ -49,7 +50,8 @@ function clientView(viewed: ViewedScope, { catalog, meter, recent }: ViewDeps): 
   const ruleset = rulesetFor(catalog.ruleset, { browser: forPage })
   return {
     scope,
-    view: digestOf(viewed),
+    view: digestOf({ ...viewed, portable: undefined }),
+    portable: viewed.portable,
     version: () => digestOf(catalog.ruleset.version(namespace, environment)),
     changesSince: (root) => recent.since(root, namespace, forPage),
     whole: () => viewRuleset(ruleset, viewed),
@@ -98,7 +100,11 @@ export function updateDocument(
       : { removed: ahead.length > 0 ? nothing : undefined, ...content.whole() }
     return jsonParts({ ...head, removed }, { flags, segments })
   }
-  return { name: `update ${content.view} ${changes?.since} ${ahead}`, version: recent.current(), parts }
+  return {
+    name: `update ${content.view} ${content.portable} ${changes?.since} ${ahead}`,
+    version: recent.current(),
+    parts,
+  }
 }
 
 /** Adds the events of a stream, which all clients with the same position share. */

@@ -12,21 +12,25 @@ export interface Position {
   readonly newest: string
   /** The newest writes of earlier nodes, if that node lacked them. The client then has a mix of their content. */
   readonly ahead: readonly string[]
+  /** Comes last in the text, where earlier releases ignore it. */
+  readonly portable?: true | undefined
 }
 
 /** Sides of a partition that a position remembers. */
 export const aheadMax = 4
+const portableMark = '~portable'
 const stampPattern = /^[0-9a-f]{32}$/
 
-export function formatPosition({ view, version, root, newest, ahead }: Position): string {
-  return [view, version, root, newest, ...ahead].join('~')
+export function formatPosition({ view, version, root, newest, ahead, portable }: Position): string {
+  return [view, version, root, newest, ...ahead].join('~') + (portable ? portableMark : '')
 }
 
 /** Accepts any text. For an invalid position, the view matches no content. */
 export function parsePosition(text: string): Position {
   const [view = '', version = '', root = '', newest = '', ...ahead] = text.split('~', 4 + aheadMax)
   const isStamp = (stamp: string) => stampPattern.test(stamp)
-  return { view, version, root, newest: isStamp(newest) ? newest : '', ahead: ahead.filter(isStamp) }
+  const portable = text.endsWith(portableMark) || undefined
+  return { view, version, root, newest: isStamp(newest) ? newest : '', ahead: ahead.filter(isStamp), portable }
 }
 
 /** Returns a part of a position. It is long enough to separate the cached content of different keys. */

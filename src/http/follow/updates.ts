@@ -15,6 +15,8 @@ import { aheadMax, formatPosition, parsePosition } from './position.ts'
 export interface Content {
   /** A digest of the scope, the selection and the permissions. A position is valid only for its view. */
   readonly view: string
+  /** Set if imported rules are rewritten. It is not part of `view`, which nodes of earlier releases must recognize. */
+  readonly portable?: true | undefined
   /** Returns a digest of the current content, which is equal on all nodes. */
   version(): string
   /** Returns the changes after a root, or undefined if they are unknown. Without it, clients receive everything. */
@@ -51,6 +53,7 @@ export class Updates {
   readonly #deps: UpdatesDeps
   /** By position, which begins with its view. */
   readonly #shared = new BoundedCache<string, Update>(missedFramesMax)
+  readonly #sharedPortable = new BoundedCache<string, Update>(missedFramesMax)
   #sharedRoot = ''
 
   constructor(deps: UpdatesDeps) {
@@ -65,15 +68,16 @@ export class Updates {
 
   after(content: Content, position: string): Update {
     const root = this.#deps.recent.current()
-    if (root !== this.#sharedRoot) this.#shared.clear()
+    if (root !== this.#sharedRoot) for (const cache of [this.#shared, this.#sharedPortable]) cache.clear()
     this.#sharedRoot = root
     // Thousands of streams share the text of their position. Positions of other views all need the same update.
     const name = position.startsWith(content.view) ? position : `other than ${content.view}`
-    const known = this.#shared.get(name)
+    const shared = content.portable ? this.#sharedPortable : this.#shared
+    const known = shared.get(name)
     if (known) return known
     const update = this.#decide(content, parsePosition(position))
     // Results depend on the user, and the time ends the wait for a write.
-    if (content.changesSince && update.ahead.length === 0) this.#shared.set(name, update)
+    if (content.changesSince && update.ahead.length === 0) shared.set(name, update)
     return update
   }
 
@@ -81,7 +85,10 @@ export class Updates {
   headOf(content: Content, ahead: readonly string[]): { readonly position: string; readonly ahead?: string } {
     const { catalog, recent } = this.#deps
     const state = { version: content.version(), root: recent.current(), newest: catalog.log.newestWrite() }
-    return { position: formatPosition({ view: content.view, ...state, ahead }), ahead: ahead.at(-1) }
+    return {
+      position: formatPosition({ view: content.view, ...state, ahead, portable: content.portable }),
+      ahead: ahead.at(-1),
+    }
   }
 
   #decide(content: Content, from: Position): Update {
@@ -92,7 +99,8 @@ export class Updates {
     const ahead = [...new Set(awaited)].sort().slice(-aheadMax)
     const { position } = this.headOf(content, ahead)
     const endsMix = from.ahead.length > 0 && ahead.length === 0
-    if (!isOwn || endsMix) return { isDue: true, changes: undefined, ahead, position }
+    if (!isOwn || endsMix || from.portable !== content.portable)
+      return { isDue: true, changes: undefined, ahead, position }
     const changes = content.changesSince?.(from.root)
     const isDue = changes ? changes.flags.size + changes.segments.size > 0 : !isSame
     return { isDue, changes: changes && { ...changes, since: from.root }, ahead, position }
