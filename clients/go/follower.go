@@ -72,14 +72,19 @@ func (f *follower) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		var err error
 		// A proxy can hold streams back.
-		node := f.nodes.current()
+		node, started := f.nodes.current(), time.Now()
 		if f.State != "" && f.rounds() == 0 {
 			err = f.follow(ctx, node, f.patience(1))
 		} else if err = f.poll(ctx, node); err == nil {
 			err = f.follow(ctx, node, f.patience(4))
 		}
 		if f.save(); err != nil && ctx.Err() == nil {
-			pause(ctx, f.failOver(node, err))
+			delay := f.failOver(node, err)
+			if f.rounds() > 0 {
+				// Waiting for a held stream counts toward the delay, so that receipts do not lose sight of the client.
+				delay -= time.Since(started)
+			}
+			pause(ctx, delay)
 		}
 	}
 }

@@ -63,10 +63,12 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
   transferRoutes(app, deps, reportOmitted)
 
   // The SDK for PHP keeps nothing between requests of a page, and fetches each flag that it evaluates, or all of them.
+  // Receipts therefore do not wait for it.
+  const { client: _, ...uncounted } = config
   app.route({
     method: 'GET',
     url: '/sdk/flags',
-    config,
+    config: uncounted,
     schema,
     async handler(request, reply) {
       const scope = scopeOfRequest(request)
@@ -81,7 +83,7 @@ export function serverRoutes(app: App, deps: ServerDeps): void {
     app.route<{ Params: { '*': string } }>({
       method: 'GET',
       url: `/sdk/${kind}/*`,
-      config,
+      config: uncounted,
       schema,
       async handler(request, reply) {
         const name = request.params['*']

@@ -96,6 +96,8 @@ export class ContentStream {
     reply.header('connection', 'close').raw.removeHeader('transfer-encoding')
     this.#stream = openClientStream(reply, { isGzip: this.#isGzip, catchUp: this.#tell }, this.#deps)
     this.#client = kind && noteStream(clients, reply, { kind, canAnswer: true })
+    // The position proves what the client has, even if a proxy holds this stream and its questions back.
+    if (this.#client && !update.isDue && update.ahead.length === 0) this.#client.currentMs = startedMs
     onClose(reply.raw, changes.join(this.#tell))
     this.#send(update, frame, startedMs)
     this.#tell()

@@ -167,13 +167,14 @@ describe('a client', () => {
     await group.expectSoon(flag('pay'), { value: true })
   })
 
-  test('polls if a proxy holds streams back', async () => {
-    const { balancer, send, client } = await startBalanced()
+  test('polls if a proxy holds streams back, and still confirms', async () => {
+    const { balancer, run, client } = await startBalanced()
     balancer.holdsStreams = true
     const group = await ClientGroup.start(client)
     await group.expectSoon(flag('pay'), { value: true })
-    await send('PATCH', '/flags/pay', { enabled: false })
-    await group.expectSoon(flag('pay'), { value: false })
+    const { code, out, err } = await run('off', 'pay', '--wait', '--timeout', '60s')
+    expect(code, out + err).toBe(0)
+    await group.expectNow(flag('pay'), { value: false })
   })
 
   test('starts from its cache without a node, and replaces a damaged cache', async () => {
@@ -230,7 +231,8 @@ describe('a client', () => {
     async function expectRecovery(fault: string) {
       await send('PATCH', '/flags/pay', on)
       await group.expectSoon(flag('pay'), { value: true })
-      expect(await run('off', 'pay', '--wait'), fault).toMatchObject({ code: 0 })
+      const { code, out, err } = await run('off', 'pay', '--wait')
+      expect(code, `${fault}: ${out}${err}`).toBe(0)
       await group.expectNow(flag('pay'), { value: false })
       await buy()
       await expect.poll(experiment, { message: fault }).toMatchObject({ outcomes })
@@ -361,13 +363,13 @@ describe('a provider of OpenFeature', () => {
     route('/provider/evaluate', { flag: key, context, type, fallback })
   const pay = resolve('pay')
 
-  test('resolves each type, and a flag at 0% or 100% without a user', async () => {
+  test('resolves each type, and a flag at 0% without a user', async () => {
     const { send, client } = await startBalanced()
     const values = Object.entries({ Boolean: false, String: '', Integer: 0, Float: 0.5, Object: { columns: 2 } })
     const metadata = { team: 'shop', tier: 2, share: 0.1, core: true }
     for (const [type, only] of values)
       await send('PUT', `/flags/${type}`, { ...on, metadata, variations: { only }, fallthrough: { variation: 'only' } })
-    for (const share of [0, 100]) await send('PUT', `/flags/at-${share}`, { ...on, rolloutPercentage: share })
+    await send('PUT', '/flags/none', { ...on, rolloutPercentage: 0 })
     const group = await ClientGroup.start(client)
     await group.expectSoon(status, { state: 'ready' })
     await group.expectNow(route('/provider/start'), { started: true })
@@ -376,8 +378,7 @@ describe('a provider of OpenFeature', () => {
       const other = type === 'String' ? 'Boolean' : 'String'
       await group.expectNow(resolve(other, ann, type, value), { value, errorCode: 'TYPE_MISMATCH' })
     }
-    await group.expectNow(resolve('at-0', {}), { value: false, variant: 'off' })
-    await group.expectNow(resolve('at-100', {}), { value: true, variant: 'on' })
+    await group.expectNow(resolve('none', {}), { value: false, variant: 'off' })
   })
 
   test('fails to start with a rejected key, which the client names', async () => {

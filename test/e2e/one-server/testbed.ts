@@ -44,7 +44,7 @@ export async function startService({
   }
   const server = createServer(async (incoming, outgoing) => {
     const { method, url, socket } = incoming
-    if (forgotten.has(socket) || (balancer.holdsStreams && incoming.headers.accept?.includes('event-stream'))) return
+    if (forgotten.has(socket)) return
     used.add(socket)
     const body = await buffer(incoming).catch(() => '')
     if (balancer.refuses(incoming)) return void outgoing.writeHead(503).end('{"code":"NOT_READY"}')
@@ -58,6 +58,7 @@ export async function startService({
       outgoing.once('close', () => onward.destroy())
       const [response] = await once(onward, 'response').catch(() => [])
       if (!response || response.statusCode === 503) continue
+      if (balancer.holdsStreams && incoming.headers.accept?.includes('event-stream')) return
       outgoing.writeHead(response.statusCode, response.headers).flushHeaders()
       response.on('error', () => outgoing.destroy()).pipe(outgoing)
       return

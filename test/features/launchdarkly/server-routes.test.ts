@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { EventSink } from '../../../src/http/ports.ts'
 import { createGuardedTestbed } from '../../http/access-keys.ts'
-import { createTestbed } from '../../http/testbed.ts'
+import { createNewTestbed, createTestbed } from '../../http/testbed.ts'
 import { heavy } from '../../support/heavy.ts'
 import { createMemoryUsage } from '../../support/in-memory/usage.ts'
 
@@ -69,6 +69,14 @@ test('the SDK for PHP fetches all flags', async () => {
   await send('POST', '/import', { flags: [{ key: 'a' }, { key: 'b/c' }] })
   const { json } = await send('GET', '/ld/sdk/flags')
   expect(json).toEqual({ a: expect.objectContaining({ key: 'a' }), 'b/c': expect.objectContaining({ key: 'b/c' }) })
+})
+
+test('PHP page views do not count as connected clients', async () => {
+  const { send } = await createNewTestbed()
+  await send('POST', '/flags', { key: 'a' })
+  for (const path of ['flags', 'flags/a', 'latest-all'])
+    await send('GET', `/ld/sdk/${path}`, undefined, { 'x-launchdarkly-instance-id': path })
+  expect((await send('GET', '/flags/a/reach')).json).toMatchObject({ clients: { total: 1 } })
 })
 
 test.each(['flags', 'segments'])('the SDK for PHP fetches single %s', async (kind) => {

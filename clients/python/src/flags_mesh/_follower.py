@@ -51,7 +51,7 @@ class Follower:
 
     def step(self) -> float:
         """Follows one node for as long as possible. Returns the seconds until the next attempt."""
-        node = self._nodes.current
+        node, started = self._nodes.current, time.monotonic()
         try:
             # A proxy can hold streams back.
             if not self._store.has_contact or self._rounds > 0:
@@ -59,7 +59,9 @@ class Follower:
             self._follow(node)
         except Exception as error:
             if not self._stopped.is_set() and not self._transport.is_abandoned:
-                return self._fail_over(node, _node_error(node, error))
+                delay = self._fail_over(node, _node_error(node, error))
+                # Waiting for a held stream counts toward the delay, so that receipts do not lose sight of the client.
+                return max(0, started + delay - time.monotonic()) if self._rounds > 0 else delay
         finally:
             self._save()
         return 0

@@ -66,6 +66,7 @@ final class Follower {
     /** Follows one node for as long as possible. */
     void step(BooleanSupplier isClosed) throws InterruptedException {
         String node = nodes.current;
+        long startedMs = Threads.nowMs();
         try {
             // A proxy can hold streams back.
             boolean polls = !hasContact || rounds() > 0;
@@ -74,7 +75,9 @@ final class Follower {
         } catch (IOException | RuntimeException cause) {
             if (isClosed.getAsBoolean()) return;
             cache.save();
-            Thread.sleep(failOver(node, NodeException.of(node, cause)));
+            long delayMs = failOver(node, NodeException.of(node, cause));
+            // Waiting for a held stream counts toward the delay, so that receipts do not lose sight of the client.
+            Thread.sleep(rounds() > 0 ? Math.max(0, startedMs + delayMs - Threads.nowMs()) : delayMs);
         }
     }
 
